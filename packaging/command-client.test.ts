@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
+import { REPETITION_VARIABLE } from '../src/core/messages/repeatable.ts';
 import { type Command, CommandListener, type RunCommand } from '../src/host/ipc/command-listener.ts';
 import { compileCommandClient } from './command-client.ts';
 
@@ -26,7 +28,9 @@ before(() => {
   if (skip) return;
   mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'bin/client'), compileCommandClient(path), { mode: 0o755 });
-  writeFileSync(join(folder, 'bin/launch'), '#!/bin/sh\necho "launcher: $*"\n', { mode: 0o755 });
+  writeFileSync(join(folder, 'bin/launch'), '#!/bin/sh\necho "launcher: $*$(env | grep ^PCMK_repeats)"\n', {
+    mode: 0o755,
+  });
   symlinkSync('bin/client', client);
 });
 after(() => rmSync(folder, { recursive: true }));
@@ -109,7 +113,13 @@ async function runWithCutReply(reply: string): Promise<Run> {
 }
 
 test('a command that has begun a write is not repeated if pacemakerd ends', { skip }, async () => {
-  for (const reply of ['started\n', 'started\noutput 10\nhalf', 'started\nexit 1']) {
+  for (const reply of [
+    'started\n',
+    'started\nonce 0\n',
+    'started\nwritten 0\nonce 0\n',
+    'started\noutput 10\nhalf',
+    'started\nexit 1',
+  ]) {
     const { error, ...result } = await runWithCutReply(reply);
     assert.deepEqual(result, { output: '', status: 102 });
     assert.match(error, /^cibadmin: Error performing operation: Transport .* may have been applied/);
@@ -121,3 +131,26 @@ test('a repeatable command runs again if pacemakerd ends, and its first output i
 }, async () => {
   assert.deepEqual(await runWithCutReply('started\nrepeat 0\noutput 2\nokoutput 10\nhalf'), LAUNCHED);
 });
+
+test('the second attempt at a command that has begun a repeatable write is marked', { skip }, async () => {
+  const { output } = await runWithCutReply('started\nwritten 0\n');
+  assert.equal(output, `launcher: cibadmin -x file${REPETITION_VARIABLE}=1\n`);
+});
+
+for (const [requests, head] of [
+  [['query'], 'started\nrepeat 0\n'],
+  [['query', 'repeatable', 'repeatable', 'query'], 'started\nwritten 0\n'],
+  [['repeatable', 'once', 'repeatable'], 'started\nwritten 0\nonce 0\n'],
+  [['once', 'repeatable'], 'started\nonce 0\n'],
+]) {
+  const run: RunCommand = async (_, announce) => {
+    for (const request of requests) announce(request);
+    return { output: [{ stream: 'output', text: 'done' }], exitStatus: 0 };
+  };
+  test(`the reply marks the first write of each kind: ${requests}`, { skip }, () =>
+    withListener(run, async () => {
+      assert.equal(await readText(connect(path).end('cibadmin\x000')), `${head}output 4\ndoneexit 0\n`);
+      assert.deepEqual(await runClient([]), { output: 'done', error: '', status: 0 });
+    }),
+  );
+}

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { UNKNOWN_OUTCOME } from '../src/core/messages/repeatable.ts';
+import { REPETITION_VARIABLE, UNKNOWN_OUTCOME } from '../src/core/messages/repeatable.ts';
 import { FORMAT_VERSIONS } from '../src/core/model/formats.ts';
 
 export const COMMAND_CLIENT = 'run-in-pacemakerd';
@@ -25,6 +25,7 @@ export const compileCommandClient = (socketPath: string): Uint8Array =>
     SOCKET_PATH: socketPath,
     PROTOCOL_VERSION: FORMAT_VERSIONS['command socket'],
     UNKNOWN_OUTCOME,
+    REPETITION_VARIABLE,
   });
 
 export const compileRemotedParent = (daemonPath: string): Uint8Array =>

@@ -2,7 +2,7 @@
  * Runs a command in pacemakerd, because most commands take less time than the start of any interpreter. In a package, the
  * commands that agents call often are links to this program. If pacemakerd does not run the command, `launch` in the same
  * folder starts Node.js for it. src/host/ipc/command-listener.ts describes the protocol. command-client.ts compiles
- * this file, and defines SOCKET_PATH, PROTOCOL_VERSION and UNKNOWN_OUTCOME.
+ * this file, and defines SOCKET_PATH, PROTOCOL_VERSION, UNKNOWN_OUTCOME and REPETITION_VARIABLE.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -28,7 +28,7 @@ static const char *const AGENT_VARIABLES[] = {
     "OCF_RESKEY_CRM_meta_on_node", "OCF_RESKEY_CRM_meta_container_attribute_target",
     "OCF_RESKEY_CRM_meta_physical_host", "OCF_RESOURCE_INSTANCE", "OCF_ROOT", NULL};
 
-static const char REPEATABLE[] = "started\nrepeat ";
+static const char QUERIED[] = "started\nrepeat ", WRITTEN[] = "started\nwritten 0\n", ONCE[] = "once ";
 
 static const char *command;
 
@@ -86,14 +86,16 @@ static bool send_request(int connection, int count, char **arguments) {
   return shutdown(connection, SHUT_WR) == 0;
 }
 
+static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
+
 /* Walks over the parts of the reply. Returns the exit status of the command, or -1 if the reply ends before it. */
 static int read_parts(const char *part, const char *end, bool is_printing) {
   for (const char *text; (text = memchr(part, '\n', end - part));) {
     const char *space = memchr(part, ' ', text++ - part);
     size_t number = space ? strtoul(space, NULL, 10) : 0;
-    if (strncmp(part, "exit ", 5) == 0) return (int)number;
+    if (starts_with(part, "exit ")) return (int)number;
     if (number > (size_t)(end - text)) break;
-    if (is_printing) write_all(strncmp(part, "error ", 6) == 0 ? STDERR_FILENO : STDOUT_FILENO, text, number);
+    if (is_printing) write_all(starts_with(part, "error ") ? STDERR_FILENO : STDOUT_FILENO, text, number);
     part = text + number;
   }
   return -1;
@@ -107,7 +109,9 @@ static int print_reply(int connection) {
   for (ssize_t count; text && (count = read(connection, buffer, sizeof buffer)) > 0;) fwrite(buffer, 1, count, text);
   if (!text || ferror(text) || fclose(text) != 0) fail(strerror(ENOMEM), EXIT_FAILURE);
   if (read_parts(reply, reply + length, false) >= 0) return read_parts(reply, reply + length, true);
-  if (length == 0 || strncmp(reply, REPEATABLE, strlen(REPEATABLE)) == 0) return -1;
+  if (length == 0 || starts_with(reply, QUERIED)) return -1;
+  bool is_repeatable = starts_with(reply, WRITTEN) && !starts_with(reply + strlen(WRITTEN), ONCE);
+  if (is_repeatable && setenv(REPETITION_VARIABLE, "1", true) == 0) return -1;
   fail("Transport endpoint is not connected (" UNKNOWN_OUTCOME ")", EXIT_DISCONNECTED);
 }
 

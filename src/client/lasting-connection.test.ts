@@ -16,8 +16,9 @@ import { refusalMessage } from './refusal.ts';
 
 const QUERY = { kind: 'cib', operation: 'query' } as const;
 const BUMP = { kind: 'cib', operation: 'bump' } as const;
+const UPDATE = { kind: 'attribute', operation: 'update', name: 'n', value: '1' } as const;
 
-type Behaviour = 'answers' | 'ends-after-reading' | 'ends-before-reading' | 'gives-back';
+type Behaviour = 'answers' | 'ends-after-reading' | 'ends-before-reading' | 'gives-back' | 'refuses';
 
 /** A node whose first connections behave as given; later ones answer. `applied` has the operations that were carried out. */
 function createNode(context: TestContext, ...behaviours: Behaviour[]) {
@@ -34,6 +35,10 @@ function createNode(context: TestContext, ...behaviours: Behaviour[]) {
       if (request === undefined) return;
       if (behaviour === 'gives-back')
         return void socket.end(`${JSON.stringify({ request, isUnread: true })}\n`);
+      if (behaviour === 'refuses')
+        return void socket.write(
+          `${JSON.stringify({ request, reply: { ok: false, refusal: 'no-quorum' } })}\n`,
+        );
       applied.push(body.operation);
       if (behaviour === 'answers') socket.write(`${JSON.stringify({ request, reply: { ok: true } })}\n`);
       else socket.destroy();
@@ -57,7 +62,7 @@ function createNode(context: TestContext, ...behaviours: Behaviour[]) {
     start()
       .then(open)
       .then(({ connection }) => connection);
-  return { paths, applied, executor, start, stop, open, connect };
+  return { paths, applied, executor, start, stop, stopListening: () => server.close(), open, connect };
 }
 
 test('a tool waits for a pacemakerd that restarts, before its first request and between two', async context => {
@@ -108,6 +113,30 @@ test('a write that pacemakerd has read is not sent again, and the error has the 
   assert.match(refusalMessage(refusal, message), /^Transport endpoint .* may have been applied/);
   assert.deepEqual(await connection.request(QUERY), { ok: true });
   assert.deepEqual(node.applied, ['bump', 'query']);
+});
+
+test('a repeatable write is sent again', async context => {
+  const node = createNode(context, 'ends-after-reading');
+  assert.deepEqual(await (await node.connect()).request(UPDATE), { ok: true });
+  assert.deepEqual(node.applied, ['update', 'update']);
+});
+
+test('the refusal of a repeated write does not hide its first attempt', async context => {
+  const node = createNode(context, 'ends-after-reading', 'refuses');
+  const connection = await node.connect();
+  const { refusal, message } = await connection.request(UPDATE);
+  assert.match(refusalMessage(refusal, message), /may have been applied, and a second attempt has failed/);
+  assert.equal((await connection.request(UPDATE)).refusal, 'no-quorum');
+});
+
+test('a repeatable write may have been applied if the node stops before the reply', async context => {
+  const node = createNode(context, 'ends-after-reading');
+  const connection = await node.connect();
+  await sleep(20);
+  deleteRestartMark(node.paths);
+  node.stopListening();
+  assert.match((await connection.request(UPDATE)).message, /may have been applied/);
+  assert.deepEqual(node.applied, ['update']);
 });
 
 test('a query is sent again, but not endlessly to a pacemakerd that closes each connection', async context => {

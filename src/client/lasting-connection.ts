@@ -2,8 +2,8 @@
  * A connection that outlasts a restart of `pacemakerd`. It sends a request again if the previous process has not read it, or
  * if it is repeatable. A connection with a subscription ends instead: its client has missed notifications.
  */
-import type { Notification } from '../core/messages/client.ts';
-import { isRepeatable, UNKNOWN_OUTCOME } from '../core/messages/repeatable.ts';
+import type { ClientReply, Notification } from '../core/messages/client.ts';
+import { classifyRepetition, FAILED_REPETITION, UNKNOWN_OUTCOME } from '../core/messages/repeatable.ts';
 import type { Connection } from './connection.ts';
 import { SocketConnection, type SocketConnectionOptions } from './socket-connection.ts';
 import { UnixStream } from './unix-stream.ts';
@@ -53,20 +53,24 @@ export class LastingConnection implements Connection {
 
   request: Connection['request'] = async request => {
     let deadline: number | undefined;
+    let mayBeApplied = false;
+    let reply: ClientReply = NOT_CONNECTED;
     do {
       if (this.#socket === undefined) await this.#reconnect(deadline ?? this.#findDeadline());
       if (this.#socket === undefined) break;
       this.#hasSubscription ||= request.kind === 'subscribe';
-      const reply = await this.#socket.request(request);
-      if (typeof reply !== 'string') {
+      const outcome = await this.#socket.request(request);
+      if (typeof outcome !== 'string') {
         this.#losses = 0;
-        return reply;
+        reply = outcome;
+        break;
       }
-      if (reply === 'unanswered' && !isRepeatable(request))
-        return { ...NOT_CONNECTED, message: UNKNOWN_OUTCOME };
+      const repetition = classifyRepetition(request);
+      mayBeApplied ||= outcome === 'unanswered' && repetition !== 'query';
+      if (mayBeApplied && repetition === 'once') return { ...NOT_CONNECTED, message: UNKNOWN_OUTCOME };
       deadline ??= this.#findDeadline();
     } while (this.#losses < MAX_LOSSES && performance.now() < deadline);
-    return NOT_CONNECTED;
+    return mayBeApplied && !reply.ok ? { ...NOT_CONNECTED, message: FAILED_REPETITION } : reply;
   };
 
   onNotification: Connection['onNotification'] = listener => void this.#notificationListeners.push(listener);

@@ -1,5 +1,5 @@
 import type { Refusal } from '../core/messages/client.ts';
-import { UNKNOWN_OUTCOME } from '../core/messages/repeatable.ts';
+import { FAILED_REPETITION, UNKNOWN_OUTCOME } from '../core/messages/repeatable.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 
 const REFUSALS: Readonly<Record<Refusal, readonly [ExitCode, string]>> = {
@@ -30,9 +30,7 @@ export const refusalExitCode = (refusal: Refusal): ExitCode => REFUSALS[refusal]
 export function refusalMessage(refusal: Refusal, message = ''): string {
   const [, text] = REFUSALS[refusal];
   if (message === '' || message === text) return text;
-  return refusal === 'failed'
-    ? message
-    : refusal === 'invalid' || refusal === 'timeout' || message === UNKNOWN_OUTCOME
-      ? `${text} (${message})`
-      : text;
+  if (refusal === 'failed') return message;
+  const isOutcomeUnknown = message === UNKNOWN_OUTCOME || message === FAILED_REPETITION;
+  return refusal === 'invalid' || refusal === 'timeout' || isOutcomeUnknown ? `${text} (${message})` : text;
 }

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { basename } from 'node:path';
+import { describeError } from '../core/base/failure.ts';
 import { Random } from '../core/base/random.ts';
 import { listClusterNodes } from '../core/cib/cluster-nodes.ts';
 import type {
@@ -16,12 +17,13 @@ import { formatIncarnation } from '../core/daemons/incarnations.ts';
 import { stepContainingErrors } from '../core/daemons/supervisor/contain-errors.ts';
 import * as supervisor from '../core/daemons/supervisor/supervisor.ts';
 import { formatPeerMessage, parsePeerMessage } from '../core/messages/peer-codec.ts';
-import { isRepeatable } from '../core/messages/repeatable.ts';
+import { classifyRepetition, type Repetition } from '../core/messages/repeatable.ts';
 import type { NodeName } from '../core/model/names.ts';
 import { waitForDisks } from '../system/blocking-queue.ts';
 import { createClockOffsetMeter, localNow, now } from '../system/clock.ts';
 import { AttributeStore } from './attribute-store.ts';
 import type { Cluster, ClusterLayer } from './cluster-layer.ts';
+import { NewerFormatError } from './disk/cib-folder.ts';
 import { recordInternalErrors } from './error-record.ts';
 import { EventStore } from './event-store.ts';
 import { ExecutorConnection } from './executor/executor-connection.ts';
@@ -56,9 +58,6 @@ export interface PacemakerdOptions {
   /** Ends the process after pending replies are sent. */
   readonly exit: (outcome: ExitOutcome) => void;
 }
-
-import { describeError } from '../core/base/failure.ts';
-import { NewerFormatError } from './disk/cib-folder.ts';
 
 type StoreCib = Extract<SupervisorEffect, { readonly kind: 'store-cib' }>;
 
@@ -266,10 +265,13 @@ export class Pacemakerd {
       );
   }
 
-  #runCommand(command: Command, forbidRepetition: () => void): Promise<CommandResult> | undefined {
+  #runCommand(
+    command: Command,
+    announce: (repetition: Repetition) => void,
+  ): Promise<CommandResult> | undefined {
     const client = this.#clients.connectLocally(command.identity);
     const request: LocalClient['request'] = body => {
-      if (!isRepeatable(body)) forbidRepetition();
+      announce(classifyRepetition(body));
       return client.request(body);
     };
     const result = this.#options.runCommand(command, { ...client, request });

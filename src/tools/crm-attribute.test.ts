@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { REPETITION_VARIABLE } from '../core/messages/repeatable.ts';
 import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-attribute.ts';
+import { executeTool } from './shared/tool.ts';
 
 const CIB = `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="5" num_updates="3" admin_epoch="0">
   <configuration>
@@ -76,4 +78,22 @@ test('the first permanent attribute of a remote node creates its element', async
   const cib = CIB.replace('<resources/>', `<resources>${connection}</resources>`);
   const result = await runToolOnCib(tool, cib, '-N', 'far', '-l', 'forever', '-n', 'rack', '-v', '1');
   assert.match(result.cib, /<node id="far" uname="far" type="remote">/);
+});
+
+test('a missing cluster is no refusal if the first attempt at the command has begun its write', async () => {
+  const run = async (variables: object) => {
+    let error = '';
+    const exit = await executeTool(tool, {
+      args: ['--name', 'batch-limit', '--update', '3'],
+      environment: { PCMK_node_folder: '/nonexistent', ...variables },
+      writeOutput: assert.fail,
+      writeError: text => (error += text),
+    });
+    assert.equal(exit, 'disconnected');
+    return error;
+  };
+  assert.match(await run({}), /Could not connect to the CIB/);
+  const error = await run({ [REPETITION_VARIABLE]: '1' });
+  assert.match(error, /may have been applied/);
+  assert.doesNotMatch(error, /Could not connect/);
 });

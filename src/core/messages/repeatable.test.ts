@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { element } from '../xml/element.ts';
-import { isRepeatable } from './repeatable.ts';
+import { classifyRepetition } from './repeatable.ts';
 
 const pairs = (value: string) =>
   element('meta_attributes', { id: 'm' }, [element('nvpair', { id: 'p', value })]);
@@ -13,17 +13,22 @@ const call = (operation: string, input = pairs('1'), fields = {}) => ({
 });
 const update = (value: string) => ({ kind: 'attribute', operation: 'update', name: 'n', value });
 
-test('queries, and writes that set or delete a named thing, are repeatable', () => {
+const listOthers = (requests, repetition) =>
+  requests.filter(request => classifyRepetition(request) !== repetition);
+
+test('queries have no effect', () => {
   const requests = [
     call('query', undefined, { xpath: '//node' }),
-    call('modify'),
-    call('delete'),
-    update('5'),
+    { kind: 'attribute', operation: 'query', name: 'n' },
     { kind: 'controller', operation: 'who-am-i' },
     { kind: 'fencer', operation: 'history' },
     { kind: 'events', operation: 'query' },
   ];
-  assert.deepEqual(requests.filter(isRepeatable), requests);
+  assert.deepEqual(listOthers(requests, 'query'), []);
+});
+
+test('writes that set or delete a named thing are repeatable', () => {
+  assert.deepEqual(listOthers([call('modify'), call('delete'), update('5')], 'repeatable'), []);
 });
 
 test('requests whose second run has another effect or reply are not repeatable', () => {
@@ -38,5 +43,5 @@ test('requests whose second run has another effect or reply are not repeatable',
     { kind: 'fencer', operation: 'fence' },
     { kind: 'events', operation: 'add-request' },
   ];
-  assert.deepEqual(requests.filter(isRepeatable), []);
+  assert.deepEqual(listOthers(requests, 'once'), []);
 });

@@ -7,6 +7,16 @@ import type { CibRequest, ClientRequest } from './client.ts';
 export const UNKNOWN_OUTCOME =
   'pacemakerd ended during the request, which may have been applied and cannot safely be repeated; check its result';
 
+/** The error if the second attempt at a write fails. Its refusal would hide that the first one may have been applied. */
+export const FAILED_REPETITION =
+  'pacemakerd ended during the request, which may have been applied, and a second attempt has failed; check its result';
+
+/** `packaging/run-in-pacemakerd.c` sets this variable for the second attempt at a command that has begun a write. */
+export const REPETITION_VARIABLE = 'PCMK_repeats_write';
+
+/** What a second request of this kind would do. A `repeatable` write has, when sent twice, the effect and the reply of one. */
+export type Repetition = 'query' | 'repeatable' | 'once';
+
 const CONTROLLER_QUERIES: ReadonlySet<string> = new Set([
   'dc',
   'members',
@@ -19,29 +29,29 @@ const FENCER_QUERIES: ReadonlySet<string> = new Set(['devices', 'query-device', 
 
 const isIncrement = (value: string): boolean => /^[\w.:-]*\+[+=]/.test(value);
 
-/** Whether two of these requests have the effect and the reply of one. */
-export function isRepeatable(request: ClientRequest): boolean {
+export function classifyRepetition(request: ClientRequest): Repetition {
   switch (request.kind) {
     case 'cib':
-      return isRepeatableCall(request);
+      if (request.operation === 'query') return 'query';
+      return isRepeatableWrite(request) ? 'repeatable' : 'once';
     case 'attribute':
-      return !isIncrement(request.value ?? '');
+      if (request.operation === 'query') return 'query';
+      return isIncrement(request.value ?? '') ? 'once' : 'repeatable';
     case 'controller':
-      return CONTROLLER_QUERIES.has(request.operation);
+      return CONTROLLER_QUERIES.has(request.operation) ? 'query' : 'once';
     case 'fencer':
-      return FENCER_QUERIES.has(request.operation);
+      return FENCER_QUERIES.has(request.operation) ? 'query' : 'once';
     case 'events':
-      return request.operation === 'query';
+      return request.operation === 'query' ? 'query' : 'once';
     case 'subscribe':
-      return true;
+      return 'query';
     default:
       return unreachable(request);
   }
 }
 
 /** A second `replace` would undo the changes of other clients after the first, and a second `create` would be refused. */
-function isRepeatableCall({ operation, xpath, input }: CibRequest): boolean {
-  if (operation === 'query') return true;
+function isRepeatableWrite({ operation, xpath, input }: CibRequest): boolean {
   // After the first call, an XPath can select another element, and a version can be too old.
   if (xpath !== undefined || input === undefined || input.name === 'cib') return false;
   if (operation === 'delete') return idOf(input) !== undefined;

@@ -5,13 +5,17 @@
  * then `exit STATUS`. If `pacemakerd` does not run the command, it closes the connection without a reply. It does so for a
  * client whose variable `version` is newer; the command then uses the client socket.
  *
- * `started` precedes the first request that must not be repeated. A command without one adds `repeat 0`. So if `pacemakerd` ends
- * before `exit`, the client runs the command again unless it has got `started` without `repeat`.
+ * If `pacemakerd` ends before `exit`, the empty parts after `started` show how far the command had come:
+ *
+ * - `repeat 0`, or no reply at all: it has only queried. The client runs it again.
+ * - `written 0` precedes the first repeatable write. The client runs it again, but a failure then leaves the outcome unknown.
+ * - `once 0` precedes the first write that must not be repeated. The outcome is unknown, as it is without any of these parts.
  */
 import { isUtf8 } from 'node:buffer';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hasForbiddenCharacter } from '../../core/base/text.ts';
 import { addSudoUser, type ClientIdentity } from '../../core/messages/client.ts';
+import type { Repetition } from '../../core/messages/repeatable.ts';
 import { findVersionProblem } from '../../core/model/formats.ts';
 import { ClientGate } from './client-gate.ts';
 import { authenticate } from './peer-credentials.ts';
@@ -20,6 +24,12 @@ import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
 const MAX_CONNECTIONS = 1000;
 /** The kernel allows 2 MiB of arguments by default. */
 const MAX_REQUEST_BYTES = 4 * 1024 * 1024;
+
+const MARKS: Readonly<Record<Repetition, string>> = {
+  query: 'repeat 0\n',
+  repeatable: 'written 0\n',
+  once: 'once 0\n',
+};
 
 export interface Command {
   readonly name: string;
@@ -42,7 +52,8 @@ export interface CommandResult {
 /** Returns `undefined` for a command that has to run in a process of its own. */
 export type RunCommand = (
   command: Command,
-  forbidRepetition: () => void,
+  /** Called before each request of the command. */
+  announce: (repetition: Repetition) => void,
 ) => Promise<CommandResult> | undefined;
 
 export class CommandListener {
@@ -92,17 +103,17 @@ export class CommandListener {
 
   #handleRequest(socket: Socket, request: Buffer, identity: ClientIdentity): void {
     let result: ReturnType<RunCommand>;
-    let head = 'started\nrepeat 0\n';
-    const forbidRepetition = (): void => {
-      // The buffer of the socket is empty, so the kernel has the line when `write` returns.
-      if (head !== '') socket.write('started\n');
-      head = '';
+    let announced: Repetition = 'query';
+    const announce = (repetition: Repetition): void => {
+      if (repetition === 'query' || repetition === announced || announced === 'once') return;
+      // The buffer of the socket is empty, so the kernel has the lines when `write` returns.
+      socket.write(`${announced === 'query' ? 'started\n' : ''}${MARKS[repetition]}`);
+      announced = repetition;
     };
     try {
       const command = parseCommand(request.toString(), identity);
       // A process of its own refuses the characters that the CIB cannot store.
-      if (isUtf8(request) && !command.args.some(hasForbiddenCharacter))
-        result = this.#run(command, forbidRepetition);
+      if (isUtf8(request) && !command.args.some(hasForbiddenCharacter)) result = this.#run(command, announce);
     } catch {
       // The client runs the command itself, and shows the error.
     }
@@ -112,6 +123,7 @@ export class CommandListener {
     }
     void result.then(({ output, exitStatus }) => {
       const texts = output.map(({ stream, text }) => `${stream} ${Buffer.byteLength(text)}\n${text}`);
+      const head = announced === 'query' ? `started\n${MARKS.query}` : '';
       socket.end(`${head}${texts.join('')}exit ${exitStatus}\n`);
     });
   }

@@ -2,6 +2,8 @@
 
 import { writeSync } from 'node:fs';
 import type { Connection } from '../../client/connection.ts';
+import { refusalMessage } from '../../client/refusal.ts';
+import { FAILED_REPETITION, REPETITION_VARIABLE } from '../../core/messages/repeatable.ts';
 import { type ExitCode, exitMessage, exitNumber } from '../../core/model/exit-code.ts';
 import { formatVersion } from '../../core/model/version.ts';
 import { formatResult } from '../../core/report/result.ts';
@@ -269,15 +271,23 @@ async function performAndReportErrors<Options extends OptionDefinitions>(
   report: Report,
   invocation: Invocation,
 ): Promise<ExitCode> {
+  const isRepetition = invocation.environment[REPETITION_VARIABLE] !== undefined;
   try {
     checkExtraWords(tool.definition, commandLine, { report, invocation });
-    return await tool.perform(commandLine, report, invocation);
+    const exit = await tool.perform(commandLine, report, invocation);
+    return isRepetition && exit !== 'ok' ? reportFailedRepetition(report) : exit;
   } catch (error) {
+    if (isRepetition && error instanceof ToolError) return reportFailedRepetition(report);
     if (error instanceof UsageError) report.error(error.message);
     else if (error instanceof ToolError) report.error(error.message, { bare: error.bare });
     else throw error;
     return error instanceof ToolError ? error.exit : 'usage';
   }
+}
+
+function reportFailedRepetition(report: Report): ExitCode {
+  report.error(`Error performing operation: ${refusalMessage('not-connected', FAILED_REPETITION)}`);
+  return 'disconnected';
 }
 
 /** The main function of the program of a tool. */
