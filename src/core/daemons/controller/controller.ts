@@ -71,8 +71,8 @@ import { handleCancellation, handleResult } from './node/results.ts';
 import { loadSavedHistory, saveHistory } from './node/saved-history.ts';
 import {
   continueShutdown,
-  executorStartDeadline,
   handleShutdownRequest,
+  shutdownDeadlines,
   startShutdown,
 } from './node/shutdown.ts';
 import { handleStorageChange } from './node/storage.ts';
@@ -155,13 +155,12 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
 /** When the controller needs the next `tick`. The last step has handled all deadlines up to its own time. */
 export function deadline(state: State): Instant | undefined {
   if (state.stopped) return undefined;
-  const { local, shutdown, dcDeadline, lastStepAt } = state;
+  const { local, dcDeadline, lastStepAt } = state;
   const deadlines = [
     election.deadline(state.election),
     dcDeadline,
     state.crashLoop?.until,
-    shutdown?.deadline,
-    shutdown === undefined ? undefined : executorStartDeadline(state),
+    ...shutdownDeadlines(state),
     local.orderQueue.period?.returnAt,
     local.executorCheck?.until,
     state.dc === undefined ? undefined : local.lastLoadCheck?.nextAt,

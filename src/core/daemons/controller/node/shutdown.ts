@@ -58,7 +58,11 @@ export function continueShutdown(turn: Turn): void {
 
 /** After a reload, the peers expect the node although its new `pacemakerd` has not joined. They would fence it. */
 const canLeaveUnannounced = (turn: Turn): boolean =>
-  !isAnyResourceActive(turn) && (turn.state.view.peers.size <= 1 || !isExpected(turn));
+  !isAnyResourceActive(turn) && (isOnlyPeer(turn) || !isExpected(turn));
+
+/** False before the first membership, and while the `pacemakerd` of another member may be restarting, too. */
+const isOnlyPeer = ({ state: { view }, env }: Turn): boolean =>
+  view.peers.size === 1 && [...view.graceEnds.values()].every(end => end <= env.now);
 
 const isUnexpectedWithoutExecutor = (turn: Turn): boolean => {
   const { cibAgreed, local } = turn.state;
@@ -75,8 +79,13 @@ function isIdle(turn: Turn): boolean {
   return listing.running.length + listing.recurring.length + listing.begun.length === 0;
 }
 
+export const shutdownDeadlines = (state: ControllerState): readonly Instant[] =>
+  state.shutdown === undefined
+    ? []
+    : [state.shutdown.deadline, executorStartDeadline(state), ...state.view.graceEnds.values()];
+
 /** Until when a starting controller expects to find an executor that has kept running. */
-export const executorStartDeadline = ({ startedAt }: ControllerState): Instant =>
+const executorStartDeadline = ({ startedAt }: ControllerState): Instant =>
   addDuration(startedAt ?? instant(0), EXECUTOR_TIMEOUT);
 
 /** Also true while it is unknown: before the executor has reported, and before a deleted history is probed. */
