@@ -1,6 +1,6 @@
 import { OCF } from '../../model/operation-status.ts';
 import { compareRoles } from '../../model/role.ts';
-import { mayRunServices } from '../../status/connection-state.ts';
+import { findConnectedNode, mayRunServices } from '../../status/connection-state.ts';
 import type { Action } from '../model/action.ts';
 import { findActions } from '../model/action-index.ts';
 import { is, requireAction, setExpectedStatus } from '../model/action-state.ts';
@@ -91,7 +91,10 @@ function scheduleProbe(resource: Resource, node: Node): void {
   else if (resource.role === 'Promoted') setExpectedStatus(probe, OCF.runningPromoted);
   const top = getTopResource(resource);
   const started = top.kind === 'clone' ? top : resource;
-  const isBlocking = !is(probe, ACTION.runnable) && started.activeOn.length === 0;
+  // Only the recorded holder can have the connection of a node that is up, so no other probe has to prove that.
+  const isUnproven =
+    started.activeOn.length === 0 && findConnectedNode(cluster.status, resource.status) === undefined;
+  const isBlocking = isUnproven && !is(probe, ACTION.runnable);
   const flags = ORDER.ordered | (isBlocking ? ORDER.unrunnableFirstBlocks : 0);
   addOrdering(cluster, probe, { resource: started, task: 'start' }, flags, 'probe-before-change');
   for (const reload of findActions(started, 'reload-agent'))

@@ -48,6 +48,7 @@ import {
 } from './evaluated-result.ts';
 import { blocksOnFailure, getFailCount } from './fail-counts.ts';
 import {
+  endsCompletedMigration,
   failedToArrive,
   failedToLeave,
   hasChangedSince,
@@ -271,7 +272,8 @@ function applyPending(result: EvaluatedResult): void {
     resource.role = 'Promoted';
   } else if ((operation === 'stop' || operation === 'demote') && lacksHolder(result)) {
     // No result will follow. Starts wait for the fencing of a lost cluster node, but a remote node need not be fenced.
-    setActive(resource);
+    if (operation === 'stop' && endsCompletedMigration(result)) resource.danglingMigrations.unshift(node);
+    else setActive(resource);
     if (operation === 'demote') resource.role = 'Promoted';
   } else if (operation === 'migrate_to' && node.unclean) {
     applyLostSource(result);

@@ -5,6 +5,7 @@ import { compareAcrossNodes, compareCalls } from '../../operation-history/call-o
 import { findOpenMigration } from '../../operation-history/migration.ts';
 import { findResourceHistory } from '../../operation-history/node-history.ts';
 import { isPending, isProbe, type OperationRecord } from '../../operation-history/operation-record.ts';
+import { parseTransitionKey } from '../../operation-history/transition-key.ts';
 import type { NodeStatus } from '../cluster-status.ts';
 import { findConnectedNode, getConnectionState, mayRunServices } from '../connection-state.ts';
 import type { Draft } from '../draft.ts';
@@ -224,6 +225,22 @@ function sourceMovedOn(result: EvaluatedResult): boolean {
   const { draft, resource } = result;
   const to = findMigrateTo(draft, resource.id, migration);
   return to === undefined || hasChangedSince(draft, resource.id, migration.source, to);
+}
+
+/**
+ * For a pending stop: whether it is the last step of a migration that has arrived, so that this node has no copy. The records of
+ * an earlier transition prove nothing, because the stop has replaced that of any start since.
+ */
+export function endsCompletedMigration({ draft, resource, node, record }: EvaluatedResult): boolean {
+  const stop = parseTransitionKey(record.transitionKey);
+  const hasSucceeded = (step: OperationRecord | undefined): boolean => {
+    const key = step && hasResult(step, OCF.ok) ? parseTransitionKey(step.transitionKey) : undefined;
+    return key !== undefined && key.transition === stop?.transition && key.run === stop.run;
+  };
+  const id = resource.historyId ?? resource.id;
+  const to = recordsOn(draft, id, node.name).find(({ operation }) => operation === 'migrate_to');
+  const migration = { source: node.name, target: to?.migrationTarget ?? '' };
+  return hasSucceeded(to) && hasSucceeded(findMigrateFrom(draft, id, migration));
 }
 
 /** For a pending `migrate_from`. A connection arrives only by the result. */
