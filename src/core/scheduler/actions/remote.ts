@@ -1,4 +1,4 @@
-import { getConnectionState } from '../../status/connection-state.ts';
+import { getConnectionState, hasShutDown } from '../../status/connection-state.ts';
 import type { Action } from '../model/action.ts';
 import { is, isRecurring } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -17,7 +17,8 @@ function getOutlook(node: Node, connection: Resource): Outlook {
   const host = findCurrentNode(connection);
   if (connection.nextRole === 'Stopped' || connection.assignedNode === undefined) {
     if (host?.unclean === true) return 'failed';
-    if (!connection.flags.failed) return 'stopped';
+    // After a clean shutdown nothing runs on the node, and failed starts of its connection do not change that.
+    if (!connection.flags.failed || hasShutDown(node.status)) return 'stopped';
     const isWaitingToReconnect =
       connection.nextRole === 'Stopped' &&
       connection.status.reconnectInterval > 0 &&
