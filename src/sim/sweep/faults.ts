@@ -47,9 +47,9 @@ const MEMBER_FAULTS = {
     judge.evacuate(member.name);
     cluster.setStandby(member.name);
   },
-  shutdown: ({ judge }: Scene, { member, supervisor }: SimNode): void => {
-    judge.evacuate(member.name);
-    if (supervisor?.isStarted) supervisor.handle({ kind: 'shut-down' });
+  shutdown: ({ judge }: Scene, node: SimNode): void => {
+    judge.shutDown(node);
+    if (node.supervisor?.isStarted) node.supervisor.handle({ kind: 'shut-down' });
   },
   power: ({ judge }: Scene, node: SimNode): void => {
     judge.damage(node.member.name);

@@ -6,7 +6,8 @@
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
  *    An action on a remote node is also interrupted if its holder loses the result: Pacemaker's daemon keeps none.
- * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there. If no member is left, all may.
+ * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there. All may by a transition for which
+ *    no member is left. A damaged member counts again when it has rebooted and joined, a stopped one when it has joined.
  * 4. A guest shares the fate of its machine or container, and a container that of its address, which it is colocated with.
  */
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
@@ -18,6 +19,7 @@ import { readCibOfDc } from '../remote/faults.ts';
 import { GUEST_BUNDLE } from '../remote/settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
+import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
 import { MEMBERS } from './cluster.ts';
 
@@ -43,12 +45,18 @@ function changesService(operation: string): boolean {
   return operation !== 'monitor' && operation !== 'meta-data';
 }
 
+const hasJoined = ({ supervisor }: SimNode): boolean =>
+  supervisor?.process.state.controller.join?.phase === 'joined';
+
 export class Judge extends Checker {
   readonly #world: World;
   readonly #migratable: readonly string[];
   readonly #disconnects: string | undefined;
   readonly #damagedHosts = new Set<string>();
   readonly #evacuatedHosts = new Set<string>();
+  /** The members that are damaged or shut down, each with the test whether it has returned. */
+  readonly #absentMembers = new Map<string, () => boolean>();
+  readonly #membersInStandby = new Set<string>();
   readonly #remotesWithLostHolder = new Set<string>();
   readonly #nodesWithoutQuorum = new Set<string>();
   readonly #stoppable: Set<string>;
@@ -57,6 +65,7 @@ export class Judge extends Checker {
   /** The actions that change a service on a remote node, by their transition key. */
   readonly #actions = new Map<string | undefined, Action>();
   #transitions = 0;
+  #hadMemberAtTransition = true;
 
   constructor(world: World, { stops, migratable, disconnects }: Expectations) {
     super();
@@ -71,6 +80,11 @@ export class Judge extends Checker {
   damage(host: string): void {
     this.#damagedHosts.add(host);
     this.loseResults(host);
+    const node = this.#world.findNode(host);
+    if (node !== undefined) {
+      const { boots } = node;
+      this.#absentMembers.set(host, () => node.boots > boots && hasJoined(node));
+    }
     const launcher = this.#world.findRemoteHost(host)?.launcher;
     if (launcher !== undefined) this.#stoppable.add(launcher);
   }
@@ -94,6 +108,14 @@ export class Judge extends Checker {
 
   evacuate(host: string): void {
     this.#evacuatedHosts.add(host);
+    this.#membersInStandby.add(host);
+  }
+
+  shutDown(node: SimNode): void {
+    const { supervisor, member } = node;
+    this.#evacuatedHosts.add(member.name);
+    if (!this.#absentMembers.has(member.name))
+      this.#absentMembers.set(member.name, () => node.supervisor !== supervisor && hasJoined(node));
   }
 
   override membershipReported({ quorate }: EventOf<'membership'>, node: NodeName): void {
@@ -134,6 +156,9 @@ export class Judge extends Checker {
   }
 
   override transitionComputed(): void {
+    for (const [host, hasReturned] of this.#absentMembers)
+      if (hasReturned()) this.#absentMembers.delete(host);
+    this.#hadMemberAtTransition = this.#hasUsableMember;
     this.#transitions += 1;
     if (this.#transitions > MAX_TRANSITIONS)
       this.#world.fail('progress', `over ${MAX_TRANSITIONS} transitions`);
@@ -145,7 +170,11 @@ export class Judge extends Checker {
   }
 
   get #hasMemberLeft(): boolean {
-    return MEMBERS.some(host => !this.#evacuatedHosts.has(host) && !this.#damagedHosts.has(host));
+    return this.#hadMemberAtTransition && this.#hasUsableMember;
+  }
+
+  get #hasUsableMember(): boolean {
+    return MEMBERS.some(host => !this.#membersInStandby.has(host) && !this.#absentMembers.has(host));
   }
 
   #addHost(service: string, host: string): void {

@@ -461,3 +461,53 @@ test('a restarted pacemakerd without peers fences a node that has joined and was
     ['end start web n2', 'fence n2'],
   );
 });
+
+test('a node that is stopped just after a reload of all nodes waits for a DC, and is not fenced', () => {
+  const steps = play(
+    OPERATIONS.migrate,
+    [
+      ['end stop vm n2', 'reload-all'],
+      [6, 'shutdown:n2'],
+    ],
+    ['end stop vm n2', 'end stop vm n2'],
+  );
+  assert.ok(!steps.includes('fence n2'));
+});
+
+test('an arrived machine continues if the result of the stop on its remote source is lost', () => {
+  play(
+    OPERATIONS['migrate-from-remote'],
+    [
+      ['end stop vm r1', 'reload:n2'],
+      [6, 'isolate:n2'],
+    ],
+    ['end migrate_from vm n3', 'end stop vm r1', 'fence n2', 'end probe vm r1'],
+  );
+});
+
+test('the connection of a guest starts again without a probe on a member that is still joining', () => {
+  play(
+    OPERATIONS['lose-container'],
+    [
+      ['begin start store cell-0', 'power:n2'],
+      [20, 'executor:n3'],
+    ],
+    ['fence n2', 'end start cell-1 n3', 'begin probe cell-1 n2'],
+  );
+});
+
+test('a remote node that has shut down is not fenced when its connection fails to start on all members', () => {
+  const stayOff = ({ cluster }: Scene): void => {
+    const host = cluster.findRemoteHost('r1');
+    cluster.after(1000, () => host.powerOff());
+    cluster.after(100_000, () => host.powerOn());
+  };
+  const operation = OPERATIONS['shut-down-remote'];
+  const steps = play(
+    // With that interval, the first failure would expire before the last.
+    { ...operation, configuration: operation.configuration.replace('params reconnect_interval=30s', '') },
+    [['end stop r1 n2', stayOff]],
+    ['end start r1 n2', 'end start r1 n1', 'end start r1 n3', 'end stop r1 n3'],
+  );
+  assert.ok(!steps.includes('fence r1'));
+});

@@ -31,9 +31,10 @@ export interface TrialResult {
 
 type Print = (line: string) => void;
 
+const BUNDLED_SERVICE = 'store';
 const COPY_LIMITS: ReadonlyMap<string, CopyLimit> = new Map([
   ['db', { copies: 4, promoted: 1 }],
-  ['store', { copies: 2, promoted: 1 }],
+  [BUNDLED_SERVICE, { copies: 2, promoted: 1 }],
 ]);
 /** From a request to the executor until its agent runs, also on a remote node. */
 const SPAWN_MS = 15;
@@ -63,8 +64,8 @@ class Trial extends Checker {
   readonly #monitors: MonitorChecker;
   readonly #settled: SettledChecker;
   readonly #print: Print | undefined;
-  /** Such a failure bans its resource until a cleanup. */
-  readonly #nodesWithFailedStart = new Set<string>();
+  /** Such a failure bans the resource from its node until a cleanup. */
+  readonly #failedStarts: { readonly service: string; readonly member: string }[] = [];
   /** Present from the beginning of the operation. */
   #scene: Scene | undefined;
   #lastStepAt = Number.POSITIVE_INFINITY;
@@ -117,10 +118,7 @@ class Trial extends Checker {
   }
 
   #findProblems(): readonly string[] {
-    const { truth, queue, nodesInStandby } = this.#cluster;
-    const hasPlace =
-      nodesInStandby.size < MEMBERS.length - 1 ||
-      MEMBERS.some(name => !nodesInStandby.has(name) && !this.#nodesWithFailedStart.has(name));
+    const { truth, queue } = this.#cluster;
     const replies = this.#settled.queryNodes();
     queue.runFor(100);
     // Neither deleted services, nor the containers and addresses of a bundle, which need not all have a place.
@@ -128,13 +126,26 @@ class Trial extends Checker {
     const isServing = (id: string): boolean =>
       [...truth.activeOn(id).values()].includes(COPY_LIMITS.has(id) ? 'promoted' : 'started');
     return [
-      ...services.filter(id => hasPlace && !isServing(id)).map(id => `${id} is down`),
+      ...services.filter(id => this.#hasPlace(id) && !isServing(id)).map(id => `${id} is down`),
       ...this.#settled.findProblems(
         replies,
-        name => !hasPlace || name === this.#operation.disconnects || name.startsWith('cell-'),
+        name => !this.#hasPlace(name) || name === this.#operation.disconnects || name.startsWith('cell-'),
       ),
       ...this.#monitors.findUnmonitored(new Map(services.map(id => [id, MONITOR_INTERVAL_MS]))),
     ];
+  }
+
+  /** `id`: a service, or a remote node, which needs a member for its connection or machine. */
+  #hasPlace(id: string): boolean {
+    const cluster = this.#cluster;
+    const parts = [id, cluster.findRemoteHost(id)?.launcher];
+    const isNeeded = (service: string): boolean =>
+      parts.includes(service) || (id === BUNDLED_SERVICE && service.startsWith('cell-'));
+    return MEMBERS.some(
+      name =>
+        !cluster.nodesInStandby.has(name) &&
+        !this.#failedStarts.some(({ service, member }) => member === name && isNeeded(service)),
+    );
   }
 
   override executorRequested(index: number, request: ExecutorRequest): void {
@@ -144,7 +155,7 @@ class Trial extends Checker {
 
   override resultReported(node: NodeName, result: ExecutorResult): void {
     const { action } = result;
-    if (action.operation === 'start' && isFailedResult(result)) this.#nodesWithFailedStart.add(node);
+    if (action.operation === 'start' && isFailedResult(result)) this.#addFailedStart(action.resource, node);
     this.#addAction('end', action, node);
   }
 
@@ -155,6 +166,15 @@ class Trial extends Checker {
   override logged(node: NodeName, { level, text }: EffectOf<'log'>): void {
     if (this.#print === undefined || this.#scene === undefined || level === 'debug') return;
     if (node === findDc(this.#cluster)?.member.name) this.#print(`    ${node}: ${text}`);
+  }
+
+  /** The service of a bundle cannot leave its container, and a member has at most one container. */
+  #addFailedStart(resource: string, node: NodeName): void {
+    const cluster = this.#cluster;
+    const service = cluster.serviceOf(resource);
+    const container = service === BUNDLED_SERVICE ? cluster.findRemoteHost(node)?.launcher : undefined;
+    for (const member of container === undefined ? [node] : cluster.truth.activeOn(container).keys())
+      this.#failedStarts.push({ service, member });
   }
 
   #addAction(phase: 'begin' | 'end', action: ExecutorAction, member: NodeName): void {
