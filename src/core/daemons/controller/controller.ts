@@ -304,10 +304,10 @@ function handleCibChange(turn: Turn, { before, after }: Extract<Event, { kind: '
     before === undefined || sectionOf(before, 'crm_config') !== sectionOf(after, 'crm_config');
   const options = haveOptionsChanged ? readOptions(after, ruleTime(turn.env)) : turn.state.options;
   updateState(turn, { cib: after, options });
-  if (haveOptionsChanged || sectionOf(before, 'resources') !== sectionOf(after, 'resources')) {
-    checkWatchdog(turn, after);
-    dropObsoleteParameters(turn);
-  }
+  const haveResourcesChanged =
+    before === undefined || sectionOf(before, 'resources') !== sectionOf(after, 'resources');
+  if (haveOptionsChanged || haveResourcesChanged) checkWatchdog(turn, after);
+  if (haveResourcesChanged) dropObsoleteParameters(turn);
   if (isFirst) announceNode(turn);
   handleRemoteStateChanges(turn, before, after);
   if (turn.state.dcState !== undefined) handleCibChanges(turn, findCibChanges(before, after));
