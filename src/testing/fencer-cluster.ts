@@ -110,11 +110,11 @@ export class FencerCluster {
     for (const node of this.nodes) this.feed(node, { kind: 'cib-changed', after: this.cib });
   }
 
-  join(names: readonly string[]): void {
+  join(names: readonly string[], { quorate = true } = {}): void {
     this.nodes = names.map(nodeName);
     const members = this.nodes.map(name => ({ id: nodeId(name.slice(1)), name }));
     for (const node of this.nodes) {
-      this.feed(node, { kind: 'membership', members, peers: this.nodes, quorate: true, configuredNodes: [] });
+      this.feed(node, { kind: 'membership', members, peers: this.nodes, quorate, configuredNodes: [] });
     }
   }
 

@@ -172,6 +172,9 @@ function continueSelfFencing(
     // A target that is still or again present may have fed its watchdog all the time.
     const reason = `${target} has rejoined the cluster or was not reset by its watchdog`;
     multicastResult(turn, fencing, operation, { refusal: 'failed', reason });
+  } else if (!turn.state.quorate) {
+    const reason = `this partition has lost its quorum, so ${target} may have quorum and continue`;
+    multicastResult(turn, fencing, operation, { refusal: 'failed', reason });
   } else if (!isOver) {
     // An absent target may only be cut off, and runs until its watchdog expires.
     if (isTargetPeer !== selfFencing.isTargetPeer)

@@ -63,6 +63,25 @@ test('the fencing fails if the target rejoins before its watchdog has reset it',
   }
 });
 
+test('a partition without quorum uses no watchdog: the target may have quorum', () => {
+  const cluster = startCluster();
+  cluster.join(['n1'], { quorate: false });
+  cluster.requestFencing('n1', 'n3');
+  cluster.advanceTo(20_000);
+  assert.deepEqual(cluster.takeAnswers(), ['no-device']);
+});
+
+test('the fencing fails if the coordinator is without quorum for a part of the timeout', () => {
+  const cluster = startCluster();
+  cluster.join(['n1', 'n2']);
+  cluster.requestFencing('n1', 'n3');
+  cluster.join(['n1'], { quorate: false });
+  cluster.settle();
+  cluster.join(['n1', 'n2']);
+  cluster.advanceTo(20_000);
+  assert.deepEqual(cluster.takeAnswers(), ['failed']);
+});
+
 test('no watchdog is used without the option, without sbd, or to unfence', () => {
   for (const [settings, action] of [
     [{ timeout: '0' }, 'off'],

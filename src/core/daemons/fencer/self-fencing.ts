@@ -4,6 +4,7 @@
  *
  * 1. The target counts as fenced only if its `pacemakerd`, or the connection of a remote node, is away at the end of `fencing-watchdog-timeout`.
  * 2. If it returns before that time, the fencing fails: perhaps `sbd` found the node healthy again and has not reset it.
+ * 3. The coordinator has quorum all that time. Only then has an absent target lost its quorum, which makes `sbd` reset it.
  */
 
 import { addDuration, milliseconds } from '../../base/time.ts';
@@ -27,6 +28,10 @@ export function startSelfFencing(
   const { now } = turn.env;
   const timeout = readWatchdogFencingTimeout(cib, turn.env);
   if (timeout === 0 || !hasWatchdog(turn, cib, target)) return undefined;
+  if (!turn.state.quorate) {
+    log(turn, 'warning', `the watchdog of ${target} cannot fence it for a partition without quorum`);
+    return undefined;
+  }
   log(turn, 'notice', `waiting ${timeout / 1000} s for ${target} to be reset by its watchdog`);
   const run = runCount + 1;
   const device = WATCHDOG_DEVICE;
