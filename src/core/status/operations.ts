@@ -163,6 +163,9 @@ function setStartDelay(context: OperationContext, meta: Map<string, string>, int
 const isPromotedRole = (role: string | undefined): boolean =>
   equalsIgnoringCase(role, 'Promoted') || equalsIgnoringCase(role, 'Master');
 
+/** After an ignored failure of a demotion, a second instance would be promoted. */
+const isInheritedByDemote = (onFail: string): boolean => !/^(?:demote|ignore|nothing)$/i.test(onFail);
+
 /** Removes invalid values of `on-fail`. Without a value, `demote` has that of the monitor of the promoted role. */
 function correctOnFail(
   resource: OperatedResource,
@@ -180,7 +183,7 @@ function correctOnFail(
       const onFail = attribute(xml, 'on-fail');
       if (onFail === undefined || operationName !== 'monitor') continue;
       if (!isPromotedRole(attribute(xml, 'role'))) continue;
-      if (interval !== 0 && enabled && onFail.toLowerCase() !== 'demote') meta.set('on-fail', onFail);
+      if (interval !== 0 && enabled && isInheritedByDemote(onFail)) meta.set('on-fail', onFail);
     }
     return;
   }
