@@ -22,7 +22,7 @@ export interface InstanceLimits {
   readonly perNode: number;
 }
 
-/** Assigns the instances of a clone or the containers of a bundle. Instances that can stay on their node come first. */
+/** Assigns the instances of a clone or the containers of a bundle. Those that can stay on their node come first, then those that must. */
 export function assignInstances(
   collective: Resource,
   instances: readonly Resource[],
@@ -43,12 +43,22 @@ export function assignInstances(
       assigned += 1;
     }
   }
+  // Even beyond `total`: otherwise another instance would get the node, the place or the promoted role of such an instance.
+  for (const instance of instances) {
+    if (instance.isAssigned || !cannotStop(instance)) continue;
+    if (assignInstance(instance, undefined, perNode) !== undefined) assigned += 1;
+  }
   for (const instance of instances) {
     if (instance.isAssigned) continue;
     if (assigned >= total) addNodeScore(instance, undefined, MINUS_INFINITY, 'all-instances-placed');
     else if (assignInstance(instance, undefined, perNode) !== undefined) assigned += 1;
   }
 }
+
+/** Whether the instance stays active whatever the scheduler decides. A fencing ends it on an unclean node. */
+const cannotStop = (instance: Resource): boolean =>
+  instance.activeOn.some(node => !node.unclean) &&
+  (!instance.flags.managed || hasFlagInTree(instance, 'blocked'));
 
 function countAvailableNodes(collective: Resource): number {
   let available = 0;
