@@ -2,11 +2,10 @@
  * The unfinished procedures of a CIB. A running one keeps a *mark* in the status section, and renews it. There it starts no
  * transition, and outlasts the node of its process. Constraints or properties without a valid mark are what a procedure has left.
  */
+import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/hold-prefixes.ts';
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../xml/element.ts';
 import { sectionOf } from './sections.ts';
 
-export const SWITCHOVER_PREFIX = 'cli-switchover-';
-export const DRAIN_PREFIX = 'cli-drain-';
 /** The set of cluster properties with the progress of a roll. */
 export const ROLL_SET = 'cli-roll';
 export const ROLL_COMMAND = 'crm cluster roll';

@@ -1,5 +1,6 @@
 /** Groups events into incidents. An incident has the faults and requests that disturbed the cluster, and all that followed. */
 import type { Instant } from '../base/time.ts';
+import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/hold-prefixes.ts';
 import { listAbsences, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';
@@ -77,7 +78,7 @@ const isNextStep = ({ holds }: Group, event: ClusterEvent): boolean =>
 function followHolds({ holds }: Group, write: EventOfKind<'configuration'>): void {
   for (const { id, after } of write.differences) {
     if (after === '') holds.delete(id);
-    else if (/^cli-(?:switchover|drain)-/.test(id)) holds.set(id, write);
+    else if (id.startsWith(SWITCHOVER_PREFIX) || id.startsWith(DRAIN_PREFIX)) holds.set(id, write);
   }
 }
 

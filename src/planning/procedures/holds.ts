@@ -1,6 +1,7 @@
 /** The location constraints with which a procedure holds services on nodes. Their ids begin with the prefix of the procedure. */
-import { DRAIN_PREFIX, ROLL_SET, SWITCHOVER_PREFIX } from '../../core/cib/procedure-records.ts';
+import { ROLL_SET } from '../../core/cib/procedure-records.ts';
 import { listEntries, replaceEntries, splitIntoObjects } from '../../core/crm-language/objects.ts';
+import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../../core/model/hold-prefixes.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';

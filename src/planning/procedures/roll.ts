@@ -1,7 +1,8 @@
 /** The decisions of a roll, which drains one node after the other. */
-import { DRAIN_PREFIX } from '../../core/cib/procedure-records.ts';
+
 import { listInactive } from '../../core/health/problems.ts';
 import { listRows } from '../../core/health/rows.ts';
+import { DRAIN_PREFIX } from '../../core/model/hold-prefixes.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { isFailedProbe } from '../../core/report/status/failed-probes.ts';

@@ -2,7 +2,7 @@
 
 import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
-import { SWITCHOVER_PREFIX } from '../../core/cib/procedure-records.ts';
+import { SWITCHOVER_PREFIX } from '../../core/model/hold-prefixes.ts';
 import { hasPart } from '../../core/report/status/resource-properties.ts';
 import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
