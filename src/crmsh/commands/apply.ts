@@ -42,7 +42,7 @@ interface Source {
 }
 
 export async function runApply(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, OPTIONS);
+  const parsed = session.accept(parseOptions(words, OPTIONS));
   if (parsed === undefined) return false;
   const { check = false, plan = false, offline, json, allow = [] } = parsed.values;
   const [file, ...others] = parsed.positionals;

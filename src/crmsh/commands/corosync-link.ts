@@ -95,18 +95,16 @@ restart of the cluster. To avoid it, add a new link and remove the old one.`,
   },
 };
 
-/** Prints the errors. */
 async function readKnetNodes(session: Session) {
-  const document = session.accept(await readCorosyncConfiguration(session));
-  if (document === undefined) return undefined;
+  const document = await readCorosyncConfiguration(session);
+  if (isFailure(document)) return document;
   const transport = findValue(document, 'totem.transport') ?? 'knet';
   if (transport === 'knet') return { document, hosts: await findClusterHosts(session, readNodes(document)) };
-  session.error(`Corosync uses the transport ${transport}; only knet has links`);
-  return undefined;
+  return failWith(`Corosync uses the transport ${transport}; only knet has links`);
 }
 
 async function printLinks(session: Session): Promise<boolean> {
-  const cluster = await readKnetNodes(session);
+  const cluster = session.accept(await readKnetNodes(session));
   if (cluster === undefined) return false;
   const { document, hosts } = cluster;
   for (const link of listLinks(document)) {
@@ -121,7 +119,7 @@ async function printLinks(session: Session): Promise<boolean> {
 }
 
 async function changeLinks(session: Session, plan: (cluster: Cluster) => Outcome): Promise<boolean> {
-  const before = await readKnetNodes(session);
+  const before = session.accept(await readKnetNodes(session));
   if (before === undefined) return false;
   return withConfigurationLock(session, before.hosts, async context => {
     const first = await surveyHosts(session, before.hosts);
@@ -187,7 +185,7 @@ const INSPECT_SCRIPT =
 
 /** Prints the errors. */
 async function inspectCluster(session: Session): Promise<Cluster | undefined> {
-  const cluster = await readKnetNodes(session);
+  const cluster = session.accept(await readKnetNodes(session));
   if (cluster === undefined) return undefined;
   const results = await runOnHosts(session, cluster.hosts, { script: INSPECT_SCRIPT, timeoutSeconds: 30 });
   if (!reportFailures(session, cluster.hosts, results, 'read its addresses and links')) return undefined;

@@ -250,7 +250,7 @@ async function removeNodeEntry(session: Session, words: readonly string[]): Prom
 
 async function pushConfiguration(session: Session, names: readonly string[]): Promise<boolean> {
   const document = session.accept(await readCorosyncConfiguration(session));
-  const hosts = document && (await selectHosts(session, names, { excludesLocal: true }));
+  const hosts = document && session.accept(await selectHosts(session, names, { excludesLocal: true }));
   if (document === undefined || hosts === undefined) return false;
   if (!(await checkCorosyncConfiguration(session, hosts, formatDocument(document)))) return false;
   return copyFile(session, [getCorosyncPath(session), ...names]);

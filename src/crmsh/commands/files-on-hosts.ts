@@ -9,7 +9,7 @@ import type { Session } from '../shell/session.ts';
 export async function printResultsOfHosts(session: Session, words: readonly string[]): Promise<boolean> {
   const [script, ...names] = words;
   if (script === undefined) return session.error('usage: run COMMAND [NODE …]');
-  const hosts = await selectHosts(session, names);
+  const hosts = session.accept(await selectHosts(session, names));
   if (hosts === undefined) return false;
   const results = await runOnHosts(session, hosts, { script, timeoutSeconds: 3600 });
   for (const [index, { status, output, errors }] of results.entries()) {
@@ -24,7 +24,7 @@ export async function printResultsOfHosts(session: Session, words: readonly stri
 export async function copyFile(session: Session, words: readonly string[]): Promise<boolean> {
   const [path, ...names] = words;
   if (path === undefined) return session.error('usage: copy FILE [NODE …]');
-  const hosts = await selectHosts(session, names, { excludesLocal: true });
+  const hosts = session.accept(await selectHosts(session, names, { excludesLocal: true }));
   if (hosts === undefined) return false;
   const { runCommand } = session.io;
   const source = await runCommand({
@@ -46,7 +46,7 @@ export async function compareFile(session: Session, words: readonly string[]): P
   const printsChecksum = words.includes('--checksum');
   const [path, ...names] = words.filter(word => word !== '--checksum');
   if (path === undefined) return session.error('usage: diff FILE [--checksum] [NODE …]');
-  const hosts = await selectHosts(session, names, { excludesLocal: !printsChecksum });
+  const hosts = session.accept(await selectHosts(session, names, { excludesLocal: !printsChecksum }));
   if (hosts === undefined) return false;
   const { runCommand } = session.io;
   if (printsChecksum) {

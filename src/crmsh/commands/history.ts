@@ -1,3 +1,4 @@
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { instant } from '../../core/base/time.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
@@ -147,15 +148,14 @@ function printAgentMessages(session: Session, history: History, resources: reado
 // Scheduler inputs
 
 /** Finds an input by its number, its name or its position from the end (-1: the last one). Default: the last one. */
-function findInput(session: Session, { inputs }: History, word = '-1'): SchedulerInput | undefined {
+function findInput({ inputs }: History, word = '-1'): SchedulerInput | Failure {
   const input = /^(?:0|-\d+)$/.test(word)
     ? inputs.at(word === '0' ? -1 : Number(word))
     : inputs.findLast(
         ({ name }) =>
           name.replace(/\.\w+$/, '').endsWith(`-${word}`) || name === word || name.endsWith(`/${word}`),
       );
-  if (input === undefined) session.error(`no scheduler input ${word}; "history peinputs" lists them`);
-  return input;
+  return input ?? failWith(`no scheduler input ${word}; "history peinputs" lists them`);
 }
 
 async function readInput(
@@ -164,7 +164,7 @@ async function readInput(
   word: string | undefined,
 ): Promise<XmlElement | undefined> {
   if (word === 'live') return session.queryCib();
-  const input = findInput(session, history, word);
+  const input = session.accept(findInput(history, word));
   try {
     return input && readCibFile(input.path);
   } catch (error) {
@@ -176,7 +176,7 @@ async function readInput(
 
 async function printStatus(session: Session, history: History, word: string | undefined): Promise<boolean> {
   if (word === 'live') return runTool(session, 'crm_simulate', ['--live-check']);
-  const input = findInput(session, history, word);
+  const input = session.accept(findInput(history, word));
   return input !== undefined && runTool(session, 'crm_simulate', ['--xml-file', input.path]);
 }
 
@@ -222,7 +222,7 @@ async function printTransition(
   const [word, ...others] = words.filter(word => !options.includes(word));
   if (others.length > 0 || operands.at(-1) === 'why')
     return session.error(`usage: transition ${TRANSITION_USAGE}`);
-  const input = findInput(session, history, word);
+  const input = session.accept(findInput(history, word));
   if (input === undefined) return false;
   const args = options.flatMap(option => lookUp(TRANSITION_OPTIONS, option) ?? []);
   const mode = why < 0 ? '--simulate' : `--why=${operands[why + 1]}`;
@@ -235,13 +235,11 @@ const TRANSITION_USAGE = '[INPUT] [why RSC] [scores] [utilization] [actions] [sh
 
 // Settings
 
-function readPeriod(session: Session, words: readonly string[]): Period | undefined {
+function readPeriod(words: readonly string[]): Period | Failure {
   const now = instant(Date.now());
   const [from, to] = words.map(word => parseReportTime(word, now));
-  if (words.length > 2 || from === undefined || (words.length === 2 && to === undefined)) {
-    session.error('usage: limit FROM [TO], with times such as "2026-12-17 13:05" or 13:05');
-    return undefined;
-  }
+  if (words.length > 2 || from === undefined || (words.length === 2 && to === undefined))
+    return failWith('usage: limit FROM [TO], with times such as "2026-12-17 13:05" or 13:05');
   if (to === undefined) return { from };
   // A time without a date is the last such time. For an end that is still ahead, that is yesterday's.
   const end =
@@ -249,8 +247,7 @@ function readPeriod(session: Session, words: readonly string[]): Period | undefi
       ? instant(new Date(to).setDate(new Date(to).getDate() + 1))
       : to;
   if (end >= from) return { from, to: end };
-  session.error(`the period ends before it begins: ${formatLocalTime(from)} - ${formatLocalTime(end)}`);
-  return undefined;
+  return failWith(`the period ends before it begins: ${formatLocalTime(from)} - ${formatLocalTime(end)}`);
 }
 
 /** Discards the history, so that the next command reads it again. */
@@ -267,7 +264,7 @@ const SETTINGS: Level['commands'] = {
     aliases: ['timeframe'],
     run: (session, { words: [, ...words] }) => {
       if (words.length === 0) return changeState(session, { period: undefined });
-      const period = readPeriod(session, words);
+      const period = session.accept(readPeriod(words));
       return period !== undefined && changeState(session, { period });
     },
   },
@@ -404,10 +401,11 @@ export const HISTORY_LEVEL: Level = {
         help: INPUT_HELP,
       },
       async (session, history, words) => {
-        const input = findInput(
-          session,
-          history,
-          words.find(word => word !== 'dot'),
+        const input = session.accept(
+          findInput(
+            history,
+            words.find(word => word !== 'dot'),
+          ),
         );
         if (input === undefined) return false;
         return runTool(session, 'crm_simulate', ['--quiet', '--xml-file', input.path, '--save-dotfile', '-']);

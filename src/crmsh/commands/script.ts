@@ -1,3 +1,4 @@
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import type { Level } from '../shell/command.ts';
@@ -7,26 +8,16 @@ import { loadStatements } from './configure/load.ts';
 
 const RUN_USAGE = 'SCRIPT [PARAMETER=VALUE …]';
 
-/** Fills the template with the values on the command line. Prints errors. */
-export function createStatements(
-  session: Session,
-  [name = '', ...words]: readonly string[],
-): string | undefined {
+/** Fills the template with the values on the command line. */
+export function createStatements([name = '', ...words]: readonly string[]): string | Failure {
   const template = lookUp(TEMPLATES, name);
-  if (template === undefined) {
-    session.error(`unknown script "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`);
-    return undefined;
-  }
+  if (template === undefined)
+    return failWith(`unknown script "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`);
   const pairs = words.map(word => /^([\w-]+)=(.*)$/s.exec(word));
-  if (pairs.includes(null)) {
-    session.error(`usage: ${RUN_USAGE}`);
-    return undefined;
-  }
+  if (pairs.includes(null)) return failWith(`usage: ${RUN_USAGE}`);
   const values = Object.fromEntries(pairs.map(pair => [pair?.[1], pair?.[2]]));
   const filled = fillTemplate(name, template, values);
-  if (filled.ok) return filled.text;
-  session.error(filled.message);
-  return undefined;
+  return filled.ok ? filled.text : filled;
 }
 
 function listScripts(session: Session, isBare: boolean): boolean {
@@ -83,7 +74,7 @@ export const SCRIPT_LEVEL: Level = {
       summary: 'show the configuration that a script would create',
       hasPlan: true,
       run: (session, { words: [, ...words] }) => {
-        const text = createStatements(session, words);
+        const text = session.accept(createStatements(words));
         if (text !== undefined) session.write(text);
         return text !== undefined;
       },
@@ -94,7 +85,7 @@ export const SCRIPT_LEVEL: Level = {
       summary: 'configure a service',
       hasPlan: true,
       run: async (session, { words: [, ...words] }) => {
-        const text = createStatements(session, words);
+        const text = session.accept(createStatements(words));
         if (text === undefined) return false;
         const problems = await loadStatements(session, text);
         const ok = problems !== undefined && reportProblems(session, problems);

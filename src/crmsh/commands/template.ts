@@ -1,5 +1,7 @@
 /** The level `configure template`. A CONFIG is a form in the user's home folder. */
+
 import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { createForm, fillForm } from '../../core/crm-language/recipes/form.ts';
 import { TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import { NAME_VALUE } from '../../core/crm-language/words.ts';
@@ -37,12 +39,11 @@ function saveNewForm(session: Session, words: readonly string[]): boolean {
   return true;
 }
 
-/** Returns the crm syntax for a form. Prints an error if the form is incomplete. */
-function readStatements(session: Session, name: string): string | undefined {
+/** Returns the crm syntax for a form. Fails if the form is incomplete. */
+function readStatements(session: Session, name: string): string | Failure {
   const filled = fillForm(readUserFile(getPath(session, name)) ?? '');
   if (filled.ok) return filled.text;
-  session.error(`${name}: ${filled.message}; "edit ${name}" changes the values`);
-  return undefined;
+  return failWith(`${name}: ${filled.message}; "edit ${name}" changes the values`);
 }
 
 /** Creates a command for an existing form. */
@@ -96,7 +97,7 @@ export const TEMPLATE_LEVEL: Level = {
     show: createCommand(
       { usage: '[CONFIG]', summary: 'show a configuration in crm syntax', hasPlan: true },
       (session, name) => {
-        const text = readStatements(session, name);
+        const text = session.accept(readStatements(session, name));
         session.write(text ?? '');
         return text !== undefined;
       },
@@ -109,7 +110,7 @@ export const TEMPLATE_LEVEL: Level = {
         help: 'The default is "update". "replace" deletes all other objects except the nodes.',
       },
       async (session, name, words) => {
-        const text = readStatements(session, name);
+        const text = session.accept(readStatements(session, name));
         if (text === undefined) return false;
         const problems = await loadStatements(
           session,

@@ -1,6 +1,6 @@
 /** The hosts of the cluster, as corosync.conf of this host lists them. Their daemons need not run. */
 
-import { type Failure, failWith } from '../../core/base/failure.ts';
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import { listClusterNodes, type NodeEntry } from '../../core/cib/cluster-nodes.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { type CorosyncNode, isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
@@ -91,24 +91,21 @@ export const findNodePosition = (
   nodes.findIndex((node, index) => isNodeCalled(node, word) || isSameNodeName(hosts[index]?.name, word));
 
 /**
- * Returns the hosts with these names. Without names, all hosts, or all others with `excludesLocal`. Prints an error if
+ * Returns the hosts with these names. Without names, all hosts, or all others with `excludesLocal`. Fails if
  * the cluster has no node with one of the names.
  */
 export async function selectHosts(
   session: Session,
   names: readonly string[],
   { excludesLocal = false }: { readonly excludesLocal?: boolean } = {},
-): Promise<readonly ClusterHost[] | undefined> {
-  const document = session.accept(await readCorosyncConfiguration(session));
-  if (document === undefined) return undefined;
+): Promise<readonly ClusterHost[] | Failure> {
+  const document = await readCorosyncConfiguration(session);
+  if (isFailure(document)) return document;
   const nodes = readNodes(document);
   const hosts = await findClusterHosts(session, nodes);
   const positions = names.map(name => findNodePosition(nodes, hosts, name));
   const unknownName = names[positions.indexOf(-1)];
-  if (unknownName !== undefined) {
-    session.error(`no node "${unknownName}" in ${getCorosyncPath(session)}`);
-    return undefined;
-  }
+  if (unknownName !== undefined) return failWith(`no node "${unknownName}" in ${getCorosyncPath(session)}`);
   if (names.length > 0) return hosts.filter((_, index) => positions.includes(index));
   return excludesLocal ? hosts.filter(({ host }) => host !== undefined) : hosts;
 }

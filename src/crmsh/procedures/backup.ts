@@ -23,11 +23,11 @@ import { PLAN_OPTION, reportResult, requireLiveCluster, withClient } from './cli
 import { isSecretFile, nameSecrets, readFiles } from './host-files.ts';
 
 export async function saveBackup(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, PLAN_OPTION);
+  const parsed = session.accept(parseOptions(words, PLAN_OPTION));
   if (parsed === undefined) return false;
   const [path, ...others] = parsed.positionals;
   if (path === undefined || others.length > 0) return session.error('usage: backup FILE');
-  const hosts = requireLiveCluster(session) && (await selectHosts(session, []));
+  const hosts = requireLiveCluster(session) && session.accept(await selectHosts(session, []));
   if (!hosts) return false;
   return withClient(session, async client => {
     const input = await client.readInput();

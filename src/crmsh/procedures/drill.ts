@@ -50,7 +50,7 @@ interface Options {
 type Target = Omit<DrillRequest, 'mayStop'>;
 
 export async function runDrill(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, OPTIONS);
+  const parsed = session.accept(parseOptions(words, OPTIONS));
   if (parsed === undefined) return false;
   const target = readTarget(parsed.positionals);
   return target === undefined
@@ -69,7 +69,7 @@ function readTarget([kind, first, second, ...others]: readonly string[]): Target
 
 /** As in crmsh, all faults but the fencing hit this host. */
 export async function runCrashTest(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, CRASH_TEST_OPTIONS);
+  const parsed = session.accept(parseOptions(words, CRASH_TEST_OPTIONS));
   if (parsed === undefined) return false;
   const { values, positionals } = parsed;
   const daemons = DAEMONS.filter(name => values[`kill-${name}`]);

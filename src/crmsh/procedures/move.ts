@@ -17,7 +17,7 @@ import {
 import { queryVotes } from './votes.ts';
 
 export async function switchOver(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, WAIT_OPTIONS);
+  const parsed = session.accept(parseOptions(words, WAIT_OPTIONS));
   if (parsed === undefined) return false;
   const [resource, node, ...others] = parsed.positionals;
   if (resource === undefined || others.length > 0) return session.error('usage: switchover RSC [NODE]');
@@ -25,7 +25,7 @@ export async function switchOver(session: Session, words: readonly string[]): Pr
 }
 
 export async function drainNode(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, { ...WAIT_OPTIONS, ...MAY_STOP_OPTION });
+  const parsed = session.accept(parseOptions(words, { ...WAIT_OPTIONS, ...MAY_STOP_OPTION }));
   if (parsed === undefined) return false;
   const [node, ...others] = parsed.positionals;
   if (node === undefined || others.length > 0) return session.error('usage: drain NODE');

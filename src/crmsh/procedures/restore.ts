@@ -55,7 +55,9 @@ interface Restore {
 }
 
 export async function restoreBackup(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, { ...WAIT_OPTIONS, yes: { type: 'boolean', short: 'y' } });
+  const parsed = session.accept(
+    parseOptions(words, { ...WAIT_OPTIONS, yes: { type: 'boolean', short: 'y' } }),
+  );
   if (parsed === undefined) return false;
   const [path, ...others] = parsed.positionals;
   if (path === undefined || others.length > 0) return session.error('usage: restore FILE');
@@ -140,7 +142,7 @@ async function restoreRunningCluster(restore: Restore): Promise<boolean> {
     ...(await session.validate(cib)),
   ];
   if (problems.length > 0) return reportResult(session, { outcome: 'refused', lines: problems });
-  const hosts = await selectHosts(session, []);
+  const hosts = session.accept(await selectHosts(session, []));
   const comparisons = hosts && session.accept(await compareFiles(restore, hosts));
   if (comparisons === undefined) return false;
   printPlan(session, plan);

@@ -61,7 +61,7 @@ const EXIT_STATUS_LEFT = 3;
 const FOLLOW_INTERVAL_MS = 2000;
 
 export async function rollCluster(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, OPTIONS);
+  const parsed = session.accept(parseOptions(words, OPTIONS));
   if (parsed === undefined) return false;
   const { values, positionals } = parsed;
   const [command] = positionals;
@@ -69,7 +69,8 @@ export async function rollCluster(session: Session, words: readonly string[]): P
   const isValid = values.wait || values.abort ? words.length === 1 : command !== undefined || values.reboot;
   if (!isValid) return session.error('usage: roll [COMMAND] [--reboot] | --wait | --abort');
   const timeoutMs = session.accept(parseTimeout(values.timeout));
-  const all = timeoutMs !== undefined && requireLiveCluster(session) && (await selectHosts(session, []));
+  const all =
+    timeoutMs !== undefined && requireLiveCluster(session) && session.accept(await selectHosts(session, []));
   if (timeoutMs === undefined || !all) return false;
   const options = { command, reboots: values.reboot === true, mayStop: values['may-stop'] ?? [], timeoutMs };
   return withClient(session, async client => {

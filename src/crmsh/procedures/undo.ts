@@ -39,7 +39,7 @@ function formatChange({ id, time, user, client, node, subjects, summaries }: Rec
 }
 
 export async function printChanges(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, { ...PLAN_OPTION, all: { type: 'boolean' } });
+  const parsed = session.accept(parseOptions(words, { ...PLAN_OPTION, all: { type: 'boolean' } }));
   if (parsed === undefined) return false;
   const [count = DEFAULT_COUNT, ...others] = parsed.positionals;
   if (!/^[1-9]\d*$/.test(count) || others.length > 0) return session.error('usage: changes [COUNT] [--all]');
@@ -52,7 +52,7 @@ export async function printChanges(session: Session, words: readonly string[]): 
 }
 
 export async function undoChange(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, { ...PLAN_OPTION, token: { type: 'string' } });
+  const parsed = session.accept(parseOptions(words, { ...PLAN_OPTION, token: { type: 'string' } }));
   if (parsed === undefined) return false;
   const [id, ...others] = parsed.positionals;
   if (others.length > 0) return session.error('usage: undo [CHANGE]');

@@ -6,7 +6,7 @@ import { listDiskDevices, readSbdCluster } from './cluster.ts';
 import { getWatchdog, inspectSbdHosts, readDiskHeader, type SbdHost } from './hosts.ts';
 
 export async function printSbdStatus(session: Session): Promise<boolean> {
-  const all = await selectHosts(session, []);
+  const all = session.accept(await selectHosts(session, []));
   if (all === undefined) return false;
   const hosts = await inspectSbdHosts(session, all);
   const active = hosts.find(({ isActive }) => isActive);

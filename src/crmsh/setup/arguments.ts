@@ -48,17 +48,12 @@ const REMOVE_OPTIONS = {
   qdevice: { type: 'boolean' },
 } as const satisfies ParseArgsOptionsConfig;
 
-/** Parses the words of a command. Prints the error for an unknown option. */
-export function parseOptions<T extends ParseArgsOptionsConfig>(
-  session: Session,
-  words: readonly string[],
-  options: T,
-) {
+/** Parses the words of a command. Fails for an unknown option. */
+export function parseOptions<T extends ParseArgsOptionsConfig>(words: readonly string[], options: T) {
   try {
     return parseArgs({ args: [...words], options, allowPositionals: true });
   } catch (error) {
-    session.error(describeError(error));
-    return undefined;
+    return failWith(describeError(error));
   }
 }
 
@@ -85,13 +80,15 @@ function parseSetup<T extends typeof FORCE & ParseArgsOptionsConfig>(
 ) {
   const empty = words.findIndex(word => /^(?:--[\w-]+=)?\s*$/.test(word));
   if (empty >= 0)
-    session.error(`${words[empty]?.trim() || words[empty - 1] || 'the command'} has an empty value`);
-  const parsed = empty < 0 ? parseOptions(session, words, options) : undefined;
-  return parsed && { ...parsed, isForced: session.options.force || 'force' in parsed.values };
+    return failWith(`${words[empty]?.trim() || words[empty - 1] || 'the command'} has an empty value`);
+  const parsed = parseOptions(words, options);
+  return isFailure(parsed)
+    ? parsed
+    : { ...parsed, isForced: session.options.force || 'force' in parsed.values };
 }
 
 export async function runInit(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseSetup(session, words, INIT_OPTIONS);
+  const parsed = session.accept(parseSetup(session, words, INIT_OPTIONS));
   if (parsed === undefined) return false;
   const { values, positionals, isForced } = parsed;
   const [stage] = positionals;
@@ -172,7 +169,7 @@ function readQuorumDevice(
 }
 
 export async function runJoin(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseSetup(session, words, JOIN_OPTIONS);
+  const parsed = session.accept(parseSetup(session, words, JOIN_OPTIONS));
   if (parsed === undefined) return false;
   const { values, positionals, isForced } = parsed;
   const member = values['cluster-node'] ?? positionals[0];
@@ -189,7 +186,7 @@ export async function runJoin(session: Session, words: readonly string[]): Promi
 }
 
 export async function runRemove(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseSetup(session, words, REMOVE_OPTIONS);
+  const parsed = session.accept(parseSetup(session, words, REMOVE_OPTIONS));
   if (parsed === undefined) return false;
   const { values, positionals, isForced } = parsed;
   const names = [...(values['cluster-node'] ?? []), ...positionals];
@@ -211,7 +208,7 @@ const REMOTE_OPTIONS = {
 } as const satisfies ParseArgsOptionsConfig;
 
 export async function runAddRemote(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, REMOTE_OPTIONS);
+  const parsed = session.accept(parseOptions(words, REMOTE_OPTIONS));
   if (parsed === undefined) return false;
   const { values, positionals } = parsed;
   const [host] = positionals;
@@ -224,7 +221,7 @@ export async function runAddRemote(session: Session, words: readonly string[]): 
 }
 
 export async function runRemoveRemote(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, YES);
+  const parsed = session.accept(parseOptions(words, YES));
   if (parsed === undefined) return false;
   const [name, extra] = parsed.positionals;
   if (name === undefined || extra !== undefined) return session.error('usage: remove-remote NODE');
@@ -233,7 +230,7 @@ export async function runRemoveRemote(session: Session, words: readonly string[]
 }
 
 export async function runAdopt(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, YES);
+  const parsed = session.accept(parseOptions(words, YES));
   if (parsed === undefined) return false;
   const { values, positionals } = parsed;
   if (positionals.length === 0) return session.error('usage: adopt PACKAGE …');

@@ -48,7 +48,7 @@ export interface AddOptions {
 
 export async function addRemoteHost(session: Session, options: AddOptions): Promise<boolean> {
   const cib = await session.queryCib();
-  const members = cib && (await selectHosts(session, []));
+  const members = cib && session.accept(await selectHosts(session, []));
   if (cib === undefined || members === undefined || !(await ensureAccess(session, options.host)))
     return false;
   const inspected = session.accept(await inspectHost(session, cib, options));

@@ -59,8 +59,8 @@ export async function controlServices(
   words: readonly string[],
 ): Promise<boolean> {
   const names = words.filter(word => word !== '--all');
-  const all = await selectHosts(session, []);
-  const named = all && names.length > 0 ? await selectHosts(session, names) : all;
+  const all = session.accept(await selectHosts(session, []));
+  const named = all && names.length > 0 ? session.accept(await selectHosts(session, names)) : all;
   if (all === undefined || named === undefined) return false;
   const selected = words.length === 0 ? all.filter(({ host }) => host === undefined) : named;
   if (selected.length === 0)

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatInputProblem } from '../../../core/base/encoding.ts';
+import { type Failure, failWith } from '../../../core/base/failure.ts';
 import { Draft } from '../../../core/crm-language/draft.ts';
 import { applyStatements, type LoadMethod } from '../../../core/crm-language/edit/apply-statements.ts';
 import { removeObjects } from '../../../core/crm-language/edit/remove-objects.ts';
@@ -71,7 +72,7 @@ async function loadSource(session: Session, words: readonly string[]): Promise<b
   }
   const draft = await openDraft(session);
   const name = source === '-' ? 'standard input' : source;
-  const text = draft && requireText(session, name, await readSource(session, source));
+  const text = draft && session.accept(requireText(name, await readSource(session, source)));
   if (draft === undefined || text === undefined) return false;
   // A failed export leaves an empty file.
   const deletesAll = text.trim() === '' && (method === 'replace' || method === 'push');
@@ -101,11 +102,9 @@ export async function readSource(session: Session, source: string): Promise<Inpu
   }
 }
 
-/** Prints the error if the text could not be read. */
-function requireText(session: Session, name: string, input: InputText): string | undefined {
+function requireText(name: string, input: InputText): string | Failure {
   if (input.ok) return input.text;
-  session.error(formatInputProblem(name, input));
-  return undefined;
+  return failWith(formatInputProblem(name, input));
 }
 
 async function loadText(
@@ -202,7 +201,7 @@ function runFilter(session: Session, program: string, text: string): Promise<str
     });
     child.on('close', status => {
       if (status !== 0) session.error(`${program}: exit status ${status}; nothing was changed`);
-      resolve(status === 0 ? output.then(input => requireText(session, program, input)) : undefined);
+      resolve(status === 0 ? output.then(input => session.accept(requireText(program, input))) : undefined);
     });
   });
 }
@@ -211,6 +210,8 @@ async function runEditor(session: Session, text: string): Promise<string | undef
   return withTemporaryFolder(async folder => {
     const file = join(folder, 'configuration.crm');
     writeFileSync(file, text);
-    return editFile(session, file) ? requireText(session, 'edited text', readInputFile(file)) : undefined;
+    return editFile(session, file)
+      ? session.accept(requireText('edited text', readInputFile(file)))
+      : undefined;
   });
 }

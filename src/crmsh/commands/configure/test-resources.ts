@@ -38,7 +38,7 @@ export async function testResources(session: Session, words: readonly string[]):
   const cib = (await openDraft(session))?.cib;
   if (cib === undefined) return false;
   const isLocal = session.environment.CIB_file || session.environment[NODE_FOLDER_VARIABLE];
-  const hosts = isLocal ? [THIS_HOST] : await selectHosts(session, []);
+  const hosts = isLocal ? [THIS_HOST] : session.accept(await selectHosts(session, []));
   if (hosts === undefined) return false;
   const namedHosts = hosts.filter(({ name }) => words.includes(name));
   const ids = words.filter(word => !hosts.some(({ name }) => name === word));
