@@ -127,6 +127,8 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/scheduler',
     'core/injection',
     'core/report',
+    // Only the pure rule by which the CIB manager refuses the end of the maintenance mode.
+    'core/daemons/cib-manager',
   ],
   'core/crm-language': ['core/base', 'core/xml', 'core/model', 'core/cib'],
   'core/api': ['core/crm-language'],

@@ -1,5 +1,6 @@
 /** Finds the change for "To change this". Each candidate is rehearsed until the cluster has nothing more to do. */
 
+import { explainUnsafeMaintenanceEnd } from '../daemons/cib-manager/writes/maintenance.ts';
 import { findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
 import type { Edit } from '../scheduler/explain/edit.ts';
 import { collectChanges, type Explanation } from '../scheduler/explain/explain.ts';
@@ -19,6 +20,7 @@ import { findBoothCommand } from '../status/booth.ts';
 import { editOnPaper } from './paper-edit.ts';
 import { type Candidate, listCandidates, listConfirmations } from './remedy-candidates.ts';
 import { type SettledCluster, settle } from './settle.ts';
+import { listUndecidedPrimaries } from './undecided-primaries.ts';
 
 /** A run of the scheduler takes a time in proportion to the primitives times the nodes. This is the sum for a whole search. */
 const MAX_WORK = 150_000;
@@ -47,6 +49,7 @@ export class RemedySearch {
     const before = this.#rehearse([], explanation).outcome;
     let remedy: Remedy | undefined;
     for (const changes of listCandidates(cluster, explanation, isAllowed)) {
+      if (this.#isRefused(changes)) continue;
       if (this.#runsLeft <= 0 && !this.#rehearsals.has(JSON.stringify(changes)))
         return { remedies: [], protections: [], isCutShort: true };
       const tried = this.#rehearse(changes, explanation);
@@ -59,6 +62,15 @@ export class RemedySearch {
     const isSought = remedies.length === 0 && explanation.goal !== 'different-plan';
     const risks = isSought ? listRisks(cluster, collectChanges(explanation.reasons)) : [];
     return { remedies, protections: risks.filter(isRemovalOfProtection), isCutShort: false };
+  }
+
+  /** The CIB manager keeps the maintenance mode while a service may still run on a node that was stopped in it. */
+  #isRefused(changes: Candidate): boolean {
+    if (!changes.some(({ kind }) => kind === 'set-option')) return false;
+    const { cib: before, now } = this.#input;
+    return (
+      explainUnsafeMaintenanceEnd({ before, after: changes.reduce(editOnPaper, before), now }) !== undefined
+    );
   }
 
   /** The CIB does not show whether a fence device works, or whether a lost node can return. So this remedy stands beside another. */
@@ -87,7 +99,7 @@ export class RemedySearch {
     const risks = listRisks(this.#present.cluster, changes);
     return {
       changes: changes.map(edit => addBoothCommand(this.#present, edit)),
-      outcome: readOutcome(settled, explanation),
+      outcome: readOutcome(settled, changes, explanation),
       risks,
     };
   }
@@ -102,7 +114,11 @@ function addBoothCommand({ status }: Schedule, edit: Edit): Edit {
 const listRisks = (cluster: Cluster, changes: Candidate) =>
   changes.flatMap(change => findDataRisk(cluster, change) ?? []);
 
-function readOutcome(settled: SettledCluster, { subject, node, decision }: Explanation): Outcome {
+function readOutcome(
+  settled: SettledCluster,
+  changes: Candidate,
+  { subject, node, decision }: Explanation,
+): Outcome {
   const [{ cluster }] = settled.transitions;
   if (decision.kind === 'resource') {
     const last = settled.scheduleEnd().cluster;
@@ -112,6 +128,7 @@ function readOutcome(settled: SettledCluster, { subject, node, decision }: Expla
       placements: getPlacements(last, subject).filter(placement => isReached(last, placement)),
       isBlocked: findResource(last, subject)?.flags.blocked === true,
       fencedNodes: listFencedNodes(cluster, subject),
+      undecidedPrimaries: listUndecidedPrimaries(settled, changes, subject),
     };
   }
   const isPlanned = getPlannedActions(cluster).some(

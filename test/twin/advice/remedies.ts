@@ -22,7 +22,7 @@ export interface Trial {
   readonly remedy: Remedy;
 }
 
-/** Each trial repeats the steps before it. So `changes` tries one remedy for each kind of change and of resource. */
+/** Each trial repeats the steps before it. So `changes` tries one remedy of a scenario for each kind of change and of resource. */
 export type Selection = 'changes' | 'reasons' | 'all';
 
 export class TrialFinder {
@@ -35,6 +35,8 @@ export class TrialFinder {
 
   /** Asks after each step why each resource does not run, and why not on each node. */
   find(scenario: Scenario, inputs: readonly (ScheduleInput | undefined)[]): readonly Trial[] {
+    // A node then returns in standby, which the CIB does not show.
+    if (/PCMK_node_start_state=standby/.test(scenario.settings ?? '')) return [];
     return inputs.flatMap((input, step) => {
       if (input === undefined) return [];
       const present = schedule(input);
@@ -91,13 +93,14 @@ export async function carryOut({ scenario, step, status, remedy }: Trial): Promi
         ...{ isFailed: flags.failed, isBlocked: flags.blocked },
       })),
   );
+  const relations = outcome.undecidedPrimaries.map(({ relation }) => relation);
   const isKept = outcome.placements.every(({ resource, node, isPromoted }) =>
     copies.some(
       copy =>
         copy.resource === resource &&
-        copy.node === node &&
+        (copy.node === node || relations.includes('follower')) &&
         !copy.isFailed &&
-        (!isPromoted || copy.role === 'Promoted'),
+        (!isPromoted || copy.role === 'Promoted' || relations.length > 0),
     ),
   );
   const own = copies.filter(({ resource }) => resource === stripInstanceNumber(outcome.resource));

@@ -3,7 +3,7 @@ import type { Edit } from '../../scheduler/explain/edit.ts';
 import type { Explanation } from '../../scheduler/explain/explain.ts';
 import type { Placement } from '../../scheduler/explain/plan-queries.ts';
 import type { CommonFields, Reason } from '../../scheduler/explain/reason.ts';
-import type { Advice, Outcome, Remedy } from '../../scheduler/explain/remedy.ts';
+import type { Advice, Outcome, Remedy, UndecidedPrimary } from '../../scheduler/explain/remedy.ts';
 import type { ScoreTablePart } from '../../scheduler/explain/score-reasons.ts';
 import type { ScoreRule } from '../../scheduler/model/origins.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
@@ -126,17 +126,24 @@ function describeReason(reason: Reason): AnswerReason {
 
 function outcomeText(outcome: Outcome): string {
   if (outcome.kind === 'action') return `${outcome.action} is ${outcome.isPlanned ? '' : 'not '}planned`;
-  const { resource, placements, fencedNodes } = outcome;
-  if (placements.length === 0) return `${resource} will not run`;
+  const { resource, placements, fencedNodes, undecidedPrimaries } = outcome;
+  const provisos = undecidedPrimaries.map(primary => `; ${undecidedText(primary)}`).join('');
+  if (placements.length === 0) return `${resource} will not run${provisos}`;
+  const namesRole = undecidedPrimaries.every(({ relation }) => relation !== 'part');
+  const placementText = ({ node, isPromoted }: Placement): string =>
+    `${node}${isPromoted && namesRole ? ' (Promoted)' : ''}`;
   const byResource = Map.groupBy(placements, placement => placement.resource);
   const places = [...byResource].map(
     ([id, nodes]) => `${id} will run on ${nodes.map(placementText).join(', ')}`,
   );
-  return `${places.join('; ')}${fencedNodes.length === 0 ? '' : `, after the fencing of ${fencedNodes.join(', ')}`}`;
+  const fencing = fencedNodes.length === 0 ? '' : `, after the fencing of ${fencedNodes.join(', ')}`;
+  return `${places.join('; ')}${fencing}${provisos}`;
 }
 
-const placementText = ({ node, isPromoted }: Placement): string =>
-  `${node}${isPromoted ? ' (Promoted)' : ''}`;
+const undecidedText = ({ clone, relation }: UndecidedPrimary): string =>
+  relation === 'part'
+    ? `the agents of ${clone} then decide on its primary`
+    : `that can change when the agents of ${clone} decide on its primary`;
 
 const partText = ({ cause }: ScoreTablePart): string =>
   typeof cause === 'string' ? (RULES[cause] ?? cause) : formatReason(cause);

@@ -276,6 +276,31 @@ for (const [protection, running, resource, warning] of [
   });
 }
 
+test('the end of the maintenance mode is no remedy while a service may still run on a stopped node', () => {
+  const stopNode = (xml: string) =>
+    xml.replace(
+      /<node_state id="1"[^>]*>/,
+      '<node_state id="1" uname="n1" in_ccm="false" crmd="offline" join="down" expected="down">',
+    );
+  const listRemedies = (edit: (xml: string) => string) => {
+    const present = runScenario({
+      running: A,
+      change: 'property maintenance-mode=true stonith-enabled=false',
+      edit,
+    });
+    const [explanation] = explain(present, { about: 'resource', resource: 'a', node: 'n2' });
+    const { cib, now } = present.status;
+    const { remedies } = new RemedySearch({ cib, now }).advise(explanation);
+    return remedies.map(({ changes }) => changes.map(({ kind }) => kind).join());
+  };
+  const withoutRecords = (xml: string) => xml.replace(/<lrm id="1".*?<\/lrm>/s, '');
+  assert.deepEqual(
+    listRemedies(xml => withoutRecords(stopNode(xml))),
+    ['set-option'],
+  );
+  assert.deepEqual(listRemedies(stopNode), []);
+});
+
 test('the grant of a ticket is a remedy with a warning', () => {
   const text = formatRemedy({ running: `${B}; rsc_ticket needs site: b` }, 'b');
   assert.match(text, /^To change this: grant ticket site\n.*\n *Warning: if another site holds ticket site/);

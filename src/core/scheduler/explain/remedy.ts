@@ -30,4 +30,13 @@ export type Outcome =
       readonly isBlocked: boolean;
       /** The nodes that are fenced before the resource gets there. */
       readonly fencedNodes: readonly string[];
+      /** The placements assume the present promotion scores of these clones, and are no promise in that respect. */
+      readonly undecidedPrimaries: readonly UndecidedPrimary[];
     };
+
+/** A promotable clone with an instance that starts. Its agent sets a promotion score only then, which can move the primary. */
+export interface UndecidedPrimary {
+  readonly clone: string;
+  /** The resource of the question is a part of the clone, or moves or restarts with its primary. */
+  readonly relation: 'part' | 'follower';
+}
