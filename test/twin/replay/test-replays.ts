@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ACCEPTED } from '../accepted.ts';
-import { AdviceCheck } from '../advice/advice-check.ts';
+import { checkAdvice } from '../advice/advice-check.ts';
 import type { Observation } from '../cluster.ts';
 import { compareRuns, type Difference, formatDifferences } from '../compare.ts';
 import { loadTopics, type Scenario } from '../scenario.ts';
@@ -28,7 +28,6 @@ export async function findDifferences(
 }
 
 export function testReplays(scenarios: readonly Scenario[]): void {
-  const advice = new AdviceCheck();
   for (const scenario of scenarios) {
     test(`${scenario.name} runs as on Pacemaker`, {
       skip: findReplayObstacle(scenario) ?? false,
@@ -36,7 +35,7 @@ export function testReplays(scenarios: readonly Scenario[]): void {
       const { observations } = await replayScenario(scenario);
       const differences = compare(scenario, observations);
       assert.ok(differences.length === 0, formatDifferences(scenario, differences));
-      const { faults, summary } = await advice.check(scenario, observations);
+      const { faults, summary } = await checkAdvice(scenario, observations);
       context.diagnostic(summary);
       assert.ok(faults.length === 0, faults.join('\n'));
     });
