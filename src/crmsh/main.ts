@@ -3,7 +3,7 @@
 import { createInterface } from 'node:readline/promises';
 import type { WriteContextLoader } from '../client/file-connection.ts';
 import { openConnection } from '../client/open.ts';
-import { failWith, isFailure } from '../core/base/failure.ts';
+import { failWith, isExpectedFailure } from '../core/base/failure.ts';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { formatVersion } from '../core/model/version.ts';
 import { checkArgumentBytes, readInputStream } from '../system/input-file.ts';
@@ -55,7 +55,7 @@ async function main(): Promise<number> {
   const problem = checkArgumentBytes(words);
   const args =
     problem === undefined ? parseArguments(words, readSavedOptions(process.env)) : failWith(problem);
-  if (isFailure(args)) {
+  if (isExpectedFailure(args)) {
     process.stderr.write(`crm: ${args.message}\n${USAGE}`);
     return 64;
   }

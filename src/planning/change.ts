@@ -1,6 +1,6 @@
 /** A change of the cluster, as the page, the HTTP API and the shell request it. */
 
-import { isFailure } from '../core/base/failure.ts';
+import { isExpectedFailure } from '../core/base/failure.ts';
 import { memoize } from '../core/base/memoize.ts';
 import type { Instant } from '../core/base/time.ts';
 import { requireConfiguration } from '../core/cib/patchset/apply.ts';
@@ -71,11 +71,11 @@ export function applyChange(
     ...(update === undefined ? [] : loadText(draft, update, 'update')),
   ];
   const undone = undo && undoDifferences(draft.cib, undo);
-  if (undone !== undefined && isFailure(undone)) problems.push({ message: undone.message });
+  if (undone !== undefined && isExpectedFailure(undone)) problems.push({ message: undone.message });
   else if (undone !== undefined) draft.cib = undone.cib;
   for (const step of steps) {
     const result = applyStep(draft.cib, step, now);
-    if (isFailure(result)) problems.push({ object: step.subject, message: result.message });
+    if (isExpectedFailure(result)) problems.push({ object: step.subject, message: result.message });
     else draft.cib = result.cib;
   }
   const warnings = (undone && 'cib' in undone && undone.warnings) || [];

@@ -1,6 +1,6 @@
 /** The changes of the configuration that the forms of the page make. */
 
-import { failWith, isFailure } from '../core/base/failure.ts';
+import { failWith, isExpectedFailure } from '../core/base/failure.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { assignIds, listIds } from '../core/crm-language/edit/assign-ids.ts';
 import { type AttributeLocation, setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
@@ -50,7 +50,7 @@ function createObjects(cib: XmlElement, text: string): ChangeResult {
   const [problem] = draft.load(text, 'create');
   if (problem !== undefined) return failWith([problem.word, problem.message].filter(Boolean).join(': '));
   const adjustment = draft.adjustConstraints();
-  return isFailure(adjustment) ? adjustment : { cib: draft.cib };
+  return isExpectedFailure(adjustment) ? adjustment : { cib: draft.cib };
 }
 
 /** The sets that always apply. */

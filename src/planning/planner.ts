@@ -1,6 +1,6 @@
 /** Answers questions about a CIB. Runs in a worker of the browser, in a thread of `pacemaker-web`, and in the playground. */
 
-import { isFailure } from '../core/base/failure.ts';
+import { isExpectedFailure } from '../core/base/failure.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
@@ -135,7 +135,7 @@ export class Planner {
   edit(change: Change & FormEdit) {
     const { cib, problems, warnings } = applyChange(this.#input.cib, change, this.#input.now);
     const edited = problems.length > 0 ? { cib } : applyFormEdit(cib, change);
-    const allProblems: readonly ChangeProblem[] = isFailure(edited)
+    const allProblems: readonly ChangeProblem[] = isExpectedFailure(edited)
       ? [{ message: edited.message }]
       : problems;
     return {

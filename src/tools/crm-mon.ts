@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { isFailure } from '../core/base/failure.ts';
+import { isExpectedFailure } from '../core/base/failure.ts';
 import { type Duration, seconds } from '../core/base/time.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { selectWarnings } from '../core/health/problems.ts';
@@ -192,8 +192,8 @@ function showDisplay(
     screen,
     connect: async () => {
       const source = await openSnapshotSource(invocation, { failsDuringRestart: true });
-      connectionProblem = isFailure(source) ? `${source.message}\n` : '';
-      return isFailure(source) ? undefined : source;
+      connectionProblem = isExpectedFailure(source) ? `${source.message}\n` : '';
+      return isExpectedFailure(source) ? undefined : source;
     },
     format: snapshot => {
       if (snapshot !== undefined) {

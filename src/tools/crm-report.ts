@@ -1,6 +1,6 @@
 import { lstatSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isFailure } from '../core/base/failure.ts';
+import { isExpectedFailure } from '../core/base/failure.ts';
 import { type Instant, instant } from '../core/base/time.ts';
 import { formatBuildInfo } from '../core/model/version.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
@@ -81,7 +81,7 @@ async function finishReport(folder: string, values: Values, report: Report): Pro
     return 'ok';
   }
   const packed = await packReport(folder);
-  if (isFailure(packed)) throw failure(`cannot pack ${folder}: ${packed.message}`);
+  if (isExpectedFailure(packed)) throw failure(`cannot pack ${folder}: ${packed.message}`);
   report.line(`Collected results are available in ${packed.path}`);
   report.line('It can contain sensitive data. Values of passwords in the configuration are masked.');
   return 'ok';

@@ -1,4 +1,4 @@
-import { isFailure } from '../core/base/failure.ts';
+import { isExpectedFailure } from '../core/base/failure.ts';
 import type { Instant } from '../core/base/time.ts';
 import { translateToNewestSchema } from '../core/cib/upgrade/upgrade.ts';
 import { type InjectedResult, parseInjectedResult } from '../core/injection/inject.ts';
@@ -140,7 +140,7 @@ const getInjections = (values: Values) => ({
 
 function parseFailure(specification: string): InjectedResult {
   const result = parseInjectedResult(specification);
-  if (isFailure(result)) throw new ToolError('usage', result.message);
+  if (isExpectedFailure(result)) throw new ToolError('usage', result.message);
   return result;
 }
 

@@ -1,6 +1,6 @@
 /** Translates the statements of a scenario to XML, so that both products get the same input. */
 
-import { isFailure } from '../../src/core/base/failure.ts';
+import { isExpectedFailure } from '../../src/core/base/failure.ts';
 import { applyStatements } from '../../src/core/crm-language/edit/apply-statements.ts';
 import { removeObjects } from '../../src/core/crm-language/edit/remove-objects.ts';
 import { renameObject } from '../../src/core/crm-language/edit/rename-object.ts';
@@ -59,6 +59,6 @@ export function editCib(cib: XmlElement, { verb, text, words }: Instruction, sce
   if (verb === 'delete') return removeObjects(cib, words).cib;
   const [from = '', to = ''] = words;
   const renamed = renameObject(cib, { from, to });
-  if (isFailure(renamed)) throw new Error(renamed.message);
+  if (isExpectedFailure(renamed)) throw new Error(renamed.message);
   return renamed.cib;
 }

@@ -6,7 +6,7 @@ export interface Failure {
 
 export const failWith = (message: string): Failure => ({ ok: false, message });
 
-export const isFailure = (result: unknown): result is Failure =>
+export const isExpectedFailure = (result: unknown): result is Failure =>
   typeof result === 'object' && result !== null && 'ok' in result && result.ok === false;
 
 /** The message of a thrown value. */

@@ -1,5 +1,5 @@
 /** The text of corosync.conf as an immutable tree. Comments, blank lines, unknown keys and the layout stay as they are. */
-import { type Failure, failWith, isFailure } from '../base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../base/failure.ts';
 
 /** `KEY: VALUE`. `text` is the complete line. */
 interface Setting {
@@ -76,8 +76,8 @@ export function parseDocument(text: string): {
         items.push({ kind: 'other', text: line });
       } else open.at(-1)?.items.push({ kind: 'section', ...section, closing: line });
     } else {
-      if (isFailure(result)) problems.push({ line: index + 1, message: result.message });
-      items.push(isFailure(result) ? { kind: 'other', text: line } : result);
+      if (isExpectedFailure(result)) problems.push({ line: index + 1, message: result.message });
+      items.push(isExpectedFailure(result) ? { kind: 'other', text: line } : result);
     }
   }
   while (open.length > 1) {

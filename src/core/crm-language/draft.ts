@@ -1,4 +1,4 @@
-import { isFailure } from '../base/failure.ts';
+import { isExpectedFailure } from '../base/failure.ts';
 import { createPatchset } from '../cib/patchset/create.ts';
 import { isEqualTree } from '../xml/edit.ts';
 import type { XmlElement } from '../xml/element.ts';
@@ -76,7 +76,7 @@ export class Draft {
     const notes: string[] = [];
     for (const container of table.listChanged().filter(({ kind }) => isContainer(kind))) {
       const adjustment = adjustConstraints(table, container);
-      if (isFailure(adjustment)) return adjustment;
+      if (isExpectedFailure(adjustment)) return adjustment;
       notes.push(...adjustment.notes);
     }
     this.#isTableNewer = true;

@@ -1,6 +1,6 @@
 /** Changes that `crm_simulate` injects into the CIB before the scheduler runs, such as lost nodes and failed operations. */
 
-import { type Failure, failWith, isFailure } from '../base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../base/failure.ts';
 import type { Duration, Instant } from '../base/time.ts';
 import { resolveNodeNameInCib } from '../cib/cluster-nodes.ts';
 import { parseOperationKey } from '../model/operation-key.ts';
@@ -172,7 +172,7 @@ function injectOperation(
   { cib, now, agentOf, parametersOf, startFailureIsFatal }: InjectionInput,
 ): readonly InjectionStep[] {
   const result = parseInjectedResult(specification);
-  if (isFailure(result)) return [{ kind: 'rejected', message: result.message }];
+  if (isExpectedFailure(result)) return [{ kind: 'rejected', message: result.message }];
   const { resource, operation, interval, exitStatus } = result;
   const node = resolveNodeNameInCib(cib, result.node);
   const agent = agentOf(resource);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failWith, isFailure } from '../base/failure.ts';
+import { failWith, isExpectedFailure } from '../base/failure.ts';
 import { instant } from '../base/time.ts';
 import type { GraphAction, TransitionGraph } from '../transition/graph.ts';
 import { attribute, walk, type XmlElement } from '../xml/element.ts';
@@ -49,7 +49,7 @@ const executeActions = (of: TransitionGraph, failures: string[] = [], document =
     now: NOW,
     failures: failures.map(text => {
       const parsed = parseInjectedResult(text);
-      assert.ok(!isFailure(parsed));
+      assert.ok(!isExpectedFailure(parsed));
       return parsed;
     }),
     isResource: id => id === 'web',

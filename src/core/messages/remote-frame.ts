@@ -2,7 +2,7 @@
  * Frames of Pacemaker Remote: a header of 40 bytes, then XML and a NUL. The numbers of the header have the sender's byte
  * order, which the first one shows.
  */
-import { type Failure, failWith, isFailure } from '../base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../base/failure.ts';
 
 /** Node.js and browsers have these classes; the types of `core` have neither. */
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
@@ -70,7 +70,7 @@ export class FrameReader {
   #readFrames(texts: string[]): string | undefined {
     while (this.#length >= HEADER_SIZE) {
       const header = readHeader(this.#buffer);
-      if (isFailure(header)) return header.message;
+      if (isExpectedFailure(header)) return header.message;
       const { size, textOffset } = header;
       if (this.#length < size) break;
       if (this.#buffer[size - 1] !== 0) return 'the text of a frame does not end with NUL';

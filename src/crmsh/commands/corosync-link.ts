@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import type { RunContext } from '../../client/procedure-runner.ts';
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { listProcedures } from '../../core/cib/procedure-records.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
@@ -97,7 +97,7 @@ restart of the cluster. To avoid it, add a new link and remove the old one.`,
 
 async function readKnetNodes(session: Session) {
   const document = await readCorosyncConfiguration(session);
-  if (isFailure(document)) return document;
+  if (isExpectedFailure(document)) return document;
   const transport = findValue(document, 'totem.transport') ?? 'knet';
   if (transport === 'knet') return { document, hosts: await findClusterHosts(session, readNodes(document)) };
   return failWith(`Corosync uses the transport ${transport}; only knet has links`);
@@ -126,7 +126,7 @@ async function changeLinks(session: Session, plan: (cluster: Cluster) => Outcome
     const cluster = first && (await inspectCluster(session));
     if (first === undefined || cluster === undefined) return false;
     const outcome = plan(cluster);
-    if (isFailure(outcome))
+    if (isExpectedFailure(outcome))
       return (
         (await finishKilledChange(session, context, first, cluster.document)) &&
         session.error(outcome.message)
@@ -209,7 +209,7 @@ function planAddition(cluster: Cluster, words: readonly string[]): Outcome {
   const link = [...Array(MAX_LINKS).keys()].find(number => !listLinks(document).includes(number));
   if (link === undefined) return failWith(`Corosync can use at most ${MAX_LINKS} links`);
   const change = parseChange(cluster, link, words);
-  if (isFailure(change)) return change;
+  if (isExpectedFailure(change)) return change;
   const missing = hosts.filter((_, i) => !change.addresses.has(i)).map(({ name }) => name);
   if (missing.length > 0)
     return failWith(`a new link needs an address of each node, also of: ${missing.join(', ')}`);
@@ -221,10 +221,10 @@ function planAddition(cluster: Cluster, words: readonly string[]): Outcome {
 function planUpdate(cluster: Cluster, [number = '', ...words]: readonly string[]): Outcome {
   const { document } = cluster;
   const link = parseLink(document, number);
-  if (isFailure(link)) return link;
+  if (isExpectedFailure(link)) return link;
   if (words.length === 0) return failWith('link update needs NODE=ADDRESS, or options NAME=VALUE');
   const change = parseChange(cluster, link, words);
-  if (isFailure(change)) return change;
+  if (isExpectedFailure(change)) return change;
   const changed = changeLink(document, link, change);
   const formatFixedParts = (source: Section): string =>
     [
@@ -243,7 +243,7 @@ function planUpdate(cluster: Cluster, [number = '', ...words]: readonly string[]
 function planRemoval({ document, hosts }: Cluster, [number = '', extra]: readonly string[]): Outcome {
   if (extra !== undefined) return failWith('usage: link remove LINK');
   const link = parseLink(document, number);
-  if (isFailure(link)) return link;
+  if (isExpectedFailure(link)) return link;
   if (listLinks(document).length === 1) return failWith(`link ${link} is the last one`);
   for (const { name, connections } of hosts) {
     const others = [...connections].flatMap(([other, ids]) => (other === link ? [] : ids));

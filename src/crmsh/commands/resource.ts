@@ -1,4 +1,4 @@
-import { failWith, isFailure } from '../../core/base/failure.ts';
+import { failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import {
@@ -51,7 +51,7 @@ export const changeMetaAttribute = (
 ): Promise<boolean> =>
   changeConfiguration(session, async cib => {
     const result = await chooseMetaChange(session, cib, ids, metaAttribute);
-    if (isFailure(result)) return result;
+    if (isExpectedFailure(result)) return result;
     const { checkMetaEffect } = await import('./meta-effect.ts');
     return checkMetaEffect(session, result.cib, { ids, ...metaAttribute });
   });
@@ -65,9 +65,10 @@ async function chooseMetaChange(
 ): Promise<ChangeResult> {
   const { manageChildren } = session.options;
   const withMembers = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: true });
-  if (manageChildren === 'always' || isFailure(withMembers)) return withMembers;
+  if (manageChildren === 'always' || isExpectedFailure(withMembers)) return withMembers;
   const alone = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: false });
-  if (manageChildren === 'never' || isFailure(alone) || isEqualTree(alone.cib, withMembers.cib)) return alone;
+  if (manageChildren === 'never' || isExpectedFailure(alone) || isEqualTree(alone.cib, withMembers.cib))
+    return alone;
   return (await session.confirm(`Members have another ${metaAttribute.name}. Delete it`))
     ? withMembers
     : alone;

@@ -1,6 +1,6 @@
 /** The commands `trace` and `untrace`: agents write the shell's trace of an operation to a file. */
 
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { getAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { type ChangeResult, getMemberIds, listObjects } from '../../core/crm-language/objects.ts';
 import { isTrue } from '../../core/model/boolean.ts';
@@ -128,7 +128,7 @@ function changeOperations(
   const changed = updateElementAt(cib, path, primitive => {
     const section = child(primitive, 'operations') ?? element('operations');
     const operations = change(childrenNamed(section, 'op'));
-    if (isFailure(operations)) {
+    if (isExpectedFailure(operations)) {
       failure = operations;
       return primitive;
     }

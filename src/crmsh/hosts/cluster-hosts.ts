@@ -1,6 +1,6 @@
 /** The hosts of the cluster, as corosync.conf of this host lists them. Their daemons need not run. */
 
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { listClusterNodes, type NodeEntry } from '../../core/cib/cluster-nodes.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { type CorosyncNode, isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
@@ -100,7 +100,7 @@ export async function selectHosts(
   { excludesLocal = false }: { readonly excludesLocal?: boolean } = {},
 ): Promise<readonly ClusterHost[] | Failure> {
   const document = await readCorosyncConfiguration(session);
-  if (isFailure(document)) return document;
+  if (isExpectedFailure(document)) return document;
   const nodes = readNodes(document);
   const hosts = await findClusterHosts(session, nodes);
   const positions = names.map(name => findNodePosition(nodes, hosts, name));

@@ -1,7 +1,7 @@
 /** Checks the hosts on which a restore creates the cluster of a backup, and plans their installation. */
 import { ObservationError } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
@@ -82,7 +82,7 @@ export async function prepareHosts(
     return session.error(`${member.name} runs the cluster ${name} with resources; ${advice}`);
   }
   const addresses = findNewAddresses(nodes, hosts);
-  if (isFailure(addresses)) return session.error(addresses.message);
+  if (isExpectedFailure(addresses)) return session.error(addresses.message);
   const newDisks: Backup['sbdDisks'][number][] = [];
   for (const disk of backup.sbdDisks) {
     const first = expectDefined(hosts[0], 'a host');
@@ -144,7 +144,7 @@ function findNewAddresses(
     ordered.map(({ facts }) => facts),
     { interfaces: [], usesIpv6: old[0]?.[0]?.includes(':') === true },
   );
-  if (isFailure(links)) return links;
+  if (isExpectedFailure(links)) return links;
   const count = old[0]?.length ?? 0;
   if (links.length < count)
     return failWith(

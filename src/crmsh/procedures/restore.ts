@@ -3,7 +3,7 @@
 import { type ProcedureClient, type ProcedureResult, performWrite } from '../../client/procedure.ts';
 import { runSteps, type Steps } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { instant } from '../../core/base/time.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
@@ -64,7 +64,7 @@ export async function restoreBackup(session: Session, words: readonly string[]):
   const timeoutMs = session.accept(parseTimeout(parsed.values.timeout));
   if (timeoutMs === undefined || !requireLiveCluster(session)) return false;
   const content = await readBackup(session, path);
-  if (isFailure(content)) return session.error(`cannot restore ${path}: ${content.message}`);
+  if (isExpectedFailure(content)) return session.error(`cannot restore ${path}: ${content.message}`);
   const created = formatLocalTime(instant(Date.parse(content.backup.created)));
   session.writeLine(
     `Backup of the cluster ${findValue(content.corosync, 'totem.cluster_name')} from ${created}`,
@@ -80,7 +80,7 @@ export async function restoreBackup(session: Session, words: readonly string[]):
 async function readBackup(session: Session, path: string) {
   const input = readInputFile(path);
   const backup = input.ok ? parseBackup(input.text) : input;
-  if (isFailure(backup)) return backup;
+  if (isExpectedFailure(backup)) return backup;
   const file = backup.hosts[0]?.files.find(({ path }) => path === COROSYNC_CONF);
   const { document: corosync, problems } = parseDocument(readContent(file));
   if (problems.length > 0 || readNodes(corosync).length === 0 || Number.isNaN(Date.parse(backup.created)))

@@ -1,7 +1,7 @@
 /** `configure changes` and `configure undo`. */
 
 import { INTERRUPTED } from '../../client/procedure-runner.ts';
-import { isFailure } from '../../core/base/failure.ts';
+import { isExpectedFailure } from '../../core/base/failure.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { createWrite } from '../../planning/change.ts';
@@ -94,7 +94,7 @@ const takeBack = (session: Session, change: RecordedChange, options: UndoOptions
     const input = await client.readInput();
     const result = reverseChange(session, input.cib, change);
     session.writeLine(formatChange(change));
-    if (isFailure(result)) return session.error(`cannot take ${change.id} back: ${result.message}`);
+    if (isExpectedFailure(result)) return session.error(`cannot take ${change.id} back: ${result.message}`);
     for (const warning of result.warnings ?? []) session.warn(warning);
     const write = createWrite(input.cib, result.cib);
     if (write === undefined) {

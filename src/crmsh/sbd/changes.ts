@@ -1,7 +1,7 @@
 /** `crm cluster init sbd`, and the commands of the level `sbd` that change something. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
 import { isTrue } from '../../core/model/boolean.ts';
@@ -187,7 +187,7 @@ export async function changeSbd(
     startDelay: parseStartDelay(host.variables.SBD_DELAY_START),
   };
   const request = change(present, { isRepetition: isUnfinished(cluster) });
-  if (isFailure(request)) return session.error(request.message);
+  if (isExpectedFailure(request)) return session.error(request.message);
   const setup = resolveDelay(cluster, present, request);
   // Up to 0.3.0, an interrupted change left only the maintenance mode.
   const isRepetition =

@@ -1,6 +1,6 @@
 /** The options of `crm cluster init`, `join`, `remove` and `adopt`, with the names of crmsh, and those for remote nodes. */
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
-import { describeError, type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { describeError, type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -82,7 +82,7 @@ function parseSetup<T extends typeof FORCE & ParseArgsOptionsConfig>(
   if (empty >= 0)
     return failWith(`${words[empty]?.trim() || words[empty - 1] || 'the command'} has an empty value`);
   const parsed = parseOptions(words, options);
-  return isFailure(parsed)
+  return isExpectedFailure(parsed)
     ? parsed
     : { ...parsed, isForced: session.options.force || 'force' in parsed.values };
 }
@@ -111,7 +111,7 @@ export async function runInit(session: Session, words: readonly string[]): Promi
     return runWithAnswers(session, values.yes, () => initializeSbd(session, sbd));
   }
   const device = readQuorumDevice(values);
-  if (isFailure(device)) return session.error(device.message);
+  if (isExpectedFailure(device)) return session.error(device.message);
   if (stage === 'qdevice') {
     if (device === undefined) return session.error('usage: init qdevice --qnetd-hostname HOST');
     const { addQuorumDevice } = await import('./quorum-device.ts');

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
-import { isFailure } from '../../core/base/failure.ts';
+import { isExpectedFailure } from '../../core/base/failure.ts';
 import { createConfiguration, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, formatDocument, parseDocument } from '../../core/corosync/document.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
@@ -65,7 +65,7 @@ export async function initializeCluster(session: Session, options: InitOptions):
     hosts.map(({ facts }) => facts),
     options,
   );
-  if (isFailure(links)) return session.error(links.message);
+  if (isExpectedFailure(links)) return session.error(links.message);
   const isRepeated = !options.isForced && isRunning(first, options, links);
   if (isRepeated) session.info(`the cluster ${options.clusterName} exists already`);
   const files = isRepeated ? undefined : await prepareFiles(session, hosts, links, options);

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunContext } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import {
   addNode,
   type CorosyncNode,
@@ -182,7 +182,7 @@ async function addOwnNode(
     interfaces: options.interfaces,
     ownClientAddress: memberHost.facts.connection?.client,
   });
-  if (isFailure(node)) return session.error(node.message);
+  if (isExpectedFailure(node)) return session.error(node.message);
   const hasDevice = hasQuorumDevice(document);
   if (hasDevice && !own.facts.programs.includes('corosync-qdevice'))
     return session.error(

@@ -3,7 +3,7 @@
  * tickets and the temporary node attributes. So a file on this host has a record of them, with which a second run continues.
  */
 import type { RunContext } from '../../client/procedure-runner.ts';
-import { isFailure } from '../../core/base/failure.ts';
+import { isExpectedFailure } from '../../core/base/failure.ts';
 import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { findNodeByName } from '../../core/model/names.ts';
@@ -107,9 +107,9 @@ export async function prepareRestart(
     return { first, recordFile, record: undefined };
   const file = await session.io.runCommand({ script: `[ ! -e ${recordFile} ] || cat ${recordFile}` });
   const record = file.output === '' ? undefined : parseRecord(file.output);
-  if (file.status === 0 && !isFailure(record)) return { first, recordFile, record };
+  if (file.status === 0 && !isExpectedFailure(record)) return { first, recordFile, record };
   session.error(
-    `cannot read ${recordFile}: ${file.status === 0 && isFailure(record) ? record.message : describeFailure(file)}`,
+    `cannot read ${recordFile}: ${file.status === 0 && isExpectedFailure(record) ? record.message : describeFailure(file)}`,
   );
   return undefined;
 }

@@ -1,6 +1,6 @@
 /** `crm node add-remote` and `remove-remote`: a host runs services without being a member of the cluster. */
 
-import { failWith, isFailure } from '../../core/base/failure.ts';
+import { failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { listRemoteNodeNames } from '../../core/cib/node-entries.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
@@ -103,7 +103,7 @@ async function inspectHost(session: Session, cib: XmlElement, { host, name, cont
   const needsWatchdog = container === undefined && isFencedByWatchdog(readStatus(cib), node.name);
   const problem = [
     result.status !== 0 && `${host}: ${describeFailure(result)}`,
-    isFailure(added) && added.message,
+    isExpectedFailure(added) && added.message,
     twin !== undefined && `${address} is already the node ${twin}, whose services would stop`,
     [read('pacemaker'), read('corosync')].includes('active') &&
       `${host} is a member of a cluster; to end that: systemctl disable --now pacemaker corosync`,

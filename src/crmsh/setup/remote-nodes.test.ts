@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFailure } from '../../core/base/failure.ts';
+import { isExpectedFailure } from '../../core/base/failure.ts';
 import { addNodeEntries } from '../../core/cib/node-entries.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -17,7 +17,7 @@ import { shareKey } from './remote-key.ts';
 const CIB = createCib(`${REMOTE_EXAMPLE}primitive cloned Dummy\nclone c cloned\nprimitive vm2 Dummy`);
 
 function describe(result: ChangeResult): string {
-  if (isFailure(result)) return result.message;
+  if (isExpectedFailure(result)) return result.message;
   const differences = compareTexts({ base: formatText(CIB), text: formatText(result.cib) });
   return differences.map(({ id, after }) => after.replace(/\s*\\\n\s*/g, ' ').trim() || `-${id}`).join('; ');
 }

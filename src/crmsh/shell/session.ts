@@ -1,5 +1,5 @@
 import type { Connection } from '../../client/connection.ts';
-import { describeError, type Failure, isFailure } from '../../core/base/failure.ts';
+import { describeError, type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Draft } from '../../core/crm-language/draft.ts';
 import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/format/style.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
@@ -126,7 +126,7 @@ export class Session {
 
   /** Prints a failure, and returns any other result. */
   accept<Result>(result: Result | Failure): Result | undefined {
-    if (!isFailure(result)) return result;
+    if (!isExpectedFailure(result)) return result;
     this.error(result.message);
     return undefined;
   }

@@ -1,7 +1,7 @@
 /** The decisions of a drill: whether its fault is safe, the expected recovery, and when it has passed. */
 
 import { formatElapsed, formatSpan } from '../../core/base/duration-text.ts';
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { DrillKind } from '../../core/events/drills.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
 import { findMonitorInterval } from '../../core/health/recommendations.ts';
@@ -73,7 +73,7 @@ export function planDrill(
     request.kind === 'service'
       ? assumeServiceEnd(status, request)
       : assumeNodeFault(status, request, context);
-  if (isFailure(fault)) return { refusals: [fault.message] };
+  if (isExpectedFailure(fault)) return { refusals: [fault.message] };
   const { cib, noticing, ...place } = fault;
   const services = listServices(status);
   const losses = describeLosses(

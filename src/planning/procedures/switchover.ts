@@ -1,6 +1,6 @@
 /** Moves a service, or the primary of a promotable clone, to another node. */
 
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { SWITCHOVER_PREFIX } from '../../core/model/hold-prefixes.ts';
 import { hasPart } from '../../core/report/status/resource-properties.ts';
@@ -46,7 +46,7 @@ export function beginSwitchover(
   const refusals: string[] = [];
   for (const node of targets) {
     const stages = node === service.node ? [] : createStages(situation, node);
-    if (isFailure(stages)) refusals.push(stages.message);
+    if (isExpectedFailure(stages)) refusals.push(stages.message);
     else return { request: { kind: 'switchover', resource: service.id, node }, prefix, stages };
   }
   return { refusals: refusals.length > 0 ? refusals : ['the cluster has no other node'] };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFailure } from '../../core/base/failure.ts';
+import { isExpectedFailure } from '../../core/base/failure.ts';
 import { instant } from '../../core/base/time.ts';
 import { describeWrite } from '../../core/daemons/recorder/configuration.ts';
 import { createCib } from '../../playground/example.ts';
@@ -21,7 +21,7 @@ function undo(before: string, after: string, present = after) {
     origin: 'a',
   });
   const result = undoDifferences(replace(second, present), differences);
-  return isFailure(result) ? result.message : formatText(result.cib);
+  return isExpectedFailure(result) ? result.message : formatText(result.cib);
 }
 
 const A = 'primitive a Dummy';

@@ -1,6 +1,6 @@
 /** The changes of the configuration in the record of events, and their reversal. */
 
-import { failWith, isFailure } from '../../core/base/failure.ts';
+import { failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Instant } from '../../core/base/time.ts';
 import { checkReferences } from '../../core/crm-language/check-references.ts';
 import { applyToTable } from '../../core/crm-language/edit/apply-statements.ts';
@@ -128,7 +128,7 @@ export function undoDifferences(
   }
   if (conflicts.length > 0) return failWith(`a later change has changed ${conflicts.join(', ')}, too`);
   const result = applyReversal(cib, statements, deleted);
-  if (isFailure(result) || areExact || !hasHiddenValues(differences)) return result;
+  if (isExpectedFailure(result) || areExact || !hasHiddenValues(differences)) return result;
   const ids = differences.filter(part => part.before !== '' && hasHiddenValues([part])).map(({ id }) => id);
   const warning = `the passwords of ${formatNames(ids)} stay as they are, because the record of events has none; if the change has set one, enter the old one, too`;
   return differences.some(({ before, after }) => before === after)

@@ -2,7 +2,7 @@
 
 import { type OpenResult, openConnection } from '../../client/open.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
-import { type Failure, isFailure } from '../../core/base/failure.ts';
+import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { type DaemonState, readDaemonState } from '../../core/report/status/daemon-state.ts';
 import { type FencingEvent, readFencingHistory } from '../../core/report/status/fencing-history.ts';
@@ -75,7 +75,7 @@ export async function readSnapshot(
 ): Promise<Snapshot> {
   if (path !== undefined) return readCibFile(path);
   const source = await openSnapshotSource(invocation);
-  if (isFailure(source)) {
+  if (isExpectedFailure(source)) {
     report.log(`crm_mon: ${source.message}`);
     report.error('error: Could not connect to launcher: Connection refused', { bare: true });
     throw new ToolError('disconnected', 'Connection to cluster failed: Connection refused');

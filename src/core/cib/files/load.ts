@@ -1,4 +1,4 @@
-import { type Failure, failWith, isFailure } from '../../base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts';
 import { findVersionProblem } from '../../model/formats.ts';
 import { element, withChildren, type XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
@@ -53,7 +53,7 @@ const withEmptyStatus = (cib: XmlElement): XmlElement =>
 function selectFile(files: ReadonlyMap<string, string>): LoadedFolder {
   const next = readNextBackup(files.get(NEXT_BACKUP_FILE));
   const liveResult = readDocument(LIVE_FILE, files);
-  if (!isFailure(liveResult)) {
+  if (!isExpectedFailure(liveResult)) {
     const { cib, lineage, signature } = liveResult;
     const folder = { hasLive: true, nextBackup: next };
     if (signature === 'valid') return { cib, lineage, problems: [], repairs: [], folder };
@@ -74,7 +74,7 @@ function selectFile(files: ReadonlyMap<string, string>): LoadedFolder {
   }
   const backupResults = backups.map(file => readDocument(file, files));
   const newestBackup = backupResults
-    .flatMap(result => (isFailure(result) ? [] : result))
+    .flatMap(result => (isExpectedFailure(result) ? [] : result))
     .reduce<LoadedFile | undefined>(selectNewer, undefined);
   const fallback =
     newestBackup === undefined
@@ -84,7 +84,7 @@ function selectFile(files: ReadonlyMap<string, string>): LoadedFolder {
     ...(newestBackup === undefined ? {} : { cib: newestBackup.cib, lineage: newestBackup.lineage }),
     problems: [
       `${liveResult.message}; ${fallback}`,
-      ...backupResults.filter(isFailure).map(({ message }) => `backup ignored: ${message}`),
+      ...backupResults.filter(isExpectedFailure).map(({ message }) => `backup ignored: ${message}`),
     ],
     repairs: hasLiveFile ? quarantineLiveFile(files) : [],
     folder: { hasLive: false, nextBackup: next },
@@ -101,7 +101,7 @@ export function findNewerFormat(files: ReadonlyMap<string, string>): string | un
     return problem && `${file}: ${problem}`;
   };
   const backupProblem = [...files.keys()].filter(isBackupFile).map(describe).find(Boolean);
-  const needsBackup = backupProblem !== undefined && isFailure(readDocument(LIVE_FILE, files));
+  const needsBackup = backupProblem !== undefined && isExpectedFailure(readDocument(LIVE_FILE, files));
   const problem = describe(LIVE_FILE) ?? (needsBackup ? backupProblem : undefined);
   return (
     problem &&

@@ -1,4 +1,4 @@
-import { failWith, isFailure } from '../../base/failure.ts';
+import { failWith, isExpectedFailure } from '../../base/failure.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { ObjectTable } from '../object-table.ts';
 import {
@@ -75,5 +75,5 @@ function setMembers(cib: XmlElement, group: CrmObject, members: readonly string[
   const table = new ObjectTable(cib);
   table.put(changed);
   const adjustment = adjustConstraints(table, changed, group);
-  return isFailure(adjustment) ? adjustment : { ...adjustment, cib: table.toCib() };
+  return isExpectedFailure(adjustment) ? adjustment : { ...adjustment, cib: table.toCib() };
 }

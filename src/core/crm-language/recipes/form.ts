@@ -1,6 +1,6 @@
 /** A form is a text with the values for some templates, which the user can edit: `[TEMPLATE]`, then lines `NAME=VALUE`. */
 
-import { type Failure, failWith, isFailure } from '../../base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts';
 import { lookUp } from '../../base/table.ts';
 import { type FilledTemplate, fillTemplate, TEMPLATES, type Template } from './templates.ts';
 
@@ -37,7 +37,7 @@ const formatParameters = ({ parameters }: Template, values: Readonly<Record<stri
 /** Converts a form to crm syntax. */
 export function fillForm(form: string): FilledTemplate {
   const sections = parseForm(form);
-  if (isFailure(sections)) return sections;
+  if (isExpectedFailure(sections)) return sections;
   let text = '';
   for (const { name, values } of sections) {
     const template = lookUp(TEMPLATES, name);

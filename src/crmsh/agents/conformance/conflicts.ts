@@ -6,7 +6,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { connectToCluster } from '../../../client/open.ts';
-import { type Failure, failWith, isFailure } from '../../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../../core/base/failure.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../../core/model/node-paths.ts';
 import { attribute, child, type XmlElement } from '../../../core/xml/element.ts';
@@ -24,7 +24,7 @@ export async function findConflict(
   metadata: XmlElement,
 ): Promise<string | undefined> {
   const live = await readClusterCib(session);
-  if (isFailure(live)) return `the resources of the cluster are unknown: ${live.message}`;
+  if (isExpectedFailure(live)) return `the resources of the cluster are unknown: ${live.message}`;
   const cibs = [live, session.usesCibFile ? await session.queryCib() : undefined, session.draft?.cib];
   return cibs
     .flatMap(cib => (cib === undefined ? [] : listPrimitives(cib)))

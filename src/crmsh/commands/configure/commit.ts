@@ -1,4 +1,4 @@
-import { isFailure } from '../../../core/base/failure.ts';
+import { isExpectedFailure } from '../../../core/base/failure.ts';
 import { Draft } from '../../../core/crm-language/draft.ts';
 import type { ChangeResult } from '../../../core/crm-language/objects.ts';
 import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
@@ -80,7 +80,7 @@ export async function changeConfiguration(
   const cib = await session.queryCib();
   if (cib === undefined) return false;
   const result = await change(cib);
-  if (isFailure(result)) return session.error(result.message);
+  if (isExpectedFailure(result)) return session.error(result.message);
   const draft = new Draft(cib);
   draft.cib = result.cib;
   const patchset = draft.createPatchset();

@@ -1,4 +1,4 @@
-import { failWith, isFailure } from '../../../core/base/failure.ts';
+import { failWith, isExpectedFailure } from '../../../core/base/failure.ts';
 import type { Draft } from '../../../core/crm-language/draft.ts';
 import { addGroupMember, removeGroupMember } from '../../../core/crm-language/edit/group-members.ts';
 import { eraseObjects, removeObjects } from '../../../core/crm-language/edit/remove-objects.ts';
@@ -119,7 +119,7 @@ async function editDraft(
   const draft = await openDraft(session);
   if (draft === undefined) return false;
   const result = await change(draft);
-  if (isFailure(result)) return session.error(result.message);
+  if (isExpectedFailure(result)) return session.error(result.message);
   draft.cib = result.cib;
   for (const note of result.notes ?? []) session.info(note);
   for (const warning of result.warnings ?? []) session.warn(warning);

@@ -1,4 +1,4 @@
-import { isFailure } from '../../../core/base/failure.ts';
+import { isExpectedFailure } from '../../../core/base/failure.ts';
 import { lookUp } from '../../../core/base/table.ts';
 import { STATEMENT_KEYWORDS } from '../../../core/crm-language/parse/parse-configuration.ts';
 import { checkLoadedAgents } from '../../agents/check.ts';
@@ -33,7 +33,7 @@ async function defineObject(session: Session, { text, words }: InputLine): Promi
     return session.error('nothing was changed; "crm --force" accepts the statement');
   }
   const adjustment = draft.adjustConstraints();
-  if (isFailure(adjustment)) {
+  if (isExpectedFailure(adjustment)) {
     draft.undoLoad();
     return session.error(adjustment.message);
   }
