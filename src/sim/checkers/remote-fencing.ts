@@ -46,12 +46,12 @@ export class RemoteFencingCauses {
 
   /** The node has no holder, and no member may connect to it. */
   #lacksHolder(target: NodeName, cib: XmlElement): boolean {
-    const { nodes, nodeByName, quorate } = readClusterStatus({ cib, now: this.#world.node(0).clock() });
+    const { nodes, nodeByName } = readClusterStatus({ cib, now: this.#world.node(0).clock() });
     const remote = nodeByName.get(target);
     if (remote === undefined || getConnectionState(remote) === 'held') return false;
     const hasFreeMember = nodes.some(
       node => node.kind === 'cluster' && node.online && !node.unclean && !node.standby && !node.shutdown,
     );
-    return !quorate || !hasFreeMember || remote.connection?.meta.get('target-role') === 'Stopped';
+    return !hasFreeMember || remote.connection?.meta.get('target-role') === 'Stopped';
   }
 }
