@@ -212,8 +212,6 @@ export function primitiveElement(spec: PrimitiveSpec, roles: readonly string[]):
   const { id } = spec;
   const meta = `${id}-meta`;
   const monitors = roles.length === 0 ? [undefined] : roles;
-  // The excuse `ignored-demotion`: by default, demote has the on-fail of the promoted monitor.
-  const demote = element('op', { id: `${id}-demote`, name: 'demote', interval: '0', 'on-fail': 'restart' });
   return element('primitive', { id, class: 'ocf', provider: 'sim', type: 'Service' }, [
     element('instance_attributes', { id: `${id}-params` }, [nvpair(`${id}-params`, 'setting', 'a')]),
     element('meta_attributes', { id: meta }, [
@@ -221,8 +219,10 @@ export function primitiveElement(spec: PrimitiveSpec, roles: readonly string[]):
       ...(spec.migratable ? [nvpair(meta, 'allow-migrate', true)] : []),
       ...(spec.migrationThreshold > 0 ? [nvpair(meta, 'migration-threshold', spec.migrationThreshold)] : []),
     ]),
-    element('operations', {}, [
-      ...monitors.map((role, index) =>
+    element(
+      'operations',
+      {},
+      monitors.map((role, index) =>
         element('op', {
           id: `${id}-monitor-${index}`,
           name: 'monitor',
@@ -232,8 +232,7 @@ export function primitiveElement(spec: PrimitiveSpec, roles: readonly string[]):
           'on-fail': spec.onFail,
         }),
       ),
-      ...(roles.includes('Promoted') && spec.onFail === 'ignore' ? [demote] : []),
-    ]),
+    ),
   ]);
 }
 

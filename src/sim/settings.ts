@@ -403,17 +403,13 @@ function drawResources(random: Random, nodes: number): readonly ResourceSpec[] {
     drawn.push({
       kind: 'promotable',
       id: 'promotable',
-      child: withoutBlocking(child('database')),
+      child: child('database'),
       max,
       notify: random.chance(0.3),
     });
   }
   return drawn;
 }
-
-/** The excuse `blocked-promotable`: the scheduler starts another copy next to a blocked one and loses track of it. */
-const withoutBlocking = (spec: PrimitiveSpec): PrimitiveSpec =>
-  spec.onFail === 'block' ? { ...spec, onFail: 'stop' } : spec;
 
 function drawConstraints(
   random: Random,

@@ -11,7 +11,7 @@
  * The times in the record are not checked. They come from several clocks, and the record marks those that are not exact.
  */
 
-import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
+import type { EffectOf } from '../../core/daemons/daemon-messages.ts';
 import { FAILURE_TEXT } from '../../core/daemons/recorder/recorder.ts';
 import { listAbsences, type RecordedAbsence } from '../../core/events/absences.ts';
 import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
@@ -25,7 +25,6 @@ import type { CopyLimit } from '../world/ground-truth.ts';
 import type { World } from '../world/world.ts';
 import { LostMigrations } from './lost-migrations.ts';
 import { isFailedResult } from './operations.ts';
-import { QuorumLosses } from './quorum-losses.ts';
 
 /** How long a fault can hold messages back. */
 const MAX_FAULT_MS = 60_000;
@@ -56,7 +55,6 @@ export class HistoryChecker extends Checker {
   readonly #stoppedNodes = new Set<string>();
   /** When each node first had an active service. */
   readonly #firstUses = new Map<string, number>();
-  readonly #quorumLosses = new QuorumLosses();
   readonly #lostMigrations: LostMigrations;
   /** By author and id: how far the clock of the author was ahead of the virtual time. */
   readonly #offsets = new Map<string, number>();
@@ -92,10 +90,6 @@ export class HistoryChecker extends Checker {
 
   override hostChanged(): void {
     for (const service of this.#outages.keys()) this.serviceChanged(service);
-  }
-
-  override membershipReported({ quorate }: EventOf<'membership'>, node: NodeName): void {
-    this.#quorumLosses.report(node, quorate, this.#world.now);
   }
 
   override nodeLeft(node: NodeName): void {
@@ -198,16 +192,8 @@ export class HistoryChecker extends Checker {
 
   /** The timeout of a watchdog also passes for a host that was never on, or never had quorum. It has run nothing. */
   #isTimeoutTrue(event: EventOfKind<'fencing'>): boolean {
-    const { settings, verdicts } = this.#world;
-    if (!settings.watchdogs) return false;
     const firstUse = this.#firstUses.get(event.node) ?? Number.POSITIVE_INFINITY;
-    const time = this.#toVirtualTime(event.time, event);
-    if (firstUse > time) return true;
-    const isExcused =
-      settings.noQuorumPolicy === 'ignore' &&
-      this.#quorumLosses.hasLossBetween(event.origin, time - MAX_FAULT_MS, time);
-    if (isExcused) verdicts.revoke('watchdog-without-quorum');
-    return isExcused;
+    return this.#world.settings.watchdogs && firstUse > this.#toVirtualTime(event.time, event);
   }
 
   #checkAbsence({ resource, cause, end, isMigration, hasUnknownBegin }: RecordedAbsence): readonly string[] {

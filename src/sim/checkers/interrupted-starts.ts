@@ -26,8 +26,9 @@ export class InterruptedStarts {
     return this.#starts.has(this.#keyOf(run));
   }
 
-  /** Whether the start ran on a remote node, and the cluster has lost its status since. */
+  /** Whether the start ran in Pacemaker's remote daemon, which keeps no record, and the cluster has lost its status since. */
   isForgotten(run: AgentRun): boolean {
+    if (this.#world.settings.remotes?.release === 'own') return false;
     const { knownSince = 0 } = this.#world.findRemoteHost(run.node) ?? {};
     return knownSince > (this.#starts.get(this.#keyOf(run)) ?? knownSince);
   }

@@ -50,6 +50,9 @@ export abstract class RemoteDaemon {
   abstract terminate(): void;
   protected abstract report(call: EndedCall): void;
 
+  /** Before the agent of a call starts. */
+  protected recordStart(_call: number): void {}
+
   protected get clock(): Instant {
     const { world } = this.host;
     return instant(world.node(0).clock() + 1000 * (world.settings.remotes?.clockOffset ?? 0));
@@ -112,6 +115,7 @@ export abstract class RemoteDaemon {
     const [call] = this.#queues.get(resource) ?? [];
     if (call === undefined) return;
     const { run, action } = call;
+    this.recordStart(call.number);
     const plan = planAgentRun(run, world.agentBehaviour(run), {
       random,
       truth: world.truth,

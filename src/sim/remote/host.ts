@@ -1,4 +1,5 @@
 import type { Random } from '../../core/base/random.ts';
+import type { ExecutorAction } from '../../core/messages/executor.ts';
 import { type NodeName, nodeName } from '../../core/model/names.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
 import type { SimNode } from '../world/node.ts';
@@ -26,6 +27,8 @@ export class RemoteHost {
   knownSince = 0;
   /** Until when the host is cut from a cluster node, by its index. */
   readonly cuts = new Map<number, number>();
+  /** The records of our daemon's executor under `/run`. */
+  activeResources: ReadonlyMap<string, ExecutorAction> = new Map();
   #boots = 0;
   #isPowered = false;
   #daemon: RemoteDaemon | undefined;
@@ -102,6 +105,7 @@ export class RemoteHost {
     this.#isPowered = false;
     this.#boots += 1;
     this.frozenUntil = 0;
+    this.activeResources = new Map();
     this.#daemon?.end({ leavesAgents: false });
     this.#daemon = undefined;
     this.world.truth.handlePowerLoss(this.name);

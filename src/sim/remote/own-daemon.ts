@@ -1,9 +1,16 @@
-/** This project's `pacemaker-remoted`: the real machine, with simulated agents in the place of its executor. */
+/** This project's `pacemaker-remoted`: the real machine, with simulated agents in the place of its executor, and that executor's records. */
 import { expectDefined } from '../../core/base/assert.ts';
 import { instant, milliseconds } from '../../core/base/time.ts';
+import {
+  distrustProbe,
+  recordActionEnd,
+  recordActionStart,
+} from '../../core/daemons/executor/active-resources.ts';
+import * as executor from '../../core/daemons/executor/executor.ts';
+import type { Turn } from '../../core/daemons/executor/state.ts';
 import * as remoted from '../../core/daemons/remoted/remoted.ts';
 import type { ExecutorAction } from '../../core/messages/executor.ts';
-import type { RemoteRequest } from '../../core/messages/remote.ts';
+import { REMOTE_PORT, type RemoteRequest } from '../../core/messages/remote.ts';
 import { type Client, type EndedCall, RemoteDaemon } from './daemon.ts';
 import type { RemoteHost } from './host.ts';
 
@@ -47,13 +54,34 @@ export class OwnDaemon extends RemoteDaemon {
     this.#step({ kind: 'shut-down' });
   }
 
-  protected report({ number, run, outcome }: EndedCall): void {
-    const action = expectDefined(this.#actions.get(number), 'the action of the call');
+  protected override recordStart(call: number): void {
+    this.#updateRecords(turn => recordActionStart(turn, this.#getAction(call)));
+  }
+
+  protected report({ number, run, outcome: ofAgent }: EndedCall): void {
+    const action = this.#getAction(number);
+    const outcome = distrustProbe(this.#createTurn(), action, ofAgent);
+    this.#updateRecords(turn => recordActionEnd(turn, action, outcome));
     const times = { queuedAt: this.clock, startedAt: this.clock, endedAt: this.clock };
     const result = { result: number, action, ...outcome, ...times };
     this.#actions.delete(number);
     this.tools.setPromotionScore(this.#toolSocket, run);
     this.#step({ kind: 'executor-reply', reply: { kind: 'result', result } });
+  }
+
+  #getAction(call: number): ExecutorAction {
+    return expectDefined(this.#actions.get(call), 'the action of the call');
+  }
+
+  #updateRecords(update: (turn: Turn) => void): void {
+    const turn = this.#createTurn();
+    update(turn);
+    this.host.activeResources = turn.state.activeResources;
+  }
+
+  #createTurn(): Turn {
+    const env = { now: this.clock, isReading: false, clockOffset: 0, remotePort: REMOTE_PORT };
+    return { state: { ...executor.initial, activeResources: this.host.activeResources }, effects: [], env };
   }
 
   #findClient(link: number | undefined): Client | undefined {

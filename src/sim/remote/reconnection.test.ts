@@ -110,6 +110,21 @@ test('a deleted service is stopped, although the holder has lost its power while
   assert.equal(child(cluster.state().xml, SAVED_HISTORY), undefined);
 });
 
+test('our daemon has an interrupted start stopped, although all cluster nodes have lost their status', () => {
+  const cluster = new RemoteCluster({ release: 'own' });
+  cluster.misbehave(SERVICE, 'start', 'r1', { start: 600_000 });
+  cluster.kill(SERVICE);
+  cluster.runUntil(`start ${SERVICE} r1`);
+  for (const node of cluster.world.nodes) node.reset(3000);
+  cluster.host().endDaemon(1000);
+  assert.deepEqual(cluster.locate(), []);
+  assert.deepEqual(
+    cluster.record(120_000).filter(event => event.endsWith(' r1') && event.includes(SERVICE)),
+    [`probe ${SERVICE} r1`, `stop ${SERVICE} r1`, `start ${SERVICE} r1`],
+  );
+  assert.deepEqual(cluster.fenced, []);
+});
+
 test('a node in maintenance whose daemon is killed is connected again, and fenced only if that fails', () => {
   const cluster = new RemoteCluster();
   const pair = '<nvpair id="m" name="maintenance" value="true"/>';

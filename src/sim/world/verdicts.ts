@@ -39,6 +39,7 @@ export const ASSUMPTIONS = {
   'restart-after-separation': 'unjustified-fencing',
   rebalancing: 'unjustified-stop',
   'quorum-ignored': 'exclusivity',
+  'forgotten-start': 'exclusivity',
   'quorum-passed': 'durability',
   'mutual-fencing': 'durability',
   'lost-disks': 'durability',
@@ -64,12 +65,10 @@ export const IMPRECISIONS = {
 
 /** The checker of each fault that the product still has. `settings`: the simulator does not draw such a configuration. */
 export const OPEN_FAULTS = {
-  'forgotten-start': 'exclusivity',
   'optional-ordering': 'constraint-order',
   'unrecorded-service': 'constraint-order',
   'incomplete-cluster': 'attributes',
   'two-first-terms': 'joins',
-  'watchdog-without-quorum': 'history',
   'incomplete-migration': 'history',
   'delayed-report': 'history',
   'forgotten-service': 'settling',
@@ -77,8 +76,6 @@ export const OPEN_FAULTS = {
   'blocked-start': 'recovery',
   'unique-instances': 'settings',
   'oscillating-placement': 'settings',
-  'blocked-promotable': 'settings',
-  'ignored-demotion': 'settings',
 } as const;
 
 export const EXCUSES = { ...ASSUMPTIONS, ...IMPRECISIONS, ...OPEN_FAULTS };
