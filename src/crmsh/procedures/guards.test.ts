@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { interruptAt } from '../../testing/procedure-fixture.ts';
+import { createProcedureBench, interruptAt, SERVICES } from '../../testing/procedure-fixture.ts';
 import { ProcedureSite } from '../../testing/procedure-site.ts';
 import { createTestFolder } from '../../testing/test-folder.ts';
 import { formatBackup, parseBackup } from './backup-file.ts';
@@ -123,4 +123,24 @@ test('the plan of a cut between two nodes has its reasons, and warns that either
   const { output, errors } = await new ProcedureSite().crm('cluster drill cut b --plan');
   assert.match(output, /\* .*fenced \(\w.*\)\n/);
   assert.match(errors, /either can be fenced/);
+});
+
+test('a drill in a node folder leaves the firewall of the machine alone', async context => {
+  const scripts = [];
+  const runCommand = async ({ script }) => {
+    scripts.push(script);
+    return { status: 1, output: '', errors: '' };
+  };
+  const environment = { PCMK_node_folder: createTestFolder(context) };
+  const { crm } = createProcedureBench(context, SERVICES, { runCommand, environment });
+  assert.match((await crm('cluster drill cut b -y')).errors, /needs a cluster with Corosync/);
+  assert.doesNotMatch(scripts.join(), /corosync\.conf|nft/);
+});
+
+test('a drill is refused if ssh does not reach its host', async () => {
+  const site = new ProcedureSite(3);
+  site.host('b').hasSsh = false;
+  const { status, errors } = await site.crm('cluster drill cut b');
+  assert.match(errors, /cannot connect to b over ssh/);
+  assert.equal(status, 1);
 });

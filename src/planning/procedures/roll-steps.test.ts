@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Draft } from '../../core/crm-language/draft.ts';
+import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { ProcedureSite } from '../../testing/procedure-site.ts';
 import { lookAhead } from './outlook.ts';
 import { writeProgress } from './roll-progress.ts';
@@ -13,7 +14,7 @@ const ONLY_ON_B = `${STANDBY}\nlocation broken web -inf: a`;
 
 /** It is the turn of b. `attempts`: `KIND [RESULT [NODE]]`. Returns the decision in words. */
 function decide(
-  { text = STANDBY, attempts = ['drain'], facts = {}, goal = {}, ...changes },
+  { text = STANDBY, attempts = ['drain'], facts = {}, faults = {}, goal = {}, ...changes },
   choose = decideRoll,
 ): string {
   const draft = new Draft(IDLE);
@@ -29,7 +30,10 @@ function decide(
     runner: RUNNER,
     ...changes,
   };
-  const cib = writeProgress(lookAhead({ cib: IDLE, now }, draft.cib).status.cib, progress);
+  const cib = writeProgress(
+    applyAssumptions(lookAhead({ cib: IDLE, now }, draft.cib).status, faults),
+    progress,
+  );
   const past = attempts
     .map(words => words.split(' '))
     .map(([kind, result = 'ok', node = 'b']) => ({
@@ -105,6 +109,12 @@ for (const [situation, setting, expected] of [
   ],
   ['a service is down', { ...REBOOT, text: ONLY_ON_B }, /^stop: web is not running/],
   ['that service may stop', { ...REBOOT, text: ONLY_ON_B, goal: { mayStop: ['web'] } }, /^reboot b/],
+  ['another node of the roll is offline', { ...REBOOT, nodes: ['a', 'b', 'c'] }, /^stop: c is offline/],
+  [
+    'an operation has failed',
+    { ...REBOOT, faults: { failedResources: ['store@a'] } },
+    /^stop: .*store.* failed/,
+  ],
   ['the quorum device has gone', { ...REBOOT, facts: { keepsQuorum: false } }, /^stop: .*no quorum/],
   [
     'the reboot has closed the connection',

@@ -1,0 +1,141 @@
+/** The documented guards of the commands that overwrite a configuration or a file: restore, undo and backup. */
+import assert from 'node:assert/strict';
+import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { Checker } from '../../sim/world/checker.ts';
+import { ProcedureSite } from '../../testing/procedure-site.ts';
+import { createTestFolder } from '../../testing/test-folder.ts';
+import { formatBackup, parseBackup } from './backup-file.ts';
+
+const NEWER = 'primitive newer ocf:pacemaker:Dummy';
+const KEY = '/etc/pacemaker/authkey';
+
+async function createBackup(context: TestContext, sbdDisks = []) {
+  const [site, file] = [new ProcedureSite(), `${createTestFolder(context)}/saved`];
+  site.host('b').files.set(KEY, btoa('old'));
+  assert.equal((await site.crm(`cluster backup ${file}`)).status, 0);
+  writeFileSync(file, formatBackup({ ...parseBackup(readFileSync(file, 'utf8')), sbdDisks }));
+  return { site, file, restore: (node = 'a') => site.crm(`cluster restore ${file}`, node) };
+}
+
+function stopHosts(site: ProcedureSite, { isUsed }: { isUsed: boolean }): void {
+  for (const name of site.names) {
+    site.cluster.node(name).powerOff();
+    Object.assign(site.host(name), { isUp: true, isUsed });
+  }
+}
+
+/** Runs `act` once, at the first line of the output that matches. */
+function actAt(site: ProcedureSite, pattern: RegExp, act: () => unknown): void {
+  site.onLine = line => {
+    if (!pattern.test(line)) return;
+    site.onLine = () => undefined;
+    act();
+  };
+}
+
+test('a restore is refused if the configuration changes after its plan', async context => {
+  const { site, restore } = await createBackup(context);
+  site.cluster.configure('property batch-limit=3');
+  actAt(site, /^Difference/, () => site.cluster.configure(NEWER));
+  assert.match((await restore()).errors, /the configuration has changed since the plan/);
+  assert.match(site.readConfiguration(), /primitive newer.*batch-limit=3/s);
+});
+
+test('a restore on new hosts does not delete a resource that was created after their start', async context => {
+  const { site, restore } = await createBackup(context);
+  stopHosts(site, { isUsed: false });
+  actAt(site, /^The cluster runs/, () => site.cluster.configure(NEWER));
+  assert.match((await restore()).errors, /the configuration has changed since the plan/);
+  assert.match(site.readConfiguration(), /primitive newer/);
+});
+
+test('a restore stops a newer database before its volume', async context => {
+  const { site, restore } = await createBackup(context);
+  site.cluster.configure(`primitive volume ocf:pacemaker:Dummy; primitive database ocf:pacemaker:Dummy
+    order mount-first Mandatory: volume database`);
+  site.cluster.durationsMs.set('database stop', 5000);
+  const [stopTimes, watcher] = [new Map(), new Checker()];
+  watcher.actionStarted = ({ service, action }) =>
+    action === 'stop' && stopTimes.set(service, site.cluster.world.now);
+  site.cluster.world.addChecker(watcher);
+  assert.equal((await restore()).status, 0);
+  assert.ok(stopTimes.get('volume') > stopTimes.get('database') + 2000);
+});
+
+test('a restore on a running cluster leaves a newer key', async context => {
+  const { site, restore } = await createBackup(context);
+  site.host('b').files.set(KEY, btoa('new'));
+  assert.match((await restore()).output, /and stay:\n.*authkey/);
+  assert.equal(atob(site.host('b').files.get(KEY)), 'new');
+});
+
+test('the backup of another cluster does not replace the running one', async context => {
+  const { site, restore } = await createBackup(context);
+  site.cluster.configure(`property cluster-name=other; ${NEWER}`);
+  assert.match((await restore()).errors, /a runs the cluster .* with resources/);
+  assert.match(site.readConfiguration(), /primitive newer/);
+});
+
+test('a restore changes no host if a disk of sbd has other data', async context => {
+  const disk = { path: '/dev/shared', watchdog: 15, allocate: 2, loop: 1, msgwait: 30 };
+  const { site, restore } = await createBackup(context, [disk]);
+  stopHosts(site, { isUsed: false });
+  site.sbdDisk = 'data';
+  assert.match((await restore()).errors, /cannot use \/dev\/shared/);
+  assert.deepEqual(site.log, []);
+});
+
+for (const [title, change, error] of [
+  ['no longer answers', host => Object.assign(host, { hasSsh: false }), /cannot inspect b/],
+  ['has started its old cluster', host => host.startCluster(), /since the plan, b has got a cluster/],
+] as const)
+  test(`a restore changes no host if one ${title} after the plan`, async context => {
+    const { site, restore } = await createBackup(context);
+    stopHosts(site, { isUsed: true });
+    actAt(site, /^Steps/, () => change(site.host('b')));
+    assert.match((await restore()).errors, error);
+    assert.deepEqual(site.log, []);
+  });
+
+test('a backup replaces only a regular file', async context => {
+  const [site, folder] = [new ProcedureSite(), createTestFolder(context)];
+  symlinkSync(folder, `${folder}/link`);
+  assert.match((await site.crm(`cluster backup ${folder}/link`)).errors, /it is not a regular file/);
+  assert.ok(lstatSync(`${folder}/link`).isSymbolicLink());
+});
+
+test('an earlier backup stays if the files of this host cannot be read', async context => {
+  const { site, file } = await createBackup(context);
+  const [earlier, execute] = [readFileSync(file, 'utf8'), site.execute.bind(site)];
+  site.execute = (command, origin) =>
+    command.host === undefined && command.script.startsWith('# read the files')
+      ? { status: 1, output: '', errors: 'Permission denied' }
+      : execute(command, origin);
+  assert.match((await site.crm(`cluster backup ${file}`)).errors, /^ERROR: cannot read the files of a/);
+  assert.equal(readFileSync(file, 'utf8'), earlier);
+});
+
+test('an undo deletes no resource whose stop has failed', async () => {
+  const site = new ProcedureSite();
+  site.cluster.configure(`primitive volume ocf:pacemaker:Dummy
+    primitive database ocf:pacemaker:Dummy op stop timeout=1s on-fail=block; group archive volume database`);
+  site.cluster.durationsMs.set('database stop', 5000);
+  const { status, errors } = await site.crm('configure undo');
+  assert.equal(status, 1);
+  assert.match(errors, /cannot stop .*Nothing was deleted.*\n$/);
+  assert.match(site.readConfiguration(), /group archive volume database/);
+  assert.equal(site.cluster.locate('volume').length, 1);
+});
+
+test('a restore is refused on a host that is no node of the backup', async context => {
+  const { site, restore } = await createBackup(context);
+  stopHosts(site, { isUsed: false });
+  const execute = site.execute.bind(site);
+  site.execute = (command, origin) =>
+    command.script.startsWith('uname')
+      ? { status: 0, output: 'laptop\n', errors: '' }
+      : execute(command, origin);
+  assert.match((await restore()).errors, /this host is not a node of the backup/);
+  assert.deepEqual(site.log, []);
+});

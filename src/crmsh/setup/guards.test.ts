@@ -1,0 +1,117 @@
+/** The documented guards of the commands that erase a host or restart the cluster. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ModelCluster, SBD_FILE } from '../../testing/model-cluster.ts';
+import { createModelShell } from '../../testing/model-shell.ts';
+import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+
+const JOIN = 'cluster join -y -c node1';
+const INSTALLATION = /read -r configuration/;
+
+/** From the first command that matches `begin` until its stop, a cluster with resources seems to run on the host. */
+function pretendUse(name: string, begin = /^/) {
+  let phase = 'unused';
+  return next => async command => {
+    if (phase === 'unused' && begin.test(command.script)) phase = 'used';
+    if (command.host === name && command.script.startsWith('systemctl stop pacemaker')) phase = 'stopped';
+    const result = await next(command);
+    return phase === 'used' && command.host === name
+      ? { ...result, output: result.output.replace('inactive pacemaker', 'active pacemaker\nhas resources') }
+      : result;
+  };
+}
+
+test('join --force stops the cluster of a used host, and then erases it', async () => {
+  const { crm, commands } = createModelShell(new ModelCluster(3), { on: 'node4', wrap: pretendUse('node4') });
+  const { status, output, errors } = await crm(`${JOIN} --force`);
+  assert.equal(status, 0, errors);
+  assert.match(output, /Online: node1, node2, node3, node4/);
+  assert.match(commands.join(), /node4: systemctl stop pacemaker.*node4: read -r configuration/s);
+});
+
+for (const [line, count, on, begin] of [
+  [JOIN, 3, 'node4', /^# lock/],
+  ['cluster init -y -N node2', 0, 'node1', /corosync -t/],
+] as const)
+  test(`"${line}" does not erase a host that has got resources since the first check`, async () => {
+    const { crm, commands } = createModelShell(new ModelCluster(count), { on, wrap: pretendUse(on, begin) });
+    assert.match((await crm(line)).errors, /only --force erases it/);
+    assert.doesNotMatch(commands.join(), INSTALLATION);
+  });
+
+test('join does not erase the stopped cluster of a host without consent', async () => {
+  const cluster = new ModelCluster(3);
+  const other = cluster.readConfiguration('node1').replaceAll('10.0.', '10.9.');
+  cluster.files.set(`node4:${COROSYNC_CONF}`, other);
+  const { errors } = await createModelShell(cluster, { on: 'node4' }).crm('cluster join -c node1');
+  assert.match(errors, /node4 stays in its cluster; nothing was changed/);
+  assert.equal(cluster.readConfiguration('node4'), other);
+});
+
+test('remove does not stop a node whose service has entered maintenance since the confirmation', async () => {
+  const cluster = new ModelCluster(3);
+  const wrap = next => command => {
+    if (command.script.startsWith('# lock')) cluster.cib.properties.set('maintenance-mode', 'true');
+    return next(command);
+  };
+  const { crm, commands } = createModelShell(cluster, { wrap });
+  assert.match((await crm('cluster remove -y node3')).errors, /shop would continue on node3/);
+  assert.doesNotMatch(commands.join(), /systemctl stop/);
+});
+
+const SETTINGS = 'SBD_WATCHDOG_DEV=/dev/watchdog\nSBD_WATCHDOG_TIMEOUT=15\n';
+const TIMEOUT = 'stonith-watchdog-timeout';
+const SUCCESS = { status: 0, output: '', errors: '' };
+
+/** `intervene` gets each command as `HOST: SCRIPT`. If it returns a result, the command does not run. */
+async function changeWatchdog(intervene: (command: string, cluster: ModelCluster) => unknown) {
+  const cluster = new ModelCluster(3, { sbd: SETTINGS });
+  cluster.cib.properties.set(TIMEOUT, '30s');
+  const wrap = next => command => intervene(`${command.host}: ${command.script}`, cluster) || next(command);
+  const { crm } = createModelShell(cluster, { wrap });
+  const { status, errors } = await crm('--force sbd configure watchdog-timeout=20');
+  assert.notEqual(status, 0);
+  return { cluster, errors, settings: cluster.files.get(`node1:${SBD_FILE}`) };
+}
+
+test('after a failed stop, a change of sbd restores the timeout and ends the maintenance', async () => {
+  const failure = { status: 1, output: '', errors: 'busy' };
+  const { cluster, settings } = await changeWatchdog(
+    command => command.startsWith('node2: systemctl stop pacemaker') && failure,
+  );
+  assert.deepEqual(Object.fromEntries(cluster.cib.properties), { [TIMEOUT]: '30s' });
+  assert.equal(settings, SETTINGS);
+  assert.deepEqual(cluster.shopHosts, ['node3']);
+});
+
+test('the settings of sbd stay while it still runs on a node', async () => {
+  const { errors, settings } = await changeWatchdog(
+    command => command === 'node2: systemctl stop corosync' && SUCCESS,
+  );
+  assert.match(errors, /sbd still runs on node2/);
+  assert.equal(settings, SETTINGS);
+});
+
+test('the settings of sbd stay while the cluster manager still runs on a node', async () => {
+  const { errors, settings } = await changeWatchdog(
+    command => command.startsWith('node2: systemctl stop pacemaker') && SUCCESS,
+  );
+  assert.match(errors, /the cluster manager runs again on node2/);
+  assert.equal(settings, SETTINGS);
+});
+
+test('the cluster does not rely on watchdogs if sbd has not started on a node', async () => {
+  const { cluster, errors } = await changeWatchdog((command, model) => {
+    if (/^node2: .*systemctl start/s.test(command)) model.host('node2').enabled.delete('sbd');
+  });
+  assert.match(errors, /sbd does not run on node2/);
+  assert.equal(cluster.cib.properties.get(TIMEOUT), undefined);
+});
+
+test('the maintenance does not end after a node has left with its service', async () => {
+  const { cluster, errors } = await changeWatchdog((command, model) => {
+    if (command.includes(`${TIMEOUT} --update`)) model.stop(model.host('node3'), 'corosync');
+  });
+  assert.match(errors, /node3 has left the cluster with shop active/);
+  assert.ok(cluster.isInMaintenance);
+});
