@@ -19,13 +19,18 @@ const MEMBER = 'in_ccm="true" crmd="online" expected="member"';
 const WEB = `<primitive id="web" class="ocf" provider="pacemaker" type="Dummy">
       <meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="20s"/></meta_attributes></primitive>`;
 
-/** Node b has held the connection to r1 and is joining again, so the connection cannot start yet. */
+/** Node b has held the connection to r1 and is joining again. Until its probe there, the tunnel and so the connection cannot start. */
+const TUNNEL = '<primitive id="tunnel" class="ocf" provider="pacemaker" type="Dummy"/>';
+const AFTER_TUNNEL = `<rsc_order id="after-tunnel" first="tunnel" then="r1"/>
+  <rsc_location id="no-tunnel" rsc="tunnel" node="r1" score="-INFINITY" resource-discovery="never"/>`;
+
 function computeGraph(
   historyOfRemote,
   {
     resources = WEB,
     onA = record('web', 'monitor', 7),
     holderJoin = 'down',
+    needsTunnel = holderJoin === 'down',
     constraints = '',
     connection = record('r1', 'start', 0),
   } = {},
@@ -34,8 +39,8 @@ function computeGraph(
     <nodes><node id="a" uname="a"><instance_attributes id="s"><nvpair id="u" name="master-web" value="5"/></instance_attributes></node><node id="b" uname="b"/></nodes><resources>
     <primitive id="fence" class="stonith" type="fence_dummy"/>
     <primitive id="r1" class="ocf" provider="pacemaker" type="remote"/>
-    ${resources}
-    </resources><constraints><rsc_location id="l" rsc-pattern="web|c" node="a" score="100"/>${constraints}</constraints></configuration><status>
+    ${resources}${needsTunnel ? TUNNEL : ''}
+    </resources><constraints><rsc_location id="l" rsc-pattern="web|c" node="a" score="100"/>${constraints}${needsTunnel ? AFTER_TUNNEL : ''}</constraints></configuration><status>
     ${nodeState('a', `${MEMBER} join="member"`, record('r1', 'monitor', 7) + onA)}
     ${nodeState('b', `${MEMBER} join="${holderJoin}"`, connection + record('web', 'monitor', 7))}
     ${nodeState('r1', 'remote_node="true" in_ccm="false" expected_up="true" holder=""', historyOfRemote)}
@@ -56,6 +61,16 @@ test('a resource that was stopped on a disconnected remote node starts elsewhere
 
 test('a resource that is unknown on a disconnected remote node waits for its probe', () => {
   assert.equal(startsOnClusterNode(''), false);
+});
+
+test('the connection starts without a probe on its joining former holder, and services wait for their probes', () => {
+  const { synapses } = computeGraph('', { needsTunnel: false });
+  const find = (key, node) =>
+    synapses.find(({ actions: [action] }) => action.operationKey === key && action.node.name === node);
+  const waitsFor = (second, first) => second.inputs.some(({ id }) => id === first.actions[0].id);
+  const probe = find('web_monitor_0', 'r1');
+  assert.ok(waitsFor(probe, find('r1_start_0', 'a')));
+  assert.ok(waitsFor(find('web_start_0', 'a'), probe));
 });
 
 test('failure-timeout ends neither a pending nor a failed action on a disconnected remote node', () => {

@@ -60,15 +60,15 @@ test('a hand-over answers the running request, and gives the next one back', () 
 test('a command is marked as repeatable unless it has begun such a write; a closed gate runs none', () =>
   withTemporaryFolder(async folder => {
     const gate = new ClientGate();
-    const listener = new CommandListener(async ({ args }, forbidRepetition) => {
-      if (args[0] === '--bump') forbidRepetition();
+    const listener = new CommandListener(async ({ args }, announce) => {
+      announce(args[0] === '--bump' ? 'once' : 'query');
       return { output: [], exitStatus: 0 };
     }, gate);
     await listener.listen(join(folder, 'socket'));
     const run = (word: string) => text(connect(join(folder, 'socket')).end(['cibadmin', 1, word].join('\0')));
     try {
       assert.equal(await run('--query'), 'started\nrepeat 0\nexit 0\n');
-      assert.equal(await run('--bump'), 'started\nexit 0\n');
+      assert.equal(await run('--bump'), 'started\nonce 0\nexit 0\n');
       gate.close();
       assert.equal(await run('--bump'), '');
     } finally {
