@@ -40,10 +40,11 @@ test('a restart of pacemakerd', { timeout: 300_000 }, async context => {
   });
 
   await context.test('a command inside pacemakerd is repeatable only without such a write', async () => {
-    const run = (option: string) =>
-      text(connect(paths.commandSocket).end(['cibadmin', 1, option].join('\0')));
-    assert.match(await run('--query'), /^started\nrepeat 0\n/);
-    assert.equal(await run('--bump'), 'started\nexit 0\n');
+    const run = (name: string, ...args: string[]) =>
+      text(connect(paths.commandSocket).end([name, args.length, ...args].join('\0')));
+    assert.match(await run('cibadmin', '--query'), /^started\nrepeat 0\n/);
+    assert.equal(await run('crm_attribute', '-n', 'batch-limit', '-v', '9'), 'started\nwritten 0\nexit 0\n');
+    assert.equal(await run('cibadmin', '--bump'), 'started\nonce 0\nexit 0\n');
   });
 
   await context.test('a node that has left is not awaited', async () => {
