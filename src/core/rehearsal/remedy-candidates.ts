@@ -81,8 +81,16 @@ export function listCandidates(
     ...addMoves(keepsConstraints),
     ...combine(() => true),
     ...addMoves(() => true),
-  ]).filter(({ length }) => length > 0);
+  ])
+    .filter(({ length }) => length > 0)
+    .map(putStartLast);
 }
+
+const setsRole = (edit: Edit): boolean => edit.kind === 'set-meta' && edit.name === 'target-role';
+
+/** The rehearsal makes all changes at once, and an administrator one by one. A service that starts before the others can settle on another node. */
+const putStartLast = (edits: Candidate): Candidate =>
+  edits.toSorted((left, right) => Number(setsRole(left)) - Number(setsRole(right)));
 
 const distinct = <Value>(values: readonly Value[]): Value[] => [
   ...new Map(values.map(value => [JSON.stringify(value), value])).values(),

@@ -301,6 +301,19 @@ test('the end of the maintenance mode is no remedy while a service may still run
   assert.deepEqual(listRemedies(stopNode), []);
 });
 
+test('a remedy starts the service last, so that it does not settle on another node first', () => {
+  const running = 'primitive c ocf:pacemaker:Dummy meta target-role=Stopped';
+  const present = runScenario({
+    running: `${running}; location home c 50: n2`,
+    event: { nodesDown: ['n2'] },
+  });
+  const [explanation] = explain(present, { about: 'resource', resource: 'c', node: 'n2' });
+  const { cib, now } = present.status;
+  const [{ changes }] = new RemedySearch({ cib, now }).advise(explanation).remedies;
+  assert.equal(changes.at(-1).name, 'target-role');
+  assert.equal(changes[0].kind, 'node-online');
+});
+
 test('the grant of a ticket is a remedy with a warning', () => {
   const text = formatRemedy({ running: `${B}; rsc_ticket needs site: b` }, 'b');
   assert.match(text, /^To change this: grant ticket site\n.*\n *Warning: if another site holds ticket site/);
