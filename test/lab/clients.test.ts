@@ -81,7 +81,8 @@ async function performCommands(
 for (const [client, commands] of Object.entries({ crmsh: CRMSH_COMMANDS, pcs: PCS_COMMANDS })) {
   test(`everyday commands of ${client}`, { skip: skipWithout(CLIENTS), timeout: 3_600_000 }, context =>
     withCluster(3, async ({ hosts }) => {
-      // Hosts start without crmsh, so that `crm` is this project's shell.
+      // Hosts start without crmsh, so that `crm` is a link to this project's launcher. As dpkg does, the test replaces the link.
+      await hosts.executeOnAll(`rm -f ${CRMSH}`);
       await hosts.writeFile(CRMSH, readFileSync(CRMSH, 'utf8'));
       await hosts.executeOnAll(`chmod +x ${CRMSH} && grep 'from crmsh import' ${CRMSH}`);
       await performCommands(context, hosts, commands);
