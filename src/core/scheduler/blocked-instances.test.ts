@@ -26,7 +26,7 @@ interface NodeState {
 }
 
 const formatNodeState = ({ record, score = 0, isInMaintenance = false }: NodeState, index: number) =>
-  `<node_state id="n${index}" uname="n${index}" in_ccm="true" crmd="online" expected="member" join="member">
+  `<node_state id="n${index}" uname="n${index}" in_ccm="true" crmd="online" expected="member" join="member" incarnation="0/1">
     <transient_attributes id="n${index}"><instance_attributes id="a${index}">
       <nvpair id="s${index}" name="master-db" value="${score}"/><nvpair id="m${index}" name="maintenance" value="${isInMaintenance}"/>
     </instance_attributes></transient_attributes>

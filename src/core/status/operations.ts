@@ -48,6 +48,7 @@ export interface OperationContext {
   readonly operationDefaults?: XmlElement | undefined;
   readonly options: Pick<ClusterOptions, 'fencingEnabled'>;
   readonly now: number;
+  readonly hasOwnStatus: boolean;
 }
 
 /** Finds a configured operation. An operation `migrate` applies to `migrate_to` and `migrate_from`. */
@@ -119,7 +120,7 @@ export function readOperationMeta(
     if (timeout !== undefined) meta.set('timeout', timeout);
   }
   meta.set('timeout', String(parseTimeout(meta.get('timeout'))));
-  correctOnFail(resource, name, config, meta);
+  correctOnFail(context, resource, { name, config }, meta);
   setStartDelay(context, meta, interval);
   return meta;
 }
@@ -163,14 +164,15 @@ function setStartDelay(context: OperationContext, meta: Map<string, string>, int
 const isPromotedRole = (role: string | undefined): boolean =>
   equalsIgnoringCase(role, 'Promoted') || equalsIgnoringCase(role, 'Master');
 
-/** After an ignored failure of a demotion, a second instance would be promoted. */
-const isInheritedByDemote = (onFail: string): boolean => !/^(?:demote|ignore|nothing)$/i.test(onFail);
+/** After an ignored failure of a demotion, a second instance would be promoted. A simulation on a status of Pacemaker has its result. */
+const isInheritedByDemote = (context: OperationContext, onFail: string): boolean =>
+  onFail.toLowerCase() !== 'demote' && !(context.hasOwnStatus && /^(?:ignore|nothing)$/i.test(onFail));
 
 /** Removes invalid values of `on-fail`. Without a value, `demote` has that of the monitor of the promoted role. */
 function correctOnFail(
+  context: OperationContext,
   resource: OperatedResource,
-  name: string,
-  config: XmlElement | undefined,
+  { name, config }: { readonly name: string; readonly config: XmlElement | undefined },
   meta: Map<string, string>,
 ): void {
   const value = meta.get('on-fail')?.toLowerCase();
@@ -183,7 +185,7 @@ function correctOnFail(
       const onFail = attribute(xml, 'on-fail');
       if (onFail === undefined || operationName !== 'monitor') continue;
       if (!isPromotedRole(attribute(xml, 'role'))) continue;
-      if (interval !== 0 && enabled && isInheritedByDemote(onFail)) meta.set('on-fail', onFail);
+      if (interval !== 0 && enabled && isInheritedByDemote(context, onFail)) meta.set('on-fail', onFail);
     }
     return;
   }

@@ -166,7 +166,7 @@ function scheduleShutdown(cluster: Cluster, node: Node): Action {
  */
 function scheduleGuestFencing(cluster: Cluster, node: Node): void {
   const launcher = node.connection?.launcher;
-  const stops = launcher === undefined ? [] : listFencingStops(launcher);
+  const { stops, probes } = launcher === undefined ? { stops: [], probes: [] } : listProofsOfEnd(launcher);
   const isRestart = launcher !== undefined && findNewestAction(launcher, 'start') !== undefined;
   const fencing = ensureFencing(cluster, node, {
     action: isRestart ? 'reboot' : 'off',
@@ -182,22 +182,23 @@ function scheduleGuestFencing(cluster: Cluster, node: Node): void {
   }
   if (stops.length === 0 && node.connection !== undefined)
     relate(findNewestAction(node.connection, 'stop'), fencing, ORDER.ordered, 'connection-last');
-  // Only the probes prove that the host resource has ended without a stop, and that it has not migrated before its stop.
-  if (cluster.status.hasOwnStatus && (stops.length === 0 || isTrue(launcher?.meta.get('allow-migrate')))) {
-    for (const action of launcher?.actions ?? []) {
-      if (action.task === 'monitor' && !isRecurring(action) && action.node?.status.kind === 'cluster')
-        relate(action, fencing, ORDER.ordered | ORDER.unrunnableFirstBlocks, 'probe-before-change');
-    }
-  }
+  for (const probe of probes)
+    relate(probe, fencing, ORDER.ordered | ORDER.unrunnableFirstBlocks, 'probe-before-change');
   orderActionsAroundFencing(cluster, fencing);
 }
 
-/** After an incomplete migration, the host resource can be active on either node. Pacemaker waits for one stop only. */
-function listFencingStops(launcher: Resource): readonly Action[] {
+/** The actions after which the host resource of a guest has ended. Pacemaker waits for one stop only. */
+function listProofsOfEnd(launcher: Resource): Readonly<Record<'stops' | 'probes', readonly Action[]>> {
   const newest = findNewestAction(launcher, 'stop');
-  if (newest === undefined) return [];
-  if (!launcher.cluster.status.hasOwnStatus) return [newest];
-  return launcher.actions.filter(
-    action => action === newest || (action.task === 'stop' && action.node !== undefined),
-  );
+  if (!launcher.cluster.status.hasOwnStatus)
+    return { stops: newest === undefined ? [] : [newest], probes: [] };
+  // After an incomplete migration, it can be active on either node.
+  const isStop = (action: Action): boolean =>
+    action === newest || (action.task === 'stop' && action.node !== undefined);
+  const stops = newest === undefined ? [] : launcher.actions.filter(isStop);
+  // Only the probes prove that it has ended without a stop, and that it has not migrated before its stop.
+  const needsProbes = stops.length === 0 || isTrue(launcher.meta.get('allow-migrate'));
+  const isProbe = (action: Action): boolean =>
+    action.task === 'monitor' && !isRecurring(action) && action.node?.status.kind === 'cluster';
+  return { stops, probes: needsProbes ? launcher.actions.filter(isProbe) : [] };
 }

@@ -44,7 +44,8 @@ export function assignInstances(
     }
   }
   // Even beyond `total`: otherwise another instance would get the node, the place or the promoted role of such an instance.
-  for (const instance of instances) {
+  // A simulation on a status of Pacemaker has Pacemaker's result.
+  for (const instance of collective.cluster.status.hasOwnStatus ? instances : []) {
     if (instance.isAssigned || !cannotStop(instance)) continue;
     if (assignInstance(instance, undefined, perNode) !== undefined) assigned += 1;
   }
