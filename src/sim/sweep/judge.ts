@@ -58,6 +58,8 @@ export class Judge extends Checker {
   readonly #absentMembers = new Map<string, () => boolean>();
   readonly #membersInStandby = new Set<string>();
   readonly #remotesWithLostHolder = new Set<string>();
+  /** Those for which a transition has had no member. Their fencing can end after the return of one. */
+  readonly #strandedRemotes = new Set<string>();
   readonly #nodesWithoutQuorum = new Set<string>();
   readonly #stoppable: Set<string>;
   /** By service: the hosts on which it has run. */
@@ -150,15 +152,17 @@ export class Judge extends Checker {
   }
 
   override powerSwitchedOff(target: NodeName): void {
-    const lacksHolder = this.#remotesWithLostHolder.has(target) && !this.#hasMemberLeft;
-    if (!this.#damagedHosts.has(target) && !lacksHolder)
+    if (!this.#damagedHosts.has(target) && !this.#strandedRemotes.has(target))
       this.#world.fail('needless-fencing', `the healthy ${target} is fenced`);
+    this.loseResults(target);
   }
 
   override transitionComputed(): void {
     for (const [host, hasReturned] of this.#absentMembers)
       if (hasReturned()) this.#absentMembers.delete(host);
     this.#hadMemberAtTransition = this.#hasUsableMember;
+    if (!this.#hadMemberAtTransition)
+      for (const name of this.#remotesWithLostHolder) this.#strandedRemotes.add(name);
     this.#transitions += 1;
     if (this.#transitions > MAX_TRANSITIONS)
       this.#world.fail('progress', `over ${MAX_TRANSITIONS} transitions`);
