@@ -4,7 +4,8 @@
  *
  * 1. No action of a family starts while one of that family is in flight or held (`families.ts`), or before a held input. So a
  *    family follows a graph entirely or not at all, and gets its next plan after its last result.
- * 2. The actions on a remote or guest node and those of the family of its connection hold each other.
+ * 2. The actions on a remote or guest node and those of the family of its connection hold each other. A migration to that node
+ *    holds them, too: after the stop of its connection the node counts as empty, although the machine still arrives.
  * 3. A fencing, an unfencing or a shutdown in flight holds all actions on its node. A node is not unfenced during one of its
  *    actions, and does not shut down before its held ones.
  * 4. No resource takes capacity that an action in flight frees, or takes without the graph counting it.
@@ -175,10 +176,12 @@ class Locks {
   #listTakenBy(action: GraphAction): readonly string[] {
     if (action.resource === undefined) return [];
     const family = this.#families.of(action.resource.id);
+    const target = getActionAttribute(action, 'CRM_meta_migrate_target');
+    const targets = target !== undefined && this.#families.has(target) ? [this.#families.of(target)] : [];
     return [
       `family ${family}`,
       `connections of ${family}`,
-      ...this.#listConnections(action).map(connection => `remote nodes of ${connection}`),
+      ...[...this.#listConnections(action), ...targets].map(connection => `remote nodes of ${connection}`),
       ...listNodes(action).map(node => `resources on ${node}`),
     ];
   }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { element } from '../../core/xml/element.ts';
 import { createObject } from '../clients.ts';
+import { setConnectionRole } from '../remote/faults.ts';
 import { injectFault, type Scene } from './faults.ts';
 import { OPERATIONS, type Operation, service, withRemote } from './operations.ts';
 import { type Injection, runTrial } from './trial.ts';
@@ -510,4 +511,34 @@ test('a remote node that has shut down is not fenced when its connection fails t
     ['end start r1 n2', 'end start r1 n1', 'end start r1 n3', 'end stop r1 n3'],
   );
   assert.ok(!steps.includes('fence r1'));
+});
+
+const disconnect = ({ cluster }: Scene) => cluster.request(setConnectionRole('r1', 'Stopped'));
+const shutDownRemote = ({ cluster }: Scene) => cluster.findRemoteHost('r1').daemon.terminate();
+
+for (const [event, begin] of Object.entries({ disconnect, shutDownRemote })) {
+  test(`${event}: the connection stops only after a long migration to its node`, () => {
+    const operation = OPERATIONS['migrate-to-remote'];
+    const migrateSlowly = (scene: Scene): void => {
+      scene.cluster.nextRun = { duration: 15_000 };
+      operation.begin(scene);
+    };
+    play(
+      { ...operation, begin: migrateSlowly, stops: ['app', 'vm'], disconnects: 'r1' },
+      [['begin migrate_to vm n3', begin]],
+      ['end migrate_to vm n3', 'end stop vm r1', 'begin stop r1 n2'],
+    );
+  });
+}
+
+test('a new DC without quorum keeps the connection to the target of a running migration', () => {
+  const step = 'end migrate_to r1 n2';
+  play(
+    OPERATIONS['drain-holder'],
+    [
+      [step, 'isolate:n1'],
+      [step, 'power:n3'],
+    ],
+    ['end migrate_to vm n2', 'end stop vm r1', 'begin stop r1 n2'],
+  );
 });
