@@ -48,7 +48,11 @@ describe('arm64', { skip: findObstacle() ?? false }, () => {
 
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'arm64-'));
-    execFileSync('sh', ['-ec', COPY_PROJECT], { cwd: folder });
+    // Under the project's Node.js, npm would not read the host's settings, such as its proxy and certificates.
+    const PATH = process.env.PATH.split(':')
+      .filter(path => !path.includes('/node_modules/'))
+      .join(':');
+    execFileSync('sh', ['-ec', COPY_PROJECT], { cwd: folder, env: { ...process.env, PATH } });
   });
   after(() => rmSync(folder, { recursive: true }));
 
