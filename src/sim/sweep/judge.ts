@@ -160,6 +160,10 @@ export class Judge extends Checker {
   override transitionComputed(): void {
     for (const [host, hasReturned] of this.#absentMembers)
       if (hasReturned()) this.#absentMembers.delete(host);
+    // A handover can name a holder that has just been lost.
+    for (const { name, holder = '' } of readRemoteStates(readCibOfDc(this.#world)).values())
+      if (this.#damagedHosts.has(holder) && this.#absentMembers.has(holder))
+        this.#remotesWithLostHolder.add(name);
     this.#hadMemberAtTransition = this.#hasUsableMember;
     if (!this.#hadMemberAtTransition)
       for (const name of this.#remotesWithLostHolder) this.#strandedRemotes.add(name);
