@@ -14,7 +14,7 @@ export const FAILED_REPETITION =
 /** `packaging/run-in-pacemakerd.c` sets this variable for the second attempt at a command that has begun a write. */
 export const REPETITION_VARIABLE = 'PCMK_repeats_write';
 
-/** What a second request of this kind would do. A `repeatable` write has, when sent twice, the effect and the reply of one. */
+/** A `repeatable` write has, when sent twice, the effect and the reply of one. Any other write may be sent only `once`. */
 export type Repetition = 'query' | 'repeatable' | 'once';
 
 const CONTROLLER_QUERIES: ReadonlySet<string> = new Set([

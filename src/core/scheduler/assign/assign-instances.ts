@@ -22,7 +22,7 @@ export interface InstanceLimits {
   readonly perNode: number;
 }
 
-/** Assigns the instances of a clone or the containers of a bundle. Those that can stay on their node come first, then those that must. */
+/** Assigns the instances of a clone or the containers of a bundle. Instances that can stay on their node come first, then unstoppable ones. */
 export function assignInstances(
   collective: Resource,
   instances: readonly Resource[],
