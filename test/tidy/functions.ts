@@ -22,8 +22,11 @@ export function findFunctions(text: string): FunctionSize[] {
       (candidate, i) =>
         i > start && candidate.startsWith(`${indent}}`) && !candidate.startsWith(`${indent}}:`),
     );
-    // An arrow function without a block has no closing line before the end of the outer function.
-    const hasBlock = !lines.slice(start, end).some(inner => indent !== '' && inner.startsWith('}'));
+    // An arrow function without a block has no closing line before the next statement.
+    const nextStatement = new RegExp(`^ {0,${indent.length}}[\\w#]`);
+    const hasBlock = !lines
+      .slice(start + 1, end)
+      .some(inner => (indent !== '' && inner.startsWith('}')) || nextStatement.test(inner));
     if (end > start && hasBlock) functions.push({ name, lines: end - start + 1 });
   }
   return functions;

@@ -41,7 +41,7 @@ const BUNDLE: Layout = {
 network ip-range-start=198.51.100.1 primitive store\nlocation at-cell cell 1: n2\n`,
 };
 
-const move =
+export const move =
   (id: string, node: string) =>
   ({ cluster }: Scene): void =>
     cluster.move(id, node);
