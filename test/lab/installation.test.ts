@@ -163,7 +163,10 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     need('/etc/init.d/pacemaker'),
     async () => {
       const remote = buildRemote('deb');
-      await run('dpkg --purge --force-depends pacemaker-ts pacemaker pacemaker-cli-utils crmsh');
+      // apt installs nothing while a package lacks a dependency, as booth-pacemaker would.
+      await run(
+        'dpkg --purge --force-depends pacemaker-ts pacemaker pacemaker-cli-utils crmsh booth-pacemaker',
+      );
       await run(`dpkg -i --force-depends ${download('pacemaker-remote')} && apt-get -y install ${remote}`);
       await run('apt-get -y install pacemaker-remote pacemaker-cli-utils');
       assert.match(await run('dpkg-query -W pacemaker-remote pacemaker-cli-utils'), /\+ts\n.*\+ts\n/);
