@@ -30,6 +30,7 @@ const RECORDING_MS = 30;
 interface Action {
   readonly service: string;
   readonly executor: string;
+  /** The time of the last report: a new `pacemakerd` gets a result again that no CIB has. */
   endedAt?: number;
 }
 
@@ -145,7 +146,7 @@ export class Judge extends Checker {
 
   override resultReported(node: NodeName, result: ExecutorResult): void {
     const action = this.#actions.get(result.action.userData);
-    if (action !== undefined) action.endedAt ??= this.#world.now;
+    if (action !== undefined) action.endedAt = this.#world.now;
     if (!isFailedResult(result)) return;
     this.#stoppable.add(this.#world.serviceOf(result.action.resource));
     if (result.action.operation === 'stop') this.damage(node);
