@@ -275,3 +275,14 @@ test('a remote node that has shut down is not fenced when its connection fails t
   );
   assert.ok(!steps.includes('fence r1'));
 });
+
+test('the DC gets the result of a start that a probe has followed while Corosync delivered nothing', () => {
+  play(
+    OPERATIONS['drain-bundle'],
+    [
+      ['begin start cell-podman-0 n1', 'refresh'],
+      ['begin probe cell-podman-0 n1', 'isolate:n2'],
+    ],
+    ['end start cell-podman-0 n1', 'end probe cell-podman-0 n1', 'fence n2', 'end start store cell-0'],
+  );
+});

@@ -148,27 +148,36 @@ test("batch 2: a client's write waits for the answer to an earlier one, but not 
   }
 });
 
-test('batch 4: a write that replaces or deletes a delayed result follows in the next message', () => {
-  const replace = (id: string) => ({
-    ...{ kind: 'cib', operation: 'replace', input: element('lrm_resource', { id }) },
-    xpath: `/cib/status/node_state[@id='1']/lrm/lrm_resources/lrm_resource[@id='${id}']`,
-  });
-  const deletion = { kind: 'cib', operation: 'delete', xpath: '/cib/status/node_state' };
-  for (const [next, length] of [
-    [replace('db'), 1],
-    [deletion, 1],
-    [replace('web'), 2],
-    [addStatus('x'), 2],
-  ]) {
-    const { cluster, first, second, writeAsDaemon } = start();
-    cluster.step(first, {
-      kind: 'cib-write',
-      from: 'controller',
-      request: 1,
-      body: replace('db'),
-      sendBy: cluster.now + 500,
-    });
-    writeAsDaemon(first, 2, next);
-    assert.deepEqual(listBatches(second), [length]);
-  }
+const replace = (id: string) => ({
+  ...{ kind: 'cib', operation: 'replace', input: element('lrm_resource', { id }) },
+  xpath: `/cib/status/node_state[@id='r1']/lrm/lrm_resources/lrm_resource[@id='${id}']`,
 });
+const lrm = element('lrm', { id: 'r1' }, [
+  element('lrm_resources', {}, [element('lrm_resource', { id: 'db' })]),
+]);
+const mergeOnRemote = {
+  ...{ kind: 'cib', operation: 'modify', section: 'status', allowCreate: true },
+  input: element('status', {}, [
+    element('node_state', { id: 'r1', uname: 'r1', remote_node: 'true' }, [lrm]),
+  ]),
+};
+
+for (const [title, result] of Object.entries({
+  'a result': replace('db'),
+  "a remote node's first result": mergeOnRemote,
+}))
+  test(`batch 4: a write that replaces or deletes ${title} follows in the next message`, () => {
+    const deletion = { kind: 'cib', operation: 'delete', xpath: '/cib/status/node_state' };
+    for (const [next, length] of [
+      [replace('db'), 1],
+      [deletion, 1],
+      [replace('web'), 2],
+      [addStatus('x'), 2],
+    ]) {
+      const { cluster, first, second, writeAsDaemon } = start();
+      // The message of the first write is in flight, so the others wait.
+      for (const [i, body] of [addStatus('busy'), result, next].entries()) writeAsDaemon(first, i + 1, body);
+      cluster.deliver(first);
+      assert.equal(listBatches(second)[1], length);
+    }
+  });

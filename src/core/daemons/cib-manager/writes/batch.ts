@@ -6,7 +6,7 @@
  * 2. Writes of clients wait until their earlier writes are answered. Those of daemons do not: a slow disk must not delay the
  *    recovery of services.
  * 3. If several clients were writing, a write waits shortly for the next writes of the others. A single client never waits.
- * 4. The DC sees each result that has waited: a write that could replace or delete it follows in the next message.
+ * 4. The DC sees each result, however long it has waited: a write that could replace or delete it follows in the next message.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -15,7 +15,7 @@ import { updateState } from '../../../base/turn.ts';
 import { estimateLength } from '../../../xml/length.ts';
 import type { Request } from '../state.ts';
 import { getAgreed, isOfClient, type Turn } from '../turn.ts';
-import { readHistoryWrite } from './history-series.ts';
+import { readHistoryWrite, readRemoteMerge } from './history-series.ts';
 
 /** Writes in one message, and the length of their data at which no further one is added. Those of histories are cheaper. */
 const MAX_BATCH = { writes: 100, histories: 500, characters: 256 * 1024 };
@@ -66,16 +66,17 @@ function findDueTime(turn: Turn): Instant | undefined {
 function selectBatch(requests: readonly Request[]): readonly Request[] {
   let characters = 0;
   let others = 0;
-  const delayedResources = new Set<string>();
-  const end = requests.findIndex(({ body, identity, sendBy }, index) => {
+  const writtenResources = new Set<string>();
+  const end = requests.findIndex(({ body, identity }, index) => {
     if (index >= MAX_BATCH.histories || others >= MAX_BATCH.writes || characters >= MAX_BATCH.characters)
       return true;
-    const history = readHistoryWrite(body, identity);
+    const cheapWrite = readHistoryWrite(body, identity);
+    const history = cheapWrite ?? readRemoteMerge(body, identity);
     const key = history && `${history.nodeId} ${history.resource}`;
-    if (key === undefined ? delayedResources.size > 0 && isDeletion(body) : delayedResources.has(key))
+    if (key === undefined ? writtenResources.size > 0 && isDeletion(body) : writtenResources.has(key))
       return true;
-    if (key === undefined) others += 1;
-    else if (sendBy !== undefined) delayedResources.add(key);
+    if (cheapWrite === undefined) others += 1;
+    if (key !== undefined) writtenResources.add(key);
     characters += body.input === undefined ? 0 : estimateLength(body.input);
     return false;
   });

@@ -44,6 +44,14 @@ export function readHistoryWrite(request: CibRequest, identity: ClientIdentity):
   return { nodeId, resource, history: input, nodeName: undefined };
 }
 
+/** The first write of a history on a remote node. It also sets `remote_node`, so it is no part of a series. */
+export function readRemoteMerge(request: CibRequest, identity: ClientIdentity): HistoryWrite | undefined {
+  const { operation, input } = request;
+  return operation === 'modify' && input !== undefined && isDaemon(identity)
+    ? readMerge(input, 3)
+    : undefined;
+}
+
 /** The only child of an element that has this name, so many attributes, and no text. */
 const unwrap = (parent: XmlElement | undefined, name: string, attributes: number): XmlElement | undefined =>
   parent?.name === name &&
@@ -53,9 +61,9 @@ const unwrap = (parent: XmlElement | undefined, name: string, attributes: number
     ? parent.children[0]
     : undefined;
 
-function readMerge(status: XmlElement): HistoryWrite | undefined {
+function readMerge(status: XmlElement, nodeAttributes = 2): HistoryWrite | undefined {
   const nodeState = unwrap(status, 'status', 0);
-  const lrm = unwrap(nodeState, 'node_state', 2);
+  const lrm = unwrap(nodeState, 'node_state', nodeAttributes);
   const history = unwrap(unwrap(lrm, 'lrm', 1), 'lrm_resources', 0);
   if (nodeState === undefined || lrm === undefined || history?.name !== 'lrm_resource') return undefined;
   const [nodeId, nodeName, resource] = [idOf(nodeState), attribute(nodeState, 'uname'), idOf(history)];
