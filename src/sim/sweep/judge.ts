@@ -6,6 +6,7 @@
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
  *    An action on a remote node is also interrupted if its holder loses the result: Pacemaker's daemon keeps none.
+ *    A probe that ends with its connection has not failed.
  * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there. All may by a transition for which
  *    no member is left. A damaged member counts again when it has rebooted and joined, a stopped one when it has joined.
  * 4. A guest shares the fate of its machine or container, and a container that of its address, which it is colocated with.
@@ -14,6 +15,8 @@ import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
+import { EXECUTION } from '../../core/model/operation-status.ts';
+import { isProbe } from '../../core/operation-history/operation-record.ts';
 import { isFailedResult } from '../checkers/operations.ts';
 import { readCibOfDc } from '../remote/faults.ts';
 import { GUEST_BUNDLE } from '../remote/settings.ts';
@@ -147,7 +150,8 @@ export class Judge extends Checker {
   override resultReported(node: NodeName, result: ExecutorResult): void {
     const action = this.#actions.get(result.action.userData);
     if (action !== undefined) action.endedAt = this.#world.now;
-    if (!isFailedResult(result)) return;
+    const isLostProbe = isProbe(result.action) && result.status === EXECUTION.notConnected;
+    if (isLostProbe || !isFailedResult(result)) return;
     this.#stoppable.add(this.#world.serviceOf(result.action.resource));
     if (result.action.operation === 'stop') this.damage(node);
   }

@@ -60,7 +60,7 @@ export const OPERATIONS = {
   switchover: { ...onMembers(database('n2')), begin: move('dbs', 'n3') },
   'lose-member': { ...onMembers(service('web', 'n2')), begin: cause('power:n2') },
   connect: {
-    ...withRemote('', 'meta $id=r1-meta target-role=Stopped'),
+    ...withRemote(service('web', 'n3'), 'meta $id=r1-meta target-role=Stopped'),
     begin: setConnection('Started'),
     stops: ['app'],
   },

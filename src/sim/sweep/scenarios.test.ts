@@ -286,3 +286,14 @@ test('the DC gets the result of a start that a probe has followed while Corosync
     ['end start cell-podman-0 n1', 'end probe cell-podman-0 n1', 'fence n2', 'end start store cell-0'],
   );
 });
+
+for (const fault of ['power:remote', 'cut:remote', 'daemon:remote'] as const) {
+  test(`${fault}: a probe that ends with its connection does not restart the service on a member`, () => {
+    const steps = play(
+      OPERATIONS.connect,
+      [['begin probe web r1', fault]],
+      ['end probe web r1', 'fence r1', 'begin probe web r1'],
+    );
+    assert.ok(!steps.includes('begin stop web n3'));
+  });
+}

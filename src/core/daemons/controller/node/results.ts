@@ -40,8 +40,20 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
   } else if (action.interval > 0 && !turn.state.local.history?.has(action.resource)) {
     // The history was deleted, and the recurring operation with it, before this result arrived.
     acknowledgeResults(turn, [result.result]);
+  } else if (isLostProbe(turn, result)) {
+    acknowledgeResults(turn, [result.result]);
+    acknowledgeOrder(turn, action.userData ?? '', { kind: 'lost', reason: 'the connection has failed' });
   } else recordResult(turn, result);
 }
+
+/**
+ * A probe that ends with the connection has found nothing. As a failure, it would make its resource active on the remote node,
+ * and restart a healthy copy elsewhere. Its pending record stays, as after the loss of the holder.
+ */
+const isLostProbe = ({ state, env }: Turn, { action, status }: ExecutorResult): boolean =>
+  isProbe(action) &&
+  status === EXECUTION.notConnected &&
+  state.servedNodes.get(env.node.name)?.connection?.isLost === true;
 
 type Cancelled = Pick<ExecutorAction, 'resource' | 'operation' | 'interval' | 'userData'>;
 
