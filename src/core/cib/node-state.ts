@@ -36,6 +36,8 @@ export const isReturning = (nodeState: XmlElement): boolean =>
   attribute(nodeState, 'expected') === 'down';
 
 export const MANUAL_ORIGIN = 'manual_confirmation';
+/** The history of a fenced node is deleted by a later write. Until then only this origin shows that it has not left cleanly. */
+export const FENCING_ORIGIN = 'fencing';
 
 /** Whether an administrator has confirmed that the node is off, and the node has not been seen since. */
 export const isConfirmedManually = (nodeState: XmlElement | undefined): boolean =>

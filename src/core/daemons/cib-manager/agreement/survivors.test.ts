@@ -32,14 +32,14 @@ function record(
   node: Node,
   target: Node,
   expected: 'member' | 'down',
-  { hasHistory = false } = {},
+  { hasHistory = false, origin = 'do_state_transition' } = {},
 ): void {
   const crmd = expected === 'member' ? 'online' : 'offline';
   const body = modify(
     'status',
     element(
       'node_state',
-      { id: target.name, uname: target.name, crmd, expected },
+      { id: target.name, uname: target.name, crmd, expected, 'crm-debug-origin': origin },
       hasHistory ? [element('lrm', {}, [element('lrm_resources')])] : [],
     ),
   );
@@ -188,25 +188,29 @@ test('the last running node of three keeps its changes, if the others have left 
   assert.ok(has(last, 'kept'));
 });
 
-test('an outdated node of three that has fenced the others confirms no change, and theirs stays', () => {
-  const { cluster, first, last } = start(3, DEVICE);
-  const others = cluster.nodes.slice(0, 2);
-  cluster.stop(last);
-  cluster.request(first, 1, addNode('kept'));
-  cluster.settle();
-  assert.deepEqual(cluster.replies.get(1), { ok: true });
-  for (const node of others) cluster.stop(node);
-  cluster.hostsHaveQuorum = true;
-  cluster.start(last);
-  cluster.settle();
-  for (const node of others) record(cluster, last, node, 'down');
-  cluster.request(last, 2, addNode('late'));
-  cluster.settle();
-  assert.equal(cluster.replies.get(2), undefined);
-  for (const node of others) cluster.start(node);
-  cluster.settle();
-  assert.ok(has(last, 'kept'));
-});
+for (const [moment, hasHistory] of [
+  ['before', true],
+  ['after', false],
+] as const)
+  test(`an outdated node that has fenced two others confirms no change ${moment} their history is deleted, and theirs stays`, () => {
+    const { cluster, first, last } = start(3, DEVICE);
+    const others = cluster.nodes.slice(0, 2);
+    cluster.stop(last);
+    cluster.request(first, 1, addNode('kept'));
+    cluster.settle();
+    assert.deepEqual(cluster.replies.get(1), { ok: true });
+    for (const node of others) cluster.stop(node);
+    cluster.hostsHaveQuorum = true;
+    cluster.start(last);
+    cluster.settle();
+    for (const node of others) record(cluster, last, node, 'down', { hasHistory, origin: 'fencing' });
+    cluster.request(last, 2, addNode('late'));
+    cluster.settle();
+    assert.equal(cluster.replies.get(2), undefined);
+    for (const node of others) cluster.start(node);
+    cluster.settle();
+    assert.ok(has(last, 'kept'));
+  });
 
 test('a single CIB manager of three does not confirm a change while the others restart', () => {
   const { cluster, last } = start(3, DEVICE);

@@ -10,7 +10,7 @@ import { memoize } from '../../../base/memoize.ts';
 import { addDuration, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { readClusterOptions } from '../../../cib/cluster-options.ts';
-import { findNodeState, isConfirmedManually, isReturning } from '../../../cib/node-state.ts';
+import { FENCING_ORIGIN, findNodeState, isConfirmedManually, isReturning } from '../../../cib/node-state.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
 import type { NodeName } from '../../../model/names.ts';
@@ -120,8 +120,11 @@ const isOff = (state: XmlElement | undefined): boolean =>
   state !== undefined && attribute(state, 'expected') === 'down' && !isReturning(state);
 
 /** Only a node that has left cleanly keeps its history. */
+const hasKeptHistory = (state: XmlElement | undefined): boolean =>
+  findHistoryElement(state) !== undefined && read(state, 'crm-debug-origin') !== FENCING_ORIGIN;
+
 const hasHandedOver = (state: XmlElement | undefined): boolean =>
-  isOff(state) && (findHistoryElement(state) !== undefined || isConfirmedManually(state));
+  isOff(state) && (hasKeptHistory(state) || isConfirmedManually(state));
 
 const hasDevice = memoize((resources: XmlElement): boolean =>
   [...walk(resources)].some(resource => attribute(resource, 'class') === 'stonith'),

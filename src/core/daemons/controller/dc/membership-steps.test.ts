@@ -88,7 +88,7 @@ test('a fenced member is recorded as down without history and attributes, loses 
   endFencing(dc);
   assert.equal(
     dc.readFields('c', 'in_ccm crmd join expected crm-debug-origin'),
-    'false offline down down do_state_transition',
+    'false offline down down fencing',
   );
   assert.deepEqual(dc.readHistory('c'), []);
   assert.deepEqual(dc.select('c', 'nvpair'), []);

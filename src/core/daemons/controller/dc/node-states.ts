@@ -12,7 +12,13 @@
  */
 
 import { listClusterNodes, listNodeStates, type NodeEntry } from '../../../cib/cluster-nodes.ts';
-import { hasNeverJoined, isConfirmedManually, isReturning, MANUAL_ORIGIN } from '../../../cib/node-state.ts';
+import {
+  FENCING_ORIGIN,
+  hasNeverJoined,
+  isConfirmedManually,
+  isReturning,
+  MANUAL_ORIGIN,
+} from '../../../cib/node-state.ts';
 import { isRemoteNode } from '../../../cib/remote-nodes.ts';
 import { REMOTE_FEATURE } from '../../../cib/remote-support.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
@@ -46,7 +52,7 @@ interface MembershipFields {
   readonly incarnation?: string | undefined;
   /** See `cib/remote-support.ts`. */
   readonly features?: string | undefined;
-  readonly 'crm-debug-origin'?: typeof MANUAL_ORIGIN;
+  readonly 'crm-debug-origin'?: typeof MANUAL_ORIGIN | typeof FENCING_ORIGIN;
 }
 
 const OFFLINE = { in_ccm: 'false', crmd: 'offline', join: 'down' } as const;
@@ -118,7 +124,7 @@ function computeFields(turn: Turn, node: Node): MembershipFields | undefined {
   const fencing = unrecordedFencings.get(name);
   // A fencing comes first: Corosync can still list the dead host as a member.
   if (fencing?.isManual) return { ...OFFLINE, expected: 'down', 'crm-debug-origin': MANUAL_ORIGIN };
-  if (fencing !== undefined) return { ...OFFLINE, expected: 'down' };
+  if (fencing !== undefined) return { ...OFFLINE, expected: 'down', 'crm-debug-origin': FENCING_ORIGIN };
   const expected = dcState.shutdownOrders.has(name) ? 'down' : undefined;
   if (!view.members.has(name)) {
     // Offline fields would declare a node as off that was never probed (invariant 3).
