@@ -5,7 +5,15 @@
  */
 import { appendFileSync, existsSync, globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { isFailed, type Job, printTotal, type Result, readJsonLines, runJobs } from './tests/jobs.ts';
+import {
+  isFailed,
+  type Job,
+  printTotal,
+  type Queue,
+  type Result,
+  readJsonLines,
+  runQueues,
+} from './tests/jobs.ts';
 import { listAllLabJobs, listLabJobsOfCommit } from './tests/lab-jobs.ts';
 
 const PARALLEL_FILES = globSync('{src,packaging,scripts,test}/**/*.test.ts')
@@ -52,10 +60,8 @@ const SHARED_PROCESS =
 /** Tests on hosts mostly wait. */
 const PARALLEL_LABS = 3;
 
-interface Stage {
-  readonly jobs: readonly Job[];
-  readonly concurrency: number;
-}
+/** The queues of a stage run at the same time. */
+type Stage = readonly Queue[];
 
 function listStages(isLong: boolean): readonly Stage[] {
   const toJobs = (all: readonly string[]): Job[] => {
@@ -70,10 +76,13 @@ function listStages(isLong: boolean): readonly Stage[] {
     files: [name],
     options: [`--test-${isLong ? 'name' : 'skip'}-pattern=${title}`],
   }));
-  return [
-    { jobs: [...mixed, ...toJobs(PARALLEL_FILES)], concurrency: availableParallelism() },
-    { jobs: toJobs(SERIAL_FILES), concurrency: 1 },
-  ];
+  const jobs = [...mixed, ...toJobs(PARALLEL_FILES)];
+  const concurrency = availableParallelism();
+  const serial = { jobs: toJobs(SERIAL_FILES), concurrency: 1 };
+  if (!isLong) return [[{ jobs, concurrency }], [serial]];
+  // Of the long searches only the fuzzer measures time. The others can take the time that the daemons leave.
+  const searches = jobs.map(job => ({ ...job, hasLowPriority: !job.name.startsWith('test/fuzz/') }));
+  return [[{ jobs: searches, concurrency }, serial]];
 }
 
 function listSkippedJobs(): Job[] {
@@ -90,9 +99,9 @@ function listSkippedJobs(): Job[] {
 const PARTS = new Map<string, () => readonly Stage[]>([
   ['short', () => listStages(false)],
   ['long', () => listStages(true)],
-  ['skipped', () => [{ jobs: listSkippedJobs(), concurrency: 2 }]],
-  ['lab', () => [{ jobs: listLabJobsOfCommit(), concurrency: PARALLEL_LABS }]],
-  ['all-labs', () => [{ jobs: listAllLabJobs(), concurrency: 2 }]],
+  ['skipped', () => [[{ jobs: listSkippedJobs(), concurrency: 2 }]]],
+  ['lab', () => [[{ jobs: listLabJobsOfCommit(), concurrency: PARALLEL_LABS }]]],
+  ['all-labs', () => [[{ jobs: listAllLabJobs(), concurrency: 2 }]]],
 ]);
 
 const [part = '', option] = process.argv.slice(2);
@@ -102,10 +111,10 @@ const missing = [...LONG_FILES, ...LONG_TITLES.keys()].find(file => !existsSync(
 if (missing !== undefined) throw new Error(`${missing} does not exist: correct ${import.meta.filename}`);
 
 if (option === '--list') {
-  for (const { files } of stages.flatMap(({ jobs }) => jobs)) console.log(files.join('\n'));
+  for (const { files } of stages.flat().flatMap(({ jobs }) => jobs)) console.log(files.join('\n'));
 } else {
   const results: Result[] = [];
-  for (const { jobs, concurrency } of stages) results.push(...(await runJobs(jobs, concurrency)));
+  for (const queues of stages) results.push(...(await runQueues(queues)));
   const list = part === 'short' || part === 'long' ? process.env.SKIPPED_TESTS : undefined;
   for (const result of results) if (list && result.skip) appendFileSync(list, `${JSON.stringify(result)}\n`);
   printTotal(results);

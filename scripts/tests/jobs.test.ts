@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { printTotal, runJobs } from './jobs.ts';
+import { printTotal, runQueues } from './jobs.ts';
 
 // With this variable of an outer `node --test`, a child ignores its reporter.
 delete process.env.NODE_TEST_CONTEXT;
@@ -25,7 +25,7 @@ for (const [title, sources, total] of [
     for (const [i, file] of files.entries())
       writeFileSync(file, `import { test } from 'node:test'; ${sources[i]}`);
     const log = context.mock.method(console, 'log', () => {});
-    printTotal(await runJobs([{ name: 'sample', files }], 1));
+    printTotal(await runQueues([{ jobs: [{ name: 'sample', files }], concurrency: 1 }]));
     assert.match(log.mock.calls.at(-1).arguments[0], total);
   });
 }

@@ -11,6 +11,12 @@ export interface Job {
   readonly files: readonly string[];
   readonly options?: readonly string[];
   readonly timeoutMinutes?: number;
+  readonly hasLowPriority?: boolean;
+}
+
+export interface Queue {
+  readonly jobs: readonly Job[];
+  readonly concurrency: number;
 }
 
 export interface Result {
@@ -36,6 +42,7 @@ async function runJob({
   files,
   options = [],
   timeoutMinutes = TIMEOUT_MINUTES,
+  hasLowPriority = false,
 }: Job): Promise<{ results: Result[]; output: string }> {
   const folder = mkdtempSync(join(tmpdir(), 'tests-'));
   const [report, log] = [join(folder, 'report'), join(folder, 'log')];
@@ -47,8 +54,15 @@ async function runJob({
     ...options,
   ];
   const child = spawn(
-    process.execPath,
-    [...words, ...(files.length > 1 ? ['--test', '--test-isolation=none'] : []), ...files],
+    'nice',
+    [
+      '-n',
+      hasLowPriority ? '10' : '0',
+      process.execPath,
+      ...words,
+      ...(files.length > 1 ? ['--test', '--test-isolation=none'] : []),
+      ...files,
+    ],
     {
       stdio: ['ignore', descriptor, descriptor],
       timeout: timeoutMinutes * 60_000,
@@ -75,27 +89,32 @@ async function runJob({
 
 export const isFailed = ({ error }: Result): boolean => error !== undefined;
 
-export async function runJobs(jobs: readonly Job[], concurrency: number): Promise<Result[]> {
+export async function runQueues(queues: readonly Queue[]): Promise<Result[]> {
   const all: Result[] = [];
-  const queue = jobs.values();
+  const total = queues.flatMap(({ jobs }) => jobs).length;
   let finished = 0;
-  async function work(): Promise<void> {
+  async function work(queue: Iterable<Job>): Promise<void> {
     for (const job of queue) {
       const start = performance.now();
       const { results, output } = await runJob(job);
       const failures = results.filter(isFailed);
       const seconds = Math.round((performance.now() - start) / 1000);
       finished += 1;
-      if (failures.length > 0 || seconds >= 5 || finished % 20 === 0 || finished === jobs.length)
+      if (failures.length > 0 || seconds >= 5 || finished % 20 === 0 || finished === total)
         console.log(
-          `[${finished}/${jobs.length}] ${failures.length > 0 ? 'FAILED' : 'ok'} ${job.name} (${seconds} s)`,
+          `[${finished}/${total}] ${failures.length > 0 ? 'FAILED' : 'ok'} ${job.name} (${seconds} s)`,
         );
       for (const { title, error } of failures) console.log(`\n✖ ${title}\n${error}`);
       if (failures.length > 0) console.log(output);
       all.push(...results);
     }
   }
-  await Promise.all(Array.from({ length: concurrency }, work));
+  await Promise.all(
+    queues.flatMap(({ jobs, concurrency }) => {
+      const queue = jobs.values();
+      return Array.from({ length: concurrency }, () => work(queue));
+    }),
+  );
   return all;
 }
 

@@ -52,7 +52,10 @@ function createRunner(context: TestContext, script: string, logFolder = '') {
       listProcesses().some(({ session, name }) => name === 'tail' && session === readSession()),
     );
     await wait(500);
+    // Without its time limit, the record has the arguments on a busy host, too.
+    context.mock.timers.enable({ apis: ['setTimeout'] });
     runner.signalAfterRecord(1, 'TERM');
+    context.mock.timers.reset();
     return takeEvents();
   };
   return { root, start, takeEvents, killWhenHung };
