@@ -25,7 +25,7 @@ export const hasNeverJoined = (nodeState: XmlElement): boolean =>
 
 export const isBanned = (nodeState: XmlElement): boolean => attribute(nodeState, 'join') === 'banned';
 
-/** The node has shut down cleanly, or was fenced: the DC records both alike. */
+/** The node has shut down cleanly, or was fenced. `FENCING_ORIGIN` tells these apart. */
 export const hasLeftCleanly = (nodeState: XmlElement): boolean =>
   attribute(nodeState, 'crmd') !== 'online' && attribute(nodeState, 'expected') === 'down';
 

@@ -1,5 +1,6 @@
 /** The level `configure assist`: changes of the configuration that need several statements. They are part of the draft. */
 
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { createUniqueId, listIds } from '../../core/crm-language/edit/assign-ids.ts';
 import { type CrmObject, listObjects, replaceObject } from '../../core/crm-language/objects.ts';
 import { attribute, withAttributes, type XmlElement } from '../../core/xml/element.ts';
@@ -9,20 +10,10 @@ import { openDraft, reportProblems } from './configure/commit.ts';
 import { loadStatements } from './configure/load.ts';
 import { listResources } from './list-ids.ts';
 
-/** Finds primitives in the draft. Prints an error if one does not exist. */
-async function findPrimitives(
-  session: Session,
-  ids: readonly string[],
-): Promise<readonly CrmObject[] | undefined> {
-  const draft = await openDraft(session);
-  if (draft === undefined) return undefined;
-  const primitives = listObjects(draft.cib).filter(
-    ({ kind, id }) => kind === 'primitive' && ids.includes(id),
-  );
+function findPrimitives(cib: XmlElement, ids: readonly string[]): readonly CrmObject[] | Failure {
+  const primitives = listObjects(cib).filter(({ kind, id }) => kind === 'primitive' && ids.includes(id));
   const missing = ids.find(id => !primitives.some(primitive => primitive.id === id));
-  if (missing === undefined) return primitives;
-  session.error(`primitive ${missing} does not exist`);
-  return undefined;
+  return missing === undefined ? primitives : failWith(`primitive ${missing} does not exist`);
 }
 
 const getAgent = ({ element }: CrmObject): string =>
@@ -30,8 +21,8 @@ const getAgent = ({ element }: CrmObject): string =>
 
 async function createTemplate(session: Session, ids: readonly string[]): Promise<boolean> {
   if (ids.length === 0) return session.error('usage: template PRIMITIVE …');
-  const primitives = await findPrimitives(session, ids);
   const draft = await openDraft(session);
+  const primitives = draft && session.accept(findPrimitives(draft.cib, ids));
   const [first] = primitives ?? [];
   if (primitives === undefined || draft === undefined || first === undefined) return false;
   const other = primitives.find(primitive => getAgent(primitive) !== getAgent(first));
@@ -58,8 +49,8 @@ async function createTemplate(session: Session, ids: readonly string[]): Promise
 
 async function createWeakBond(session: Session, ids: readonly string[]): Promise<boolean> {
   if (ids.length < 2) return session.error('usage: weak-bond RSC RSC …');
-  const primitives = await findPrimitives(session, ids);
   const draft = await openDraft(session);
+  const primitives = draft && session.accept(findPrimitives(draft.cib, ids));
   if (primitives === undefined || draft === undefined) return false;
   const usedIds = new Set(listIds(draft.cib));
   const [dummy, constraint] = [

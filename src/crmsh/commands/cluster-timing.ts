@@ -89,7 +89,7 @@ function reportFailovers(session: Session, status: ClusterStatus, times: Failove
 
 /** Those of this host. With disks, their header has the timeouts. */
 async function readSbdTimes(session: Session): Promise<HostTimes['sbd']> {
-  const [host] = await inspectSbdHosts(session, [{ name: 'this host' }]);
+  const [host] = session.accept(await inspectSbdHosts(session, [{ name: 'this host' }])) ?? [];
   if (host === undefined || !host.isActive) return undefined;
   const [disk] = host.settings.disks;
   if (disk === undefined) return { watchdogMs: host.settings.watchdogTimeout };

@@ -19,7 +19,7 @@ import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
-import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { findHostFailure, runOnHosts } from '../hosts/run-on-hosts.ts';
 import { withConfigurationLock } from '../setup/configuration-lock.ts';
 import { normalizeAddress } from '../setup/links.ts';
 import type { Facts } from '../setup/observation.ts';
@@ -122,8 +122,8 @@ async function changeLinks(session: Session, plan: (cluster: Cluster) => Outcome
   const before = session.accept(await readKnetNodes(session));
   if (before === undefined) return false;
   return withConfigurationLock(session, before.hosts, async context => {
-    const first = await surveyHosts(session, before.hosts);
-    const cluster = first && (await inspectCluster(session));
+    const first = session.accept(await surveyHosts(session, before.hosts));
+    const cluster = first && session.accept(await inspectCluster(session));
     if (first === undefined || cluster === undefined) return false;
     const outcome = plan(cluster);
     if (isExpectedFailure(outcome))
@@ -183,12 +183,12 @@ async function finishKilledChange(
 const INSPECT_SCRIPT =
   'ip -o addr show || exit\ncorosync-cfgtool -s 2>/dev/null | grep . || ! pidof corosync >/dev/null';
 
-/** Prints the errors. */
-async function inspectCluster(session: Session): Promise<Cluster | undefined> {
-  const cluster = session.accept(await readKnetNodes(session));
-  if (cluster === undefined) return undefined;
+async function inspectCluster(session: Session): Promise<Cluster | Failure> {
+  const cluster = await readKnetNodes(session);
+  if (isExpectedFailure(cluster)) return cluster;
   const results = await runOnHosts(session, cluster.hosts, { script: INSPECT_SCRIPT, timeoutSeconds: 30 });
-  if (!reportFailures(session, cluster.hosts, results, 'read its addresses and links')) return undefined;
+  const failure = findHostFailure(cluster.hosts, results, 'read its addresses and links');
+  if (failure !== undefined) return failure;
   const hosts = cluster.hosts.map((host, i): LinkHost => {
     const [interfaces = '', ...links] = (results[i]?.output ?? '').split(/^LINK ID /m);
     const findAll = (text: string, pattern: RegExp) =>

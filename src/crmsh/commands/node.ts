@@ -1,10 +1,11 @@
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { addNodeEntries, listRemoteNodeNames } from '../../core/cib/node-entries.ts';
 import { setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import type { FencerRequest } from '../../core/messages/client.ts';
 import { isSameNodeName, nodeName } from '../../core/model/names.ts';
-import { attribute, childrenNamed } from '../../core/xml/element.ts';
+import { attribute, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { createAttributeCommand } from './attribute-command.ts';
@@ -13,13 +14,12 @@ import { listNodes } from './list-ids.ts';
 import { runTool, waitIfRequested } from './tool.ts';
 import { deleteTransientAttributes, setTransientAttribute } from './transient-attributes.ts';
 
-/** Returns the given nodes, all nodes for `--all`, or the local node. Prints an error if a node does not exist. */
+/** Returns the given nodes, all nodes for `--all`, or the local node. */
 async function selectNodes(
   session: Session,
+  cib: XmlElement,
   operands: readonly string[],
-): Promise<readonly string[] | undefined> {
-  const cib = await session.queryCib();
-  if (cib === undefined) return undefined;
+): Promise<readonly string[] | Failure> {
   const words = operands.filter(word => !['--all', '--force', '-F'].includes(word));
   const complete = addNodeEntries(cib, operands.includes('--all') ? listRemoteNodeNames(cib) : words);
   const nodes = listObjects(complete)
@@ -28,15 +28,22 @@ async function selectNodes(
   const names = words.map(word => resolveNodeNameInCib(complete, word));
   const selectedNodes = operands.includes('--all') ? nodes : names;
   const unknownNode = names.find(node => !nodes.includes(node));
-  if (unknownNode !== undefined) {
-    session.error(`node ${unknownNode} does not exist`);
-    return undefined;
-  }
+  if (unknownNode !== undefined) return failWith(`node ${unknownNode} does not exist`);
   if (selectedNodes.length > 0) return selectedNodes;
   const localNode = await session.findLocalNode();
-  if (localNode !== undefined) return [localNode];
-  session.error('the local node is unknown; give the name of a node');
-  return undefined;
+  return localNode === undefined
+    ? failWith('the local node is unknown; give the name of a node')
+    : [localNode];
+}
+
+async function changeNodes(
+  session: Session,
+  operands: readonly string[],
+  change: (nodes: readonly string[]) => Promise<boolean>,
+): Promise<boolean> {
+  const cib = await session.queryCib();
+  const nodes = cib && session.accept(await selectNodes(session, cib, operands));
+  return nodes !== undefined && change(nodes);
 }
 
 const SELECTION_USAGE = '[NODE … | --all]';
@@ -64,10 +71,8 @@ const createMaintenanceCommand = (value: 'true' | 'false', summary: string): Com
   usage: SELECTION_USAGE,
   summary,
   hasPlan: true,
-  run: async (session, { words }) => {
-    const nodes = await selectNodes(session, words.slice(1));
-    return nodes !== undefined && setNodeAttribute(session, nodes, 'maintenance', value);
-  },
+  run: (session, { words }) =>
+    changeNodes(session, words.slice(1), nodes => setNodeAttribute(session, nodes, 'maintenance', value)),
   complete: completeSelection,
 });
 
@@ -94,17 +99,15 @@ export const NODE_LEVEL: Level = {
       summary: 'put nodes into standby: all resources are moved to other nodes or stopped',
       hasPlan: true,
       help: `"forever" (default): until "node online". "reboot": until the node leaves the cluster.`,
-      run: async (session, { words }) => {
+      run: (session, { words }) => {
         const operands = words.slice(1);
         const lifetime = operands.findLast(word => STANDBY_LIFETIMES.includes(word)) ?? 'forever';
-        const nodes = await selectNodes(
-          session,
-          operands.filter(word => !STANDBY_LIFETIMES.includes(word)),
+        const selection = operands.filter(word => !STANDBY_LIFETIMES.includes(word));
+        return changeNodes(session, selection, nodes =>
+          lifetime === 'reboot'
+            ? beginTransientStandby(session, nodes)
+            : setNodeAttribute(session, nodes, 'standby', 'on'),
         );
-        if (nodes === undefined) return false;
-        return lifetime === 'reboot'
-          ? beginTransientStandby(session, nodes)
-          : setNodeAttribute(session, nodes, 'standby', 'on');
       },
       complete: async session => [...STANDBY_LIFETIMES, ...(await completeSelection(session))],
     },
@@ -112,10 +115,7 @@ export const NODE_LEVEL: Level = {
       usage: SELECTION_USAGE,
       summary: 'end the standby of nodes',
       hasPlan: true,
-      run: async (session, { words }) => {
-        const nodes = await selectNodes(session, words.slice(1));
-        return nodes !== undefined && endStandby(session, nodes);
-      },
+      run: (session, { words }) => changeNodes(session, words.slice(1), nodes => endStandby(session, nodes)),
       complete: completeSelection,
     },
     maintenance: createMaintenanceCommand(

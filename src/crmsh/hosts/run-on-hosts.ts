@@ -1,3 +1,4 @@
+import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import { describeFailure, type HostCommand, type HostResult } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 import type { ClusterHost } from './cluster-hosts.ts';
@@ -17,18 +18,22 @@ export const runOnHosts = (
   command: CommandForHosts,
 ): Promise<readonly HostResult[]> => Promise.all(hosts.map(host => runOnHost(session, host, command)));
 
-/** Prints each failure with its host. Returns whether nothing failed. `action` completes "cannot …". */
-export function reportFailures(
+/** Has a line for each host on which the command has failed. `action` completes "cannot …". */
+export const findHostFailure = (
+  hosts: readonly ClusterHost[],
+  results: readonly HostResult[],
+  action: string,
+): Failure | undefined =>
+  failWithAny(
+    results.flatMap((result, i) =>
+      result.status === 0 ? [] : `${hosts[i]?.name}: cannot ${action}: ${describeFailure(result)}`,
+    ),
+  );
+
+/** Prints that failure. Returns whether nothing failed. */
+export const reportFailures = (
   session: Session,
   hosts: readonly ClusterHost[],
   results: readonly HostResult[],
   action: string,
-): boolean {
-  let ok = true;
-  for (const [index, result] of results.entries()) {
-    if (result.status !== 0) {
-      ok = session.error(`${hosts[index]?.name}: cannot ${action}: ${describeFailure(result)}`);
-    }
-  }
-  return ok;
-}
+): boolean => session.accept(findHostFailure(hosts, results, action) ?? true) ?? false;

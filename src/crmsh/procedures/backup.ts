@@ -2,6 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { INTERRUPTED } from '../../client/procedure-runner.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import { BUILD } from '../../core/model/version.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -31,9 +32,11 @@ export async function saveBackup(session: Session, words: readonly string[]): Pr
   if (!hosts) return false;
   return withClient(session, async client => {
     const input = await client.readInput();
-    const parts = await readHosts(
-      session,
-      hosts.toSorted((left, right) => Number(!right.host) - Number(!left.host)),
+    const parts = session.accept(
+      await readHosts(
+        session,
+        hosts.toSorted((left, right) => Number(!right.host) - Number(!left.host)),
+      ),
     );
     if (client.isInterrupted()) return reportResult(session, INTERRUPTED);
     if (!parts) return false;
@@ -60,17 +63,17 @@ export async function saveBackup(session: Session, words: readonly string[]): Pr
 async function readHosts(
   session: Session,
   hosts: readonly ClusterHost[],
-): Promise<Pick<Backup, 'hosts' | 'sbdDisks'> | false> {
+): Promise<Pick<Backup, 'hosts' | 'sbdDisks'> | Failure> {
   const results = await Promise.all(hosts.map(host => readFiles(session, host)));
   for (const [i, { failure }] of results.entries()) {
     if (failure === undefined) continue;
     const problem = `cannot read the files of ${hosts[i]?.name}: ${describeFailure(failure)}`;
-    if (i === 0) return session.error(problem);
+    if (i === 0) return failWith(problem);
     session.warn(`${problem}; a restore gives it those of ${hosts[0]?.name}`);
   }
   const reached = hosts.filter((_, i) => results[i]?.files !== undefined);
   const sbdHosts = await inspectSbdHosts(session, reached);
-  if (sbdHosts.length < reached.length) return false;
+  if (isExpectedFailure(sbdHosts)) return sbdHosts;
   const sbdDisks: Backup['sbdDisks'][number][] = [];
   const user = sbdHosts.find(({ isActive }) => isActive);
   for (const path of user?.settings.disks ?? []) {

@@ -109,9 +109,11 @@ async function findHosts(session: Session, nodes: readonly CorosyncNode[], isPla
     );
   for (const { host } of isPlan ? [] : places)
     if (host !== undefined && !(await ensureAccess(session, host))) return false;
-  const hosts = await inspectHosts(
-    session,
-    places.map(({ host }) => host),
+  const hosts = session.accept(
+    await inspectHosts(
+      session,
+      places.map(({ host }) => host),
+    ),
   );
   if (hosts === undefined || !checkHosts(session, hosts)) return false;
   const shorten = (name: string) => name.split('.')[0];

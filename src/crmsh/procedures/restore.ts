@@ -79,7 +79,8 @@ export async function restoreBackup(session: Session, words: readonly string[]):
 
 async function readBackup(session: Session, path: string) {
   const input = readInputFile(path);
-  const backup = input.ok ? parseBackup(input.text) : input;
+  if (!input.ok) return failWith(input.message);
+  const backup = parseBackup(input.text);
   if (isExpectedFailure(backup)) return backup;
   const file = backup.hosts[0]?.files.find(({ path }) => path === COROSYNC_CONF);
   const { document: corosync, problems } = parseDocument(readContent(file));

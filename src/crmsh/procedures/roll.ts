@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { performWrite, queryDowntimes, queryEvents } from '../../client/procedure.ts';
 import { createMarkDeletion } from '../../client/procedure-mark.ts';
 import { INTERRUPTED, runSteps } from '../../client/procedure-runner.ts';
+import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { ROLL_COMMAND } from '../../core/cib/procedure-records.ts';
 import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
@@ -125,7 +126,9 @@ async function startRoll(context: RollContext, start: Start): Promise<boolean> {
     return session.error(
       `a roll of ${saved.nodes.join(', ')} is unfinished; continue it without -N, or give it up with --abort`,
     );
-  const progress = saved ? adoptProgress(saved, options, start) : await createProgress(context, input, names);
+  const progress = saved
+    ? adoptProgress(saved, options, start)
+    : session.accept(await createProgress(context, input, names));
   if (progress === undefined) return false;
   if (saved !== undefined)
     session.writeLine(`A roll is unfinished, and continues at ${describePlace(saved)}`);
@@ -192,12 +195,12 @@ async function carryOut(
   return true;
 }
 
-/** Prints the reasons why no roll can begin. */
+/** Fails with the reasons why no roll can begin. */
 async function createProgress(
-  { session, client, hosts, options }: RollContext,
+  { client, hosts, options }: RollContext,
   input: ScheduleInput,
   names: readonly string[] | undefined,
-): Promise<Progress | undefined> {
+): Promise<Progress | Failure> {
   const status = readClusterStatus(input);
   const members: readonly string[] = hosts.all.map(({ name }) => resolveNodeNameInCib(input.cib, name));
   const nodes = names ?? members;
@@ -207,8 +210,8 @@ async function createProgress(
   if (problems.length === 0) problems.push(...listObstacles(status, nodes));
   for (const node of problems.length === 0 ? nodes : [])
     if (!(await hosts.readBoot(node))) problems.push(`${node} does not answer over ssh`);
-  for (const problem of problems) session.error(problem);
-  if (problems.length > 0) return undefined;
+  const failure = failWithAny(problems);
+  if (failure !== undefined) return failure;
   return {
     format: FORMAT_VERSIONS['roll progress'],
     nodes: orderNodes(status, nodes, hosts.localNode),

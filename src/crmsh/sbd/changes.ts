@@ -60,7 +60,7 @@ export async function initializeSbd(
   session: Session,
   { disks, watchdog, isForced }: SbdOptions,
 ): Promise<boolean> {
-  const cluster = await readSbdCluster(session);
+  const cluster = session.accept(await readSbdCluster(session));
   if (cluster === undefined) return false;
   const device = await prepareWatchdog(session, cluster, watchdog ?? getWatchdog(cluster.hosts[0]));
   if (device === undefined) return false;
@@ -133,9 +133,9 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
   };
   // A colleague may have edited a file during the question.
   const writeVariables = async (): Promise<boolean> => {
-    const present = await inspectSbdHosts(session, hosts);
+    const present = session.accept(await inspectSbdHosts(session, hosts));
     const getText = ({ text, variables }: SbdHost) => setVariables(text, createVariables(setup, variables));
-    return present.length === hosts.length && writeSettings(session, present, getText);
+    return present !== undefined && writeSettings(session, present, getText);
   };
   const isDone = await restartCluster(session, cluster, {
     usesSbd: true,
@@ -162,7 +162,7 @@ export async function changeSbd(
   session: Session,
   change: (setup: SbdSetup, options: { readonly isRepetition: boolean }) => SbdRequest | Failure,
 ): Promise<boolean> {
-  const cluster = await readSbdCluster(session);
+  const cluster = session.accept(await readSbdCluster(session));
   if (cluster === undefined) return false;
   const [host] = cluster.hosts;
   if (!host.isActive)
@@ -301,7 +301,7 @@ export function changeDisks(
 }
 
 export async function purgeSbd(session: Session): Promise<boolean> {
-  const cluster = await readSbdCluster(session);
+  const cluster = session.accept(await readSbdCluster(session));
   if (cluster === undefined) return false;
   const hosts = cluster.hosts.filter(({ path }) => path !== '');
   const hasDevice = cluster.primitives.some(

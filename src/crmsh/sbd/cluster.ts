@@ -1,4 +1,5 @@
 /** Cluster queries and CIB changes of the commands for `sbd`. */
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
@@ -20,23 +21,23 @@ export interface SbdCluster {
   readonly primitives: readonly XmlElement[];
 }
 
-/** Needs all hosts and the CIB. Prints the errors. */
-export async function readSbdCluster(session: Session): Promise<SbdCluster | undefined> {
-  const document = session.accept(await readCorosyncConfiguration(session));
-  if (document === undefined) return undefined;
+/** Needs all hosts and the CIB. */
+export async function readSbdCluster(session: Session): Promise<SbdCluster | Failure> {
+  const document = await readCorosyncConfiguration(session);
+  if (isExpectedFailure(document)) return document;
   const all = await findClusterHosts(session, readNodes(document));
   const isRemote = ({ host }: { readonly host?: string }) => Number(host !== undefined);
-  const [first, ...others] = await inspectSbdHosts(
+  const hosts = await inspectSbdHosts(
     session,
     all.toSorted((left, right) => isRemote(left) - isRemote(right)),
   );
-  if (first === undefined || others.length + 1 < all.length) return undefined;
+  if (isExpectedFailure(hosts)) return hosts;
+  const [first, ...others] = hosts;
+  if (first === undefined) return failWith('corosync.conf has no nodelist');
   const result = await session.io.runCommand({ script: 'cibadmin --query' });
   const cib = parseXml(result.output);
-  if (result.status !== 0 || !cib.ok) {
-    session.error(`the cluster must run on this host: ${describeFailure(result)}`);
-    return undefined;
-  }
+  if (result.status !== 0 || !cib.ok)
+    return failWith(`the cluster must run on this host: ${describeFailure(result)}`);
   const findAll = (section: 'crm_config' | 'resources', name: string) =>
     [sectionOf(cib.root, section) ?? []]
       .flat()

@@ -1,9 +1,10 @@
 /** The state of `sbd` on hosts, and the commands that check and change it. */
+import type { Failure } from '../../core/base/failure.ts';
 import { readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { writeHostFile } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { findHostFailure, reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { parseVariables, type Variables } from './settings-file.ts';
 import { createTimeoutScript, parseStartDelay, SKIP_DELAY_SCRIPT } from './start-delay.ts';
@@ -26,14 +27,13 @@ echo "$(systemctl is-active sbd) $(systemctl is-enabled sbd 2>/dev/null)"
 systemctl show --value -p StateChangeTimestamp sbd
 [ ! -e "$path" ] || cat "$path"`;
 
-/** Prints the errors of hosts that cannot be reached, and leaves them out. */
-export async function inspectSbdHosts(
+/** Leaves out the hosts that cannot be reached; `failure` names them. */
+export async function inspectReachableHosts(
   session: Session,
   hosts: readonly ClusterHost[],
-): Promise<readonly SbdHost[]> {
+): Promise<{ readonly reached: readonly SbdHost[]; readonly failure: Failure | undefined }> {
   const results = await runOnHosts(session, hosts, { script: INSPECT_SCRIPT });
-  reportFailures(session, hosts, results, 'read the settings of sbd');
-  return hosts.flatMap((host, i) => {
+  const reached = hosts.flatMap((host, i) => {
     if (results[i]?.status !== 0) return [];
     const [path = '', states = '', since = '', ...lines] = results[i].output.split('\n');
     const [active, enabled] = states.split(' ');
@@ -53,6 +53,15 @@ export async function inspectSbdHosts(
       },
     ];
   });
+  return { reached, failure: findHostFailure(hosts, results, 'read the settings of sbd') };
+}
+
+export async function inspectSbdHosts(
+  session: Session,
+  hosts: readonly ClusterHost[],
+): Promise<readonly SbdHost[] | Failure> {
+  const { reached, failure } = await inspectReachableHosts(session, hosts);
+  return failure ?? reached;
 }
 
 /** Prints the failures. `purpose` completes "cannot …". */
@@ -212,7 +221,7 @@ export async function copySbdSettings(
   session: Session,
   { from, to }: { readonly from: ClusterHost; readonly to: ClusterHost },
 ): Promise<boolean> {
-  const [member, node] = await inspectSbdHosts(session, [from, to]);
+  const [member, node] = session.accept(await inspectSbdHosts(session, [from, to])) ?? [];
   if (member === undefined || node === undefined) return false;
   if (!member.isActive) return true;
   const { disks } = member.settings;

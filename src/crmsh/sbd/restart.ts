@@ -66,7 +66,9 @@ export async function restartCluster(
   changes: Changes,
 ): Promise<boolean> {
   const { usesSbd, warnings, prepare, changeHosts, commands } = changes;
-  const begin = await prepareRestart(session, cluster.hosts, '/var/lib/pacemaker/sbd-change.json');
+  const begin = session.accept(
+    await prepareRestart(session, cluster.hosts, '/var/lib/pacemaker/sbd-change.json'),
+  );
   if (begin === undefined) return false;
   const obstacle = findObstacle(begin.first);
   if (obstacle !== undefined) return session.error(obstacle);

@@ -3,12 +3,19 @@ import { selectHosts } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { listDiskDevices, readSbdCluster } from './cluster.ts';
-import { getWatchdog, inspectSbdHosts, readDiskHeader, type SbdHost } from './hosts.ts';
+import {
+  getWatchdog,
+  inspectReachableHosts,
+  inspectSbdHosts,
+  readDiskHeader,
+  type SbdHost,
+} from './hosts.ts';
 
 export async function printSbdStatus(session: Session): Promise<boolean> {
   const all = session.accept(await selectHosts(session, []));
   if (all === undefined) return false;
-  const hosts = await inspectSbdHosts(session, all);
+  const { reached: hosts, failure } = await inspectReachableHosts(session, all);
+  session.accept(failure);
   const active = hosts.find(({ isActive }) => isActive);
   if (active !== undefined)
     session.writeLine(
@@ -66,7 +73,7 @@ export async function printSbdConfiguration(session: Session, words: readonly st
   if (words.length > 1 || words.some(word => !CONFIGURATION_PARTS.includes(word)))
     return session.error(`usage: configure show [${CONFIGURATION_PARTS.join('|')}]`);
   const isSelected = (part: string) => words.length === 0 || words.includes(part);
-  const [host] = await inspectSbdHosts(session, [{ name: 'this host' }]);
+  const [host] = session.accept(await inspectSbdHosts(session, [{ name: 'this host' }])) ?? [];
   if (host === undefined) return false;
   if (host.path === '') return session.error('the package sbd is not installed');
   let ok = true;
@@ -78,7 +85,7 @@ export async function printSbdConfiguration(session: Session, words: readonly st
   if (isSelected('sysconfig'))
     for (const [name, value] of Object.entries(host.variables)) session.writeLine(`${name}=${value}`);
   if (!isSelected('property')) return ok;
-  const cluster = await readSbdCluster(session);
+  const cluster = session.accept(await readSbdCluster(session));
   if (cluster === undefined) return false;
   for (const [name, value] of cluster.properties)
     if (/^have-watchdog$|^(?:stonith|fencing)-(?:enabled|timeout|watchdog-timeout)$/.test(name))

@@ -34,9 +34,10 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
   if (nodes.length === 0) return session.error('corosync.conf has no nodelist');
   const hosts = await findClusterHosts(session, nodes);
   for (const { host } of hosts) if (host !== undefined && !(await ensureAccess(session, host))) return false;
-  const packages = await preparePackages(session, hosts, words);
-  const trial = packages && (await simulateInstallation(session, hosts, packages));
-  const begin = trial && (await prepareRestart(session, hosts, '/var/lib/pacemaker/takeover.json'));
+  const packages = session.accept(await preparePackages(session, hosts, words));
+  const trial = packages && session.accept(await simulateInstallation(session, hosts, packages));
+  const begin =
+    trial && session.accept(await prepareRestart(session, hosts, '/var/lib/pacemaker/takeover.json'));
   if (packages === undefined || trial === undefined || begin === undefined) return false;
   if (begin.record !== undefined) session.info('continuing the interrupted takeover');
   else if (begin.first.status === undefined) return session.error('the cluster does not run on this host');

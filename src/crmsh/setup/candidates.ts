@@ -1,5 +1,6 @@
 /** Hosts that may become nodes: their facts, and whether they can form a cluster. */
 
+import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
@@ -16,22 +17,22 @@ export interface CandidateHost extends ClusterHost {
   readonly clockOffset: ClockOffset;
 }
 
-/** Reads the facts of this host (`undefined`) and others. Prints the errors. */
+/** Reads the facts of this host (`undefined`) and others. */
 export async function inspectHosts(
   session: Session,
   targets: readonly (string | undefined)[],
-): Promise<readonly CandidateHost[] | undefined> {
-  let ok = true;
+): Promise<readonly CandidateHost[] | Failure> {
+  const problems: string[] = [];
   const hosts = await Promise.all(
     targets.map(async target => {
       const node = { name: target ?? 'this host', ...(target === undefined ? {} : { host: target }) };
       const result = await runWithClock(session, node, FACTS_COMMAND);
-      if (result.status !== 0) ok = session.error(`${node.name}: ${describeFailure(result)}`);
+      if (result.status !== 0) problems.push(`${node.name}: ${describeFailure(result)}`);
       const facts = parseFacts(result);
       return { ...node, name: facts.name, facts, clockOffset: result.clockOffset };
     }),
   );
-  return ok ? hosts : undefined;
+  return failWithAny(problems) ?? hosts;
 }
 
 /** Checks that the hosts can form a cluster. Prints everything that prevents it. */

@@ -56,7 +56,7 @@ const AUTHKEY_BYTES = 256;
 export async function initializeCluster(session: Session, options: InitOptions): Promise<boolean> {
   const hosts = await findHosts(session, options.otherHosts);
   if (hosts === undefined || !checkHosts(session, hosts)) return false;
-  const first = await surveyHosts(session, hosts);
+  const first = session.accept(await surveyHosts(session, hosts));
   if (first === undefined) return false;
   const problem = options.isForced ? undefined : findErasureProblem(first.hosts);
   if (problem !== undefined) return session.error(`${problem}; nothing was changed`);
@@ -189,14 +189,14 @@ async function findHosts(
   session: Session,
   otherHosts: readonly string[],
 ): Promise<readonly CandidateHost[] | undefined> {
-  const [own] = (await inspectHosts(session, [undefined])) ?? [];
+  const [own] = session.accept(await inspectHosts(session, [undefined])) ?? [];
   if (own === undefined) return undefined;
   const ownNames = [own.name, own.name.split('.')[0], ...own.facts.addresses.map(({ address }) => address)];
   const names = [...new Set(otherHosts)].filter(
     name => !ownNames.some(ownName => isSameNodeName(ownName, splitDestination(name).host)),
   );
   for (const name of names) if (!(await ensureAccess(session, name))) return undefined;
-  const others = await inspectHosts(session, names);
+  const others = session.accept(await inspectHosts(session, names));
   return others === undefined ? undefined : [own, ...others];
 }
 

@@ -71,7 +71,7 @@ const INSTALL = 'create the node';
 export async function joinCluster(session: Session, options: JoinOptions): Promise<boolean> {
   const { member } = options;
   if (!(await ensureAccess(session, member))) return false;
-  const [own, memberHost] = (await inspectHosts(session, [undefined, member])) ?? [];
+  const [own, memberHost] = session.accept(await inspectHosts(session, [undefined, member])) ?? [];
   if (own === undefined || memberHost === undefined) return false;
   if (own.facts.addresses.length > 0 && isDeepStrictEqual(own.facts.addresses, memberHost.facts.addresses))
     return session.error(`${member} is this host; name a node of the cluster`);
@@ -104,7 +104,7 @@ async function awaitMember(
   own: CandidateHost,
   member: CandidateHost,
 ): Promise<Facts | undefined> {
-  const first = await surveyHosts(session, [own, member], own.name);
+  const first = session.accept(await surveyHosts(session, [own, member], own.name));
   if (first === undefined) return undefined;
   const decide = (now: Situation): Next =>
     now.status !== undefined && selectStates(now, [member]).every(isConfigured)
@@ -192,7 +192,7 @@ async function addOwnNode(
   const isListed = isDeepStrictEqual(readNodes(document)[position], node);
   const changed = isListed ? document : addNode(removeNode(document, position), node);
   const configuration = formatDocument(changed);
-  const first = await surveyHosts(session, [own, ...members], own.name);
+  const first = session.accept(await surveyHosts(session, [own, ...members], own.name));
   if (first === undefined || !(await checkCorosyncConfiguration(session, first.hosts, configuration)))
     return false;
   const way = { from: memberHost, to: own };

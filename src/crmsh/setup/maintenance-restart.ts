@@ -2,11 +2,13 @@
  * Restarts the cluster on all nodes while their services continue: for `adopt`, and for the settings of `sbd`. The stop deletes the
  * tickets and the temporary node attributes. So a file on this host has a record of them, with which a second run continues.
  */
+
 import type { RunContext } from '../../client/procedure-runner.ts';
-import { isExpectedFailure } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { findNodeByName } from '../../core/model/names.ts';
+import type { NodeStatus } from '../../core/status/cluster-status.ts';
 import { act } from '../../planning/procedures/decision.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { writeHostFile } from '../../system/ssh/host-files.ts';
@@ -93,14 +95,13 @@ const JOIN_SECONDS = 10;
 export const isUnfinished = ({ status }: Facts): boolean =>
   status?.options.values.has(PROCEDURE_PROPERTY) === true;
 
-/** Prints the errors. */
 export async function prepareRestart(
   session: Session,
   hosts: readonly ClusterHost[],
   recordFile: string,
-): Promise<Begin | undefined> {
+): Promise<Begin | Failure> {
   const first = await surveyHosts(session, hosts);
-  if (first === undefined) return undefined;
+  if (isExpectedFailure(first)) return first;
   const { status } = first;
   // An administrator has ended the maintenance mode since, so a record is out of date.
   if (status !== undefined && !status.options.maintenanceMode && !hasHolds(status.cib))
@@ -108,10 +109,9 @@ export async function prepareRestart(
   const file = await session.io.runCommand({ script: `[ ! -e ${recordFile} ] || cat ${recordFile}` });
   const record = file.output === '' ? undefined : parseRecord(file.output);
   if (file.status === 0 && !isExpectedFailure(record)) return { first, recordFile, record };
-  session.error(
+  return failWith(
     `cannot read ${recordFile}: ${file.status === 0 && isExpectedFailure(record) ? record.message : describeFailure(file)}`,
   );
-  return undefined;
 }
 
 export const runOnAll =
@@ -205,9 +205,12 @@ const CONNECT: Stage = {
 const END: Stage = {
   title: 'Restore maintenance-mode',
   check: now => {
-    const left =
-      now.status?.nodes.filter(({ kind, online, unclean }) => kind === 'cluster' && !online && !unclean) ??
-      [];
+    // A node on which only Corosync runs is pending, as all nodes are for a moment after an election.
+    const hasLeft = ({ name, online, pending }: NodeStatus): boolean =>
+      !online || (pending && findNodeByName(listRunning(now), name) === undefined);
+    const left = (now.status?.nodes ?? []).filter(
+      node => node.kind === 'cluster' && !node.unclean && hasLeft(node),
+    );
     const ids = listIds(listServices(now, left));
     return refuseIf(
       ids.length > 0 &&

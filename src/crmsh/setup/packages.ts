@@ -1,9 +1,11 @@
 /** Installs packages on all nodes, with the package manager of the distribution. */
+
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { writeHostFile } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { findHostFailure, reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { formatInstallation, formatSimulation, readChanges } from './package-managers.ts';
 
@@ -12,12 +14,12 @@ const PACKAGE_FOLDER = '/var/cache/crm';
 
 const INSTALL_TIMEOUT_SECONDS = 1800;
 
-/** Copies files to all nodes and keeps names. Returns the words for the package manager, or prints the error. */
+/** Copies files to all nodes and keeps names. Returns the words for the package manager. */
 export async function preparePackages(
   session: Session,
   hosts: readonly ClusterHost[],
   words: readonly string[],
-): Promise<readonly string[] | undefined> {
+): Promise<readonly string[] | Failure> {
   const packages: string[] = [];
   for (const word of words) {
     if (!/\/|\.(?:deb|rpm)$/.test(word)) {
@@ -25,15 +27,13 @@ export async function preparePackages(
       continue;
     }
     const content = await readFile(word).catch((error: Error) => error);
-    if (content instanceof Error) {
-      session.error(`cannot read ${word}: ${content.message}`);
-      return undefined;
-    }
+    if (content instanceof Error) return failWith(`cannot read ${word}: ${content.message}`);
     const path = `${PACKAGE_FOLDER}/${basename(word)}`;
     const results = await Promise.all(
       hosts.map(({ host }) => writeHostFile(session.io.runCommand, { host, path, content })),
     );
-    if (!reportFailures(session, hosts, results, `write ${path}`)) return undefined;
+    const failure = findHostFailure(hosts, results, `write ${path}`);
+    if (failure !== undefined) return failure;
     packages.push(path);
   }
   return packages;
@@ -42,42 +42,42 @@ export async function preparePackages(
 /** Any other package that would be removed depends on one of these, and so is a part of the cluster: sbd, booth, agents, a shell. */
 const CLUSTER_MANAGER = /^pacemaker(?:-ts)?(?:-cli|-cli-utils|-remote)?$/;
 
-/** Simulates the installation, and downloads the packages that it needs. Prints the changes, or the error. */
+/** Simulates the installation, and downloads the packages that it needs. Prints the changes. */
 export async function simulateInstallation(
   session: Session,
   hosts: readonly ClusterHost[],
   packages: readonly string[],
-): Promise<{ readonly hasChanges: boolean } | undefined> {
+): Promise<{ readonly hasChanges: boolean } | Failure> {
   const script = formatSimulation(packages);
   const results = await runOnHosts(session, hosts, { script, timeoutSeconds: INSTALL_TIMEOUT_SECONDS });
-  if (!reportFailures(session, hosts, results, 'install the packages')) return undefined;
+  const failure = findHostFailure(hosts, results, 'install the packages');
+  if (failure !== undefined) return failure;
   const trials = results.map(({ output }) => readChanges(output));
   const hasChanges = trials.some(changes => changes?.installed.length !== 0 || changes.removed.length > 0);
-  return reportTrials(session, hosts, trials) ? { hasChanges } : undefined;
+  return reportTrials(session, hosts, trials) ?? { hasChanges };
 }
 
 function reportTrials(
   session: Session,
   hosts: readonly ClusterHost[],
   trials: readonly ReturnType<typeof readChanges>[],
-): boolean {
+): Failure | undefined {
   for (const [index, changes] of trials.entries()) {
     const host = hosts[index]?.name;
-    if (changes === undefined)
-      return session.error(`${host}: cannot read the trial run of the package manager`);
+    if (changes === undefined) return failWith(`${host}: cannot read the trial run of the package manager`);
     const parts = Object.entries({ installs: changes.installed, removes: changes.removed })
       .filter(([, names]) => names.length > 0)
       .map(([verb, names]) => `${verb} ${names.join(', ')}`);
     if (parts.length > 0) session.writeLine(`${host}: ${parts.join('; ')}`);
     const lost = changes.removed.filter(name => !CLUSTER_MANAGER.test(name));
     if (lost.length > 0) {
-      return session.error(
+      return failWith(
         `${host}: the installation would remove ${lost.join(', ')}; nothing was changed. If the cluster does not need ` +
           'these packages, remove them first.',
       );
     }
   }
-  return true;
+  return undefined;
 }
 
 /** Installs the packages on all nodes without starting the cluster manager. */

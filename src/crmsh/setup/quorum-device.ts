@@ -53,7 +53,7 @@ export async function addQuorumDevice(session: Session, device: QuorumDevice): P
   const tieBreakers = ['lowest', 'highest', ...nodes.map(({ id }) => String(id))];
   if (!tieBreakers.includes(device.tieBreaker ?? 'lowest'))
     return session.error(`--qdevice-tie-breaker must be one of: ${tieBreakers.join(', ')}`);
-  const first = await surveyHosts(session, await findClusterHosts(session, nodes));
+  const first = session.accept(await surveyHosts(session, await findClusterHosts(session, nodes)));
   if (first === undefined) return false;
   if (first.votes === undefined)
     return session.error('the cluster does not run; "crm cluster start --all" starts it');
@@ -138,7 +138,9 @@ export async function printQuorumServer(session: Session): Promise<boolean> {
 export async function deleteQuorumDevice(session: Session): Promise<boolean> {
   const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
-  const first = await surveyHosts(session, await findClusterHosts(session, readNodes(document)));
+  const first = session.accept(
+    await surveyHosts(session, await findClusterHosts(session, readNodes(document))),
+  );
   if (first === undefined) return false;
   // An interrupted removal has left the clients.
   if (!hasQuorumDevice(document) && listClients(first).length === 0)

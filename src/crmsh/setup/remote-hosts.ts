@@ -56,7 +56,7 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
   const { isActive } = inspected;
   const node = { ...inspected.node, port: inspected.node.port ?? (await findDefaultPort(session, members)) };
   const host = { name: node.name, host: options.host };
-  const key = await shareKey(session, members);
+  const key = session.accept(await shareKey(session, members));
   if (key === undefined || !(await installKey(session, host, { key, isActive }))) return false;
   if (!(await copySecrets(session, { from: { name: 'this host' }, to: host }))) return false;
   // Like the key, the account may be missing on a member that is off.
@@ -131,7 +131,7 @@ async function installKey(
   const question = `${host.name} runs ${UNIT} with another key, so it may belong to another cluster. Replace the key`;
   if (isActive && present !== '' && !(await session.confirm(question)))
     return session.error(`${host.name} has the key of another cluster, and was not changed (-y replaces it)`);
-  return writeKey(session, [host], key);
+  return session.accept(await writeKey(session, [host], key)) !== undefined;
 }
 
 /** A connection that fails in the cluster is a failed resource. This finds a firewall before that. */

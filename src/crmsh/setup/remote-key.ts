@@ -5,7 +5,7 @@ import { type Failure, failWith } from '../../core/base/failure.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { findHostFailure, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
 const KEY_BYTES = 256;
@@ -41,20 +41,21 @@ export async function readKey(session: Session, host: ClusterHost): Promise<stri
   return failWith(`${host.name}: cannot read the key of Pacemaker Remote: ${describeFailure(result)}`);
 }
 
+/** Returns the key. */
 export async function writeKey(
   session: Session,
   hosts: readonly ClusterHost[],
   key: string,
-): Promise<boolean> {
+): Promise<string | Failure> {
   const results = await runOnHosts(session, hosts, {
     script: formatKeyWrite(Buffer.byteLength(key, 'base64')),
     input: key,
   });
-  return reportFailures(session, hosts, results, 'write the key of Pacemaker Remote');
+  return findHostFailure(hosts, results, 'write the key of Pacemaker Remote') ?? key;
 }
 
 /** Gives the cluster's key to the nodes without one, and creates it if none has it. No key is replaced. */
-export async function shareKey(session: Session, hosts: readonly ClusterHost[]): Promise<string | undefined> {
+export async function shareKey(session: Session, hosts: readonly ClusterHost[]): Promise<string | Failure> {
   const results = await runOnHosts(session, hosts, { script: READ_KEY });
   const keys = new Map<ClusterHost, string>();
   for (const [index, result] of results.entries()) {
@@ -74,13 +75,12 @@ export async function shareKey(session: Session, hosts: readonly ClusterHost[]):
         ?.map(({ name }) => name)
         .join(', '),
     );
-    session.error(
+    return failWith(
       `the nodes have different keys for Pacemaker Remote (${groups.join(' / ')}); copy the right one to all: crm cluster copy /etc/pacemaker/authkey`,
     );
-    return undefined;
   }
   const [key = randomBytes(KEY_BYTES).toString('base64')] = present;
-  return key === CERTIFICATE || (await writeKey(session, owners.get('') ?? [], key)) ? key : undefined;
+  return key === CERTIFICATE ? key : writeKey(session, owners.get('') ?? [], key);
 }
 
 /** For a new node of the cluster. */
@@ -91,5 +91,8 @@ export async function copyKey(
   const key = session.accept(await readKey(session, from));
   if (key === CERTIFICATE)
     session.warn(`${to.name} needs a certificate for Pacemaker Remote, as ${from.name} has`);
-  return key !== undefined && (key === '' || key === CERTIFICATE || writeKey(session, [to], key));
+  if (key === undefined) return false;
+  return (
+    key === '' || key === CERTIFICATE || session.accept(await writeKey(session, [to], key)) !== undefined
+  );
 }

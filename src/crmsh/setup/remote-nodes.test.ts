@@ -60,9 +60,11 @@ test('the nodes without a key get that of the others, and no key is replaced', a
       (host, { input }) => void (input && written.push(`${host}=${input}`)) ?? keys[Number(host)],
     );
     const { session, takeErrors } = createTestSession(hosts.runCommand);
-    const key = await shareKey(
-      session,
-      keys.map((_, i) => ({ name: `n${i}`, host: `${i}` })),
+    const key = session.accept(
+      await shareKey(
+        session,
+        keys.map((_, i) => ({ name: `n${i}`, host: `${i}` })),
+      ),
     );
     return { key, written, errors: takeErrors() };
   };

@@ -2,7 +2,9 @@
  * Runs a command of the set-up as a procedure: see docs/internals/procedures.md. Its pure function is a chain `first(…) ?? second(…)`,
  * in which each part returns nothing if the facts show its goal. So all earlier parts are conditions of a later one.
  */
+
 import { type RunContext, type RunResult, runSteps } from '../../client/procedure-runner.ts';
+import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import {
   type ActionResult,
   act,
@@ -13,9 +15,9 @@ import {
   stop,
   waitAtMost,
 } from '../../planning/procedures/decision.ts';
-import { describeFailure, type HostCommand, isUnknownResult } from '../../system/ssh/host-command.ts';
+import { type HostCommand, isUnknownResult } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { runOnHosts } from '../hosts/run-on-hosts.ts';
+import { findHostFailure, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { withMarkOnHosts } from './marks.ts';
 import {
@@ -96,25 +98,22 @@ export const waitOrStop = (
 
 export const refuseIf = (problem: string | false | undefined): Next => (problem ? stop(problem) : undefined);
 
-/** Observes hosts that must all answer. Prints the errors. */
+/** Observes hosts that must all answer. */
 export async function surveyHosts(
   session: Session,
   hosts: readonly ClusterHost[],
   outsider?: string,
-): Promise<Facts | undefined> {
+): Promise<Facts | Failure> {
   const facts = await observeCluster(session, hosts, outsider);
-  for (const host of facts.silentHosts) session.error(`${describeSilence(host)}; nothing was changed`);
-  return facts.silentHosts.length === 0 ? facts : undefined;
+  return failWithAny(facts.silentHosts.map(host => `${describeSilence(host)}; nothing was changed`)) ?? facts;
 }
 
 export async function performAction(session: Session, action: Action): Promise<ActionResult> {
   if ('run' in action) return (await action.run(session)) ? OK : { kind: 'failed', lines: [] };
   const { purpose, hosts, ...command } = action;
   const results = await runOnHosts(session, hosts, { timeoutSeconds: ACTION_TIMEOUT_SECONDS, ...command });
-  const lines = results.flatMap((result, i) =>
-    result.status === 0 ? [] : `${hosts[i]?.name}: cannot ${purpose}: ${describeFailure(result)}`,
-  );
-  return lines.length === 0 ? OK : { kind: results.some(isUnknownResult) ? 'unknown' : 'failed', lines };
+  const lines = findHostFailure(hosts, results, purpose)?.parts;
+  return lines === undefined ? OK : { kind: results.some(isUnknownResult) ? 'unknown' : 'failed', lines };
 }
 
 /** A missing answer must not count as a stopped node, or as a cluster without services. */

@@ -127,7 +127,7 @@ export class Session {
   /** Prints a failure, and returns any other result. */
   accept<Result>(result: Result | Failure): Result | undefined {
     if (!isExpectedFailure(result)) return result;
-    this.error(result.message);
+    for (const message of result.parts ?? [result.message]) this.error(message);
     return undefined;
   }
 

@@ -55,7 +55,9 @@ If the text has an error, nothing is loaded. The present notes of agents stay, s
     run: (session, { words }) => {
       const [, program, ...selection] = words;
       if (program === undefined) return session.error('usage: filter PROGRAM [xml] [ID …]');
-      return changeText(session, selection, text => runFilter(session, program, text));
+      return changeText(session, selection, async text =>
+        session.accept(await runFilter(session, program, text)),
+      );
     },
   },
 };
@@ -160,8 +162,12 @@ async function changeText(
   change: (text: string) => Promise<string | undefined>,
 ): Promise<boolean> {
   const isXml = selectionWords[0] === 'xml';
-  const text = await formatSelection(session, selectionWords, { style: PLAIN_STYLE, hidesSecrets: false });
   const draft = await openDraft(session);
+  const text =
+    draft &&
+    session.accept(
+      formatSelection(session, draft, selectionWords, { style: PLAIN_STYLE, hidesSecrets: false }),
+    );
   if (text === undefined || draft === undefined) return false;
   const newText = await change(text);
   if (newText === undefined) return false;
@@ -185,7 +191,7 @@ function listDefinedIds(cib: XmlElement, text: string): ReadonlySet<string> {
   return new Set(listObjects(draft.cib).map(object => object.id));
 }
 
-function runFilter(session: Session, program: string, text: string): Promise<string | undefined> {
+function runFilter(session: Session, program: string, text: string): Promise<string | Failure> {
   return new Promise(resolve => {
     const child = spawn('/bin/sh', ['-c', program], {
       env: session.environment,
@@ -195,14 +201,14 @@ function runFilter(session: Session, program: string, text: string): Promise<str
     // The program may exit without reading its input.
     child.stdin.on('error', () => undefined);
     child.stdin.end(text);
-    child.on('error', error => {
-      session.error(`${program}: ${error.message}`);
-      resolve(undefined);
-    });
-    child.on('close', status => {
-      if (status !== 0) session.error(`${program}: exit status ${status}; nothing was changed`);
-      resolve(status === 0 ? output.then(input => session.accept(requireText(program, input))) : undefined);
-    });
+    child.on('error', error => resolve(failWith(`${program}: ${error.message}`)));
+    child.on('close', status =>
+      resolve(
+        status === 0
+          ? output.then(input => requireText(program, input))
+          : failWith(`${program}: exit status ${status}; nothing was changed`),
+      ),
+    );
   });
 }
 

@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Failure, failWithAll } from '../../../core/base/failure.ts';
+import type { Draft } from '../../../core/crm-language/draft.ts';
 import { getAttributeValue } from '../../../core/crm-language/edit/attribute-values.ts';
 import { formatConfiguration } from '../../../core/crm-language/format/format-configuration.ts';
 import { formatGraph } from '../../../core/crm-language/format/format-graph.ts';
@@ -93,7 +95,10 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
 const SECRET_PARAMETERS = [/^passw/];
 
 async function printObjects(session: Session, words: readonly string[]): Promise<boolean> {
-  const text = await formatSelection(session, words, { style: session.style, hidesSecrets: true });
+  const draft = await openDraft(session);
+  const text =
+    draft &&
+    session.accept(formatSelection(session, draft, words, { style: session.style, hidesSecrets: true }));
   if (text === undefined) return false;
   writePaged(session, text);
   return true;
@@ -103,7 +108,12 @@ async function saveObjects(session: Session, words: readonly string[]): Promise<
   const file = words.at(-1);
   if (file === undefined || file === 'xml') return session.error('usage: save [xml] [ID …] FILE');
   const selectionWords = words.slice(0, -1);
-  const text = await formatSelection(session, selectionWords, { style: PLAIN_STYLE, hidesSecrets: false });
+  const draft = await openDraft(session);
+  const text =
+    draft &&
+    session.accept(
+      formatSelection(session, draft, selectionWords, { style: PLAIN_STYLE, hidesSecrets: false }),
+    );
   return text !== undefined && saveText(session, file, text, writePrivateFile);
 }
 
@@ -140,20 +150,17 @@ export async function printConstraints(session: Session, id: string): Promise<bo
   return true;
 }
 
-/** Formats the selected objects as crm syntax or, if the first word is `xml`, as XML. Prints an error if one does not exist. */
-export async function formatSelection(
+/** Formats the selected objects as crm syntax or, if the first word is `xml`, as XML. Fails if one does not exist. */
+export function formatSelection(
   session: Session,
+  draft: Draft,
   words: readonly string[],
   { style, hidesSecrets }: { readonly style: TextStyle; readonly hidesSecrets: boolean },
-): Promise<string | undefined> {
-  const draft = await openDraft(session);
-  if (draft === undefined) return undefined;
+): string | Failure {
   const isXml = words[0] === 'xml';
   const selection = selectObjects(draft, isXml ? words.slice(1) : words);
-  if ('missingIds' in selection) {
-    for (const id of selection.missingIds) session.error(`object ${id} does not exist`);
-    return undefined;
-  }
+  if ('missingIds' in selection)
+    return failWithAll(selection.missingIds.map(id => `object ${id} does not exist`));
   const hiddenParameters = [...selection.hiddenParameters, ...(hidesSecrets ? SECRET_PARAMETERS : [])];
   const cib = hideValues(draft.cib, {
     isSecret: name => hiddenParameters.some(pattern => pattern.test(name)),
