@@ -1,9 +1,11 @@
 /** The documented guards of the commands that overwrite a configuration or a file: restore, undo and backup. */
+
 import assert from 'node:assert/strict';
 import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { Checker } from '../../sim/world/checker.ts';
 import { ProcedureSite } from '../../testing/procedure-site.ts';
+import { createBench } from '../../testing/shell-fixture.ts';
 import { createTestFolder } from '../../testing/test-folder.ts';
 import { formatBackup, parseBackup } from './backup-file.ts';
 
@@ -138,4 +140,51 @@ test('a restore is refused on a host that is no node of the backup', async conte
       : execute(command, origin);
   assert.match((await restore()).errors, /this host is not a node of the backup/);
   assert.deepEqual(site.log, []);
+});
+
+test('an undo leaves the uncommitted changes of the shell', async context => {
+  const { createShell, takeErrors } = createBench(context);
+  const shell = createShell();
+  for (const line of ['configure', NEWER]) await shell.executeLine(line);
+  assert.equal(await shell.executeLine('undo'), false);
+  assert.match(takeErrors(), /undo is for committed changes/);
+  assert.ok(shell.session.draft.isChanged);
+});
+
+test('an undo brings back no constraint of a resource that was deleted since', async () => {
+  const site = new ProcedureSite();
+  site.cluster.configure(`${NEWER} meta target-role=Stopped; location near-b newer 100: b`);
+  site.cluster.configure('', ['near-b']);
+  const [id] = (await site.crm('configure changes 1')).output.split(' ');
+  site.cluster.configure('', ['newer']);
+  const { status, errors } = await site.crm(`configure undo ${id}`);
+  assert.equal(status, 1);
+  assert.match(errors, /a later change depends on it: near-b: resource newer does not exist/);
+  assert.doesNotMatch(site.readConfiguration(), /near-b/);
+});
+
+test('an undo brings back no ban that the cluster would ignore', async () => {
+  const site = new ProcedureSite();
+  site.cluster.configure('location nowhere /(a{200}){200}/ -inf: b');
+  site.cluster.configure('', ['nowhere']);
+  const [id] = (await site.crm('configure changes 1')).output.split(' ');
+  const { status, errors } = await site.crm(`configure undo ${id}`);
+  assert.equal(status, 1);
+  assert.match(errors, /^ERROR: nowhere: the pattern .*\n$/);
+  assert.doesNotMatch(site.readConfiguration(), /nowhere/);
+});
+
+test('a restore is refused if a constraint of the backup has no resource', async context => {
+  const { site, file, restore } = await createBackup(context);
+  const backup = parseBackup(readFileSync(file, 'utf8'));
+  const cib = backup.cib.replace(
+    /<constraints>/,
+    '$&<rsc_location id="near-b" rsc="gone" node="b" score="1"/>',
+  );
+  writeFileSync(file, formatBackup({ ...backup, cib }));
+  site.cluster.configure(NEWER);
+  const { status, errors } = await restore();
+  assert.notEqual(status, 0);
+  assert.match(errors, /near-b: .*gone does not exist/);
+  assert.match(site.readConfiguration(), /primitive newer/);
 });

@@ -48,6 +48,46 @@ test('join does not erase the stopped cluster of a host without consent', async 
   assert.equal(cluster.readConfiguration('node4'), other);
 });
 
+/** The installation of node4 is reported as failed. */
+async function failJoin(isMember: boolean) {
+  const cluster = new ModelCluster(3);
+  const wrap = next => async command => {
+    if (!INSTALLATION.test(command.script)) return next(command);
+    if (isMember) await next(command);
+    return { status: 1, output: '', errors: 'busy' };
+  };
+  const { status } = await createModelShell(cluster, { on: 'node4', wrap }).crm(JOIN);
+  assert.notEqual(status, 0);
+  return cluster;
+}
+
+test('a failed join deletes the entry of a host that has not become a member', async () => {
+  assert.doesNotMatch((await failJoin(false)).readConfiguration('node1'), /node4/);
+});
+
+test('a failed join does not erase a host that has become a member', async () => {
+  const cluster = await failJoin(true);
+  for (const name of ['node1', 'node4']) assert.match(cluster.readConfiguration(name), /node4/, name);
+  assert.ok(cluster.members.includes(cluster.host('node4')));
+});
+
+test('a failed join does not erase a host that has left with a service', async () => {
+  const cluster = new ModelCluster(3);
+  const wrap = next => async command => {
+    if (!INSTALLATION.test(command.script)) return next(command);
+    await next(command);
+    const host = cluster.host('node4');
+    cluster.host('node3').runsShop = false;
+    host.runsShop = true;
+    cluster.cib.closed.set('node4', 'maintenance');
+    cluster.stop(host, 'corosync');
+    return { status: 1, output: '', errors: 'busy' };
+  };
+  await createModelShell(cluster, { on: 'node4', wrap }).crm(JOIN);
+  assert.match(cluster.readConfiguration('node1'), /node4/);
+  assert.deepEqual(cluster.shopHosts, ['node4']);
+});
+
 test('remove does not stop a node whose service has entered maintenance since the confirmation', async () => {
   const cluster = new ModelCluster(3);
   const wrap = next => command => {
@@ -108,10 +148,11 @@ test('the cluster does not rely on watchdogs if sbd has not started on a node', 
   assert.equal(cluster.cib.properties.get(TIMEOUT), undefined);
 });
 
-test('the maintenance does not end after a node has left with its service', async () => {
-  const { cluster, errors } = await changeWatchdog((command, model) => {
-    if (command.includes(`${TIMEOUT} --update`)) model.stop(model.host('node3'), 'corosync');
+for (const unit of ['corosync', 'pacemaker'])
+  test(`the maintenance does not end after ${unit} has stopped on a node with a service`, async () => {
+    const { cluster, errors } = await changeWatchdog((command, model) => {
+      if (command.includes(`${TIMEOUT} --update`)) model.stop(model.host('node3'), unit);
+    });
+    assert.match(errors, /node3 has left the cluster with shop active/);
+    assert.ok(cluster.isInMaintenance);
   });
-  assert.match(errors, /node3 has left the cluster with shop active/);
-  assert.ok(cluster.isInMaintenance);
-});
