@@ -17,6 +17,8 @@ import { World } from '../world/world.ts';
 
 /** n1 is the first DC. An operation begins on n2, and has n3 as its target. */
 export const MEMBERS = ['n1', 'n2', 'n3'] as const;
+/** The `reconnect_interval` of the remote node. */
+export const RECONNECT_SECONDS = 30;
 export type MemberName = (typeof MEMBERS)[number];
 
 export interface Layout {

@@ -3,6 +3,7 @@
  *
  * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it. So may a remote node that loses
  *    its holder while its connection has to stop, or has no member left: nothing else can prove that its services have ended.
+ *    A failed start of the connection bans it from that member for its `reconnect_interval`, as the configuration requires.
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
  *    An action on a remote node is also interrupted if its holder loses the result: Pacemaker's daemon keeps none.
@@ -24,7 +25,7 @@ import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
-import { MEMBERS } from './cluster.ts';
+import { MEMBERS, RECONNECT_SECONDS } from './cluster.ts';
 
 const MAX_TRANSITIONS = 100;
 /** From the result of an action until the CIB has it. */
@@ -61,6 +62,8 @@ export class Judge extends Checker {
   /** The members that are damaged or shut down, each with the test whether it has returned. */
   readonly #absentMembers = new Map<string, () => boolean>();
   readonly #membersInStandby = new Set<string>();
+  /** By `CONNECTION MEMBER`: the end of the ban after a failed start. */
+  readonly #banEnds = new Map<string, number>();
   readonly #remotesWithLostHolder = new Set<string>();
   /** Those for which a transition has had no member. Their fencing can end after the return of one. */
   readonly #strandedRemotes = new Set<string>();
@@ -153,7 +156,10 @@ export class Judge extends Checker {
     const isLostProbe = isProbe(result.action) && result.status === EXECUTION.notConnected;
     if (isLostProbe || !isFailedResult(result)) return;
     this.#stoppable.add(this.#world.serviceOf(result.action.resource));
-    if (result.action.operation === 'stop') this.damage(node);
+    const { operation, resource } = result.action;
+    if (operation === 'stop') this.damage(node);
+    if (operation === 'start' && resource === this.#disconnects)
+      this.#banEnds.set(`${resource} ${node}`, this.#world.now + RECONNECT_SECONDS * 1000);
   }
 
   override powerSwitchedOff(target: NodeName): void {
@@ -169,9 +175,12 @@ export class Judge extends Checker {
     for (const { name, holder = '' } of readRemoteStates(readCibOfDc(this.#world)).values())
       if (this.#damagedHosts.has(holder) && this.#absentMembers.has(holder))
         this.#remotesWithLostHolder.add(name);
-    this.#hadMemberAtTransition = this.#hasUsableMember;
-    if (!this.#hadMemberAtTransition)
-      for (const name of this.#remotesWithLostHolder) this.#strandedRemotes.add(name);
+    this.#hadMemberAtTransition = this.#usableMembers.length > 0;
+    for (const name of this.#remotesWithLostHolder)
+      if (
+        this.#usableMembers.every(member => this.#world.now < (this.#banEnds.get(`${name} ${member}`) ?? 0))
+      )
+        this.#strandedRemotes.add(name);
     this.#transitions += 1;
     if (this.#transitions > MAX_TRANSITIONS)
       this.#world.fail('progress', `over ${MAX_TRANSITIONS} transitions`);
@@ -183,11 +192,11 @@ export class Judge extends Checker {
   }
 
   get #hasMemberLeft(): boolean {
-    return this.#hadMemberAtTransition && this.#hasUsableMember;
+    return this.#hadMemberAtTransition && this.#usableMembers.length > 0;
   }
 
-  get #hasUsableMember(): boolean {
-    return MEMBERS.some(host => !this.#membersInStandby.has(host) && !this.#absentMembers.has(host));
+  get #usableMembers(): readonly string[] {
+    return MEMBERS.filter(host => !this.#membersInStandby.has(host) && !this.#absentMembers.has(host));
   }
 
   #addHost(service: string, host: string): void {

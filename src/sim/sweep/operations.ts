@@ -1,6 +1,6 @@
 /** The routine operations that the sweep disturbs. */
 import { setConnectionRole } from '../remote/faults.ts';
-import type { Layout } from './cluster.ts';
+import { type Layout, RECONNECT_SECONDS } from './cluster.ts';
 import { type Fault, injectFault, type Scene } from './faults.ts';
 
 export interface Operation extends Layout {
@@ -26,7 +26,7 @@ const onMembers = (configuration: string): Layout => ({ configuration });
 export const withRemote = (more = '', meta = ''): Layout => ({
   remote: 'r1',
   configuration: `node r1:remote
-primitive r1 ocf:pacemaker:remote params reconnect_interval=30s op monitor interval=10s ${meta}
+primitive r1 ocf:pacemaker:remote params reconnect_interval=${RECONNECT_SECONDS}s op monitor interval=10s ${meta}
 ${locate('r1', 'n2')}${service('app', 'r1')}${more}`,
 });
 

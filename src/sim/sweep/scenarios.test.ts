@@ -36,6 +36,17 @@ test('the services of a remote node that has shut down do not wait for its next 
   assert.match(steps.join(), /end start shop n\d.*end start r1 n2/);
 });
 
+test('a remote node is fenced if its holder is lost, and its start has failed on the only other member', () => {
+  play(
+    OPERATIONS['shut-down-remote'],
+    [
+      ['begin stop app n3', 'shutdown:n1'],
+      ['begin migrate_from r1 n3', 'power:n3'],
+    ],
+    ['end start r1 n2', 'end start r1 n1', 'fence r1', 'end start app n2'],
+  );
+});
+
 test('the connection of a guest follows its machine, also after an aborted transition', () => {
   for (const step of ['begin migrate_to machine n2', 'begin migrate_from machine n3'])
     play(
