@@ -47,6 +47,18 @@ test('a remote node is fenced if its holder is lost, and its start has failed on
   );
 });
 
+test('the services of a remote node continue if its lost holder reboots during its fencing', () => {
+  const steps = play(
+    OPERATIONS['migrate-to-remote'],
+    [
+      ['begin migrate_to vm n3', 'isolate:n1'],
+      ['fence n1', 'power:n2'],
+    ],
+    ['end start r1 n1', 'fence n2', 'end probe app r1'],
+  );
+  assert.ok(!steps.includes('begin stop app r1'), steps.join());
+});
+
 test('the connection of a guest follows its machine, also after an aborted transition', () => {
   for (const step of ['begin migrate_to machine n2', 'begin migrate_from machine n3'])
     play(

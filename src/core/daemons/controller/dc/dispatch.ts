@@ -19,7 +19,6 @@ import { assertCurrentCib, assertDispatch } from '../assertions.ts';
 import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';
 import { isConfigured } from '../node/local-probes.ts';
-import { findServingPeer } from '../remote/conditions.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
 import {
   deleteClusterState,
@@ -34,7 +33,7 @@ import { findRunningAction } from './carried-actions.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
 import { hasOpenStop } from './limits.ts';
-import { endRecall, findQueuePlaces, isQueued, nodeOf, recordQueuedOrders } from './queues.ts';
+import { endRecall, findQueuePlaces, findRecipient, isQueued, recordQueuedOrders } from './queues.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
@@ -59,8 +58,7 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
       completeAction(turn, action.id, { failed: false });
       continue;
     }
-    // While a connection moves, the order goes to the node that is the holder now.
-    const node = findServingPeer(turn.state, nodeName(action.node?.name ?? '')) ?? nodeOf(action);
+    const node = findRecipient(turn.state, action);
     const order = action.kind === 'rsc_op' ? createOrder(turn, action) : undefined;
     if (order === undefined || node === undefined) {
       // Such an action can send a message, which must not overtake the orders before it.

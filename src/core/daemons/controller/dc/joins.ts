@@ -132,7 +132,7 @@ function acceptJoin(turn: Turn, name: NodeName, { id, isDeferred }: Join): void 
   send(turn, name, { kind: 'join_ack_nack', join: id, accepted: true });
 }
 
-const isBeingFenced = ({ fencingRequests }: DcState, name: NodeName): boolean =>
+export const isBeingFenced = ({ fencingRequests }: DcState, name: NodeName): boolean =>
   [...fencingRequests.values()].some(({ target, action }) => target === name && action !== 'on');
 
 /** No node can join without an agreed CIB, or during its fencing. A limit that has passed meanwhile leaves the time for one join. */

@@ -84,6 +84,15 @@ test('a promotion waits neither for probes on remote nodes that are down nor for
   assert.deepEqual(startActions(activeTransition).ids, [1, 2, 4]);
 });
 
+test('an action on a remote node waits until its present holder has joined', () => {
+  const remote = element('node_state', { id: 'r', uname: 'r', remote_node: 'true', holder: 'b' });
+  const state = dc({ cib: element('cib', {}, [element('status', {}, [remote])]) });
+  const transition = transitionOf(action(1, 'r', 'stop', { routerNode: 'a' }));
+  assert.deepEqual(startActions(transition, state).ids, [1]);
+  state.dcState.joins.set('b', { id: 2, phase: 'integrated' });
+  assert.deepEqual(startActions(transition, state).ids, []);
+});
+
 test('a node shuts down only after its outstanding actions', () => {
   const shutdown = action(1, 'b', 'do_shutdown', { kind: 'crm_event' });
   const first = startActions(transitionOf(shutdown, action(2, 'b', 'monitor'), action(3, 'a', 'monitor')));

@@ -28,7 +28,7 @@ import type { ControllerState } from '../state.ts';
 import { hasJoined, type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
 import { isOpen } from './carried-actions.ts';
-import { createCapacityCheck, findBatchLimit, nodeOf } from './queues.ts';
+import { createCapacityCheck, findBatchLimit, findRecipient, nodeOf } from './queues.ts';
 
 /** `ready`: the CIB has the present state of the cluster, see `transitions.ts`. */
 export function limitsFor(state: ControllerState, transition: ActiveTransition, ready: boolean): Limits {
@@ -44,6 +44,8 @@ export function limitsFor(state: ControllerState, transition: ActiveTransition, 
       if (action.operation === 'clear_failcount') return !followsStop(transition, action);
       if (action.kind !== 'rsc_op') return true;
       if (node === undefined || !state.view.peers.has(node) || !hasJoined(state, node)) return false;
+      if (action.routerNode !== undefined && !hasJoined(state, findRecipient(state, action) ?? node))
+        return false;
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
       return (
         hasCapacity(action, running) &&

@@ -85,6 +85,18 @@ test('the node_state of a peer follows its join', () => {
   assert.deepEqual(writeState({ phase: 'confirmed', nodeState: ONLINE }), [], 'no change, no write');
 });
 
+test('a lost node that returns during its fencing stays lost', () => {
+  const nodeState = { in_ccm: 'false', crmd: 'offline', join: 'down', expected: 'member' };
+  const write = (action: string) =>
+    writeState({
+      phase: 'integrated',
+      nodeState,
+      dcState: { fencingRequests: new Map([[1, { target: b, action }]]) },
+    });
+  assert.deepEqual(write('reboot'), []);
+  assert.deepEqual(write('on'), ['true online down -']);
+});
+
 test('a node that a transition shuts down is expected to be down', () => {
   const dcState = { shutdownOrders: new Map([[b, 'unsent' as const]]) };
   assert.deepEqual(writeState({ phase: 'confirmed', nodeState: ONLINE, dcState }), [

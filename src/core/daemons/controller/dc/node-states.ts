@@ -4,7 +4,8 @@
  *
  * 1. The fields follow the membership that the cluster layer reports. But while a `pacemakerd` may be starting, its node keeps
  *    its fields, unless the node was shut down. A new node gets some: without a `node_state`, the scheduler would fence it.
- * 2. A fenced or overdue node counts as offline until it joins, even while the cluster layer reports it as a member.
+ * 2. A fenced or overdue node counts as offline until it joins, even while the cluster layer reports it as a member. So does a
+ *    lost node that returns during its fencing: as a pending node, its old history would count against the recovered resources.
  * 3. The scheduler takes a lost node for stopped only after a fencing or an order to exit, and only while that node cannot have
  *    run services since. So a node that has never joined loses its `node_state`, and the attribute `shutdown` ends with the
  *    `pacemakerd` that has requested it. Without a majority, a node that is lost while it returns is expected again: it can
@@ -38,7 +39,7 @@ import {
   type Turn,
   writeClusterState,
 } from '../turn.ts';
-import { deleteJoins, isOverdue, markOverdue } from './joins.ts';
+import { deleteJoins, isBeingFenced, isOverdue, markOverdue } from './joins.ts';
 import { writeRemoteStates } from './remote-states.ts';
 import { failActionsOn } from './results.ts';
 
@@ -139,6 +140,8 @@ function computeFields(turn: Turn, node: Node): MembershipFields | undefined {
     // A node that runs nothing is not fenced again and again. As a pending node, it would block all starts.
     return isDown ? { ...OFFLINE, expected } : { ...OFFLINE, in_ccm: 'true', expected: 'member' };
   }
+  const isUnclean = hasFields(nodeState, { crmd: 'offline', expected: 'member' });
+  if (isUnclean && isBeingFenced(dcState, name) && !hasJoined(turn.state, name)) return undefined;
   if (view.peers.has(name)) return computePeerFields(dcState, node);
   const isInGracePeriod = (view.graceEnds.get(name) ?? turn.env.now) > turn.env.now;
   // The attribute manager may have created the `node_state`, without these fields.
@@ -166,7 +169,7 @@ function computePeerFields({ shutdownOrders, joins }: DcState, { name, nodeState
   return { ...online, join: isMember ? undefined : 'down', expected: undefined };
 }
 
-const hasFields = (nodeState: XmlElement | undefined, fields: MembershipFields): boolean =>
+const hasFields = (nodeState: XmlElement | undefined, fields: Partial<MembershipFields>): boolean =>
   nodeState !== undefined &&
   Object.entries(fields).every(
     ([name, value]) => value === undefined || attribute(nodeState, name) === value,

@@ -10,6 +10,7 @@
 import { withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, seconds } from '../../../base/time.ts';
+import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { getBatchLimit, getNodeLimit, leaveRoom, UNKNOWN_LOAD } from '../../../cluster/load.ts';
 import type { QueuedOrder } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
@@ -22,6 +23,7 @@ import {
   type Limits,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import { findServingPeer } from '../remote/conditions.ts';
 import type { ControllerState } from '../state.ts';
 import { getDcState, hasJoined, send, type Turn, updateDcState } from '../turn.ts';
 import { listCarriedAgents } from './carried-actions.ts';
@@ -99,6 +101,15 @@ export const nodeOf = ({ node, routerNode }: GraphAction): NodeName | undefined 
   const name = routerNode ?? node?.name;
   return name === undefined ? undefined : nodeName(name);
 };
+
+/** The peer that gets the order. While a connection moves, that is its present holder, and not the planned one. */
+export const findRecipient = (state: ControllerState, action: GraphAction): NodeName | undefined =>
+  findServingPeer(state, nodeName(action.node?.name ?? '')) ?? nodeOf(action);
+
+/** Whether the result of a running action depends on this node, which may be lost by now. */
+export const dependsOn = ({ cib }: ControllerState, action: GraphAction, node: NodeName): boolean =>
+  nodeOf(action) === node ||
+  (action.routerNode !== undefined && readRemoteStates(cib).get(action.node?.name ?? '')?.holder === node);
 
 type QueuePlace = Omit<QueuedOrder, 'order'>;
 

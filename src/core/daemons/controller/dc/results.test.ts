@@ -2,17 +2,19 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createAction } from '../../../../testing/controller-fixture.ts';
 import { a, b, createDcTurn, NOW, RUN } from '../../../../testing/dc-turn.ts';
+import { updateState } from '../../../base/turn.ts';
 import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';
 import { element } from '../../../xml/element.ts';
 import { type Turn, updateDcState } from '../turn.ts';
 import { enforceActionTimeouts, failActionsOn, handleAcknowledgement, handleCibChanges } from './results.ts';
+import { replaceRunningActions } from './running-actions.ts';
 
 const TRANSITION = 7;
 
 /** The DC during transition 7, in which `b` starts a resource. */
-function createTurn(): Turn {
-  const synapse = { id: 0, priority: 0, actions: [createAction(1, b, 'start')], inputs: [] };
+function createTurn(action = createAction(1, b, 'start')): Turn {
+  const synapse = { id: 0, priority: 0, actions: [action], inputs: [] };
   const { activeTransition } = selectActions(
     beginTransition({ id: TRANSITION, settings: {}, synapses: [synapse] }),
     { batch: 0, hasRoom: () => true },
@@ -84,6 +86,22 @@ test('the running actions on a lost node fail', () => {
   assert.equal(phaseOf(turn), 'running');
   failActionsOn(turn, [b]);
   assert.equal(phaseOf(turn), 'failed');
+});
+
+test('an action on a remote node fails with the holder that has got it, also if it was planned for the next one', () => {
+  const remote = element('node_state', { id: 'far', uname: 'far', remote_node: 'true', holder: b });
+  for (const end of [turn => failActionsOn(turn, [b]), turn => replaceRunningActions(turn, b, [])]) {
+    const turn = createTurn({
+      ...createAction(1, b, 'start'),
+      node: { name: 'far', uuid: 'far' },
+      routerNode: a,
+    });
+    updateState(turn, { cib: element('cib', {}, [element('status', {}, [remote])]) });
+    failActionsOn(turn, ['c']);
+    assert.equal(phaseOf(turn), 'running');
+    end(turn);
+    assert.equal(phaseOf(turn), 'failed');
+  }
 });
 
 test('the waiting actions on a lost node fail, so that no notification delays the recovery', () => {

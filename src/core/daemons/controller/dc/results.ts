@@ -35,7 +35,7 @@ import { getDcState, getTransition, log, type Turn, updateDcState } from '../tur
 import { findOrderedAction, findRunningAction, isOpen } from './carried-actions.ts';
 import type { CibChange } from './cib-changes.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
-import { nodeOf } from './queues.ts';
+import { dependsOn, nodeOf } from './queues.ts';
 import { abortTransition, requestTransition } from './transition-requests.ts';
 
 export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): void {
@@ -175,8 +175,11 @@ export function failActionsOn(turn: Turn, nodes: readonly NodeName[]): void {
   const transition = turn.state.dcState?.activeTransition;
   if (transition === undefined || nodes.length === 0) return;
   for (const action of transition.index.actions) {
-    const isAffected = action.kind === 'rsc_op' && nodes.some(node => node === nodeOf(action));
-    if (isAffected && isOpen(transition, action.id)) completeAction(turn, action.id, { failed: true });
+    if (action.kind !== 'rsc_op' || !isOpen(transition, action.id)) continue;
+    // An action that has not begun can wait for the next holder.
+    const isRunning = getActionPhase(transition, action.id) === 'running';
+    if (nodes.some(node => (isRunning ? dependsOn(turn.state, action, node) : nodeOf(action) === node)))
+      completeAction(turn, action.id, { failed: true });
   }
 }
 

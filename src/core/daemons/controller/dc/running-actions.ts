@@ -26,7 +26,7 @@ import { getDcState, log, type Turn, updateDcState } from '../turn.ts';
 import { findRunningAction } from './carried-actions.ts';
 import { setActionDeadline } from './dispatch.ts';
 import { listServedNodes } from './fail-counts.ts';
-import { nodeOf } from './queues.ts';
+import { dependsOn } from './queues.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
@@ -38,7 +38,7 @@ export function replaceRunningActions(turn: Turn, node: NodeName, orders: readon
   const { dcState } = turn.state;
   const reported = new Set(orders.map(({ transitionKey }) => findRunningAction(dcState, transitionKey)));
   for (const action of dcState?.activeTransition ? getRunningActions(dcState.activeTransition) : []) {
-    if (action.kind !== 'rsc_op' || nodeOf(action) !== node || reported.has(action)) continue;
+    if (action.kind !== 'rsc_op' || !dependsOn(turn.state, action, node) || reported.has(action)) continue;
     completeAction(turn, action.id, { failed: true });
     requestTransition(turn, `${node} has joined without ${action.operationKey}`);
   }
