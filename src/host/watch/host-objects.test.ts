@@ -45,6 +45,24 @@ testInside('a lost address is a hint only on a link that is up and configured', 
   await expectHint(host, IFUP, 'the address 10.9.9.9 is gone');
 });
 
+testInside('each monitor adds the present addresses to the watch, and forgets no loss', async host => {
+  host.watches.watch(address);
+  await expectNoHint(host, ADD);
+  host.watches.watch(address);
+  await host.run(DELETE);
+  await wait(200);
+  host.watches.watch(address);
+  await expectHint(host, ':', 'the address 10.9.9.9 is gone');
+});
+
+testInside('after a complete stop, an address that somebody else adds is no part', async host => {
+  const custom = service('web', { vip: '10.9.9.9' });
+  await host.act('start', custom, ADD);
+  assert.deepEqual(await host.act('stop', custom, DELETE), []);
+  await host.run(ADD);
+  assert.deepEqual(await host.act('stop', custom), []);
+});
+
 testInside('a crash during the loss of a link is a hint when the link is back', async host => {
   const server = service('web', { nic: 'front' });
   await host.act('start', server, 'sleep 100 & echo $! >web; until grep -q sleep /proc/$!/comm; do :; done');

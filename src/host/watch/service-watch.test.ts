@@ -92,6 +92,36 @@ test('a clean exit is no hint', { skip: !hasExitStatuses && 'needs Linux 6.15' }
   assert.deepEqual(host.hints, []);
 });
 
+test('a crash is a hint although a helper has just exited cleanly', async context => {
+  const host = new ServiceHost(context);
+  await host.act(
+    'start',
+    service('web'),
+    'mkfifo quit; cat quit & echo $! >helper; sleep 100 & echo $! >web',
+  );
+  const [helper, main] = await host.find('helper', 'web');
+  host.watches.watch(service('web'));
+  await until(() => isWatched(helper) && isWatched(main));
+  await host.run(': >quit');
+  await until(() => !isWatched(helper));
+  signalProcess(main, 'SIGKILL');
+  await until(() => host.hints.length > 0);
+});
+
+test('the end of a unit is a hint', context => {
+  const { parts, watches, hints } = new ServiceHost(context);
+  context.mock.method(parts.units, 'watch', async (unit, ended) => ended(`${unit} has failed`));
+  watches.watch({ ...service('web'), agent: { standard: 'systemd', type: 'nginx' } });
+  assert.deepEqual(hints, ['nginx has failed']);
+});
+
+test('a watch does not keep its process alive', () => {
+  // The timer lets the first event pass: koffi aborts if one is due while Node.js cleans up.
+  const script = `(await import('${import.meta.resolve('./host-changes.ts')}')).watchMounts(() => {}); setTimeout(() => {}, 200)`;
+  const { status } = spawnSync(process.execPath, ['--input-type=module', '-e', script], { timeout: 30_000 });
+  assert.equal(status, 0);
+});
+
 test('a crash in another unit is no hint, because systemd may restart it', async context => {
   const host = new ServiceHost(context);
   await host.run('sleep 100 & echo $! >web.pid');
