@@ -332,6 +332,8 @@ export interface DcState {
   readonly fencingRequests: ReadonlyMap<number, FencingRequest>;
   /** Failed fencing attempts in a row. */
   readonly fencingFailures: ReadonlyMap<NodeName, number>;
+  /** The nodes that were switched off or rebooted at the request of this DC. */
+  readonly fencedNodes: ReadonlySet<NodeName>;
   /** See `dc/fenced-instances.ts`. */
   readonly fencedInstances: readonly FencedInstance[];
   readonly recheckAt: Instant | undefined;
@@ -478,6 +480,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   plannedConfiguration: undefined,
   fencingRequests: new Map(),
   fencingFailures: new Map(),
+  fencedNodes: new Set(),
   fencedInstances: [],
   awaitedFailCount: undefined,
   retryWriteAt: undefined,

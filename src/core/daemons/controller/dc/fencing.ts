@@ -76,6 +76,7 @@ export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
   completeAction(turn, actionId, { failed: !outcome.ok });
   if (outcome.ok) {
     if (request.action === 'on') recordUnfencedNode(turn, target, findAction(getTransition(turn), actionId));
+    else updateDcState(turn, { fencedNodes: new Set(dcState.fencedNodes).add(target) });
     return;
   }
   const level = outcome.refusal === 'timeout' ? 'warning' : 'info';

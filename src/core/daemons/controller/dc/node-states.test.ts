@@ -7,6 +7,7 @@ import { nodeId } from '../../../model/names.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import { type AttributeValues, attribute, element } from '../../../xml/element.ts';
 import type { ControllerState, DcState, Join } from '../state.ts';
+import { handleFencingOutcome } from './fencing.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 
 const ONLINE = {
@@ -157,6 +158,25 @@ test('a stopped node counts as never seen when a partition without a majority re
   assert.equal(isDeleted({ votes: 2 }), false);
   assert.equal(isDeleted({ origin: 'manual_confirmation' }), false);
   assert.equal(isDeleted({ expected: 'member' }), false, 'a lost node keeps its history');
+});
+
+test('after a restart, the loss of a saved peer makes the stopped nodes unseen, except those that this DC has fenced', () => {
+  const isDeleted = (action?: string): boolean => {
+    const turn = createDcTurn({ fencingRequests: new Map([[1, { target: b, action, actionId: 1 }]]) });
+    updateState(turn, {
+      view: { ...turn.state.view, members: new Map([[a, nodeId('1')]]), peers: new Set([a]) },
+      configuredNodes: [a, b, 'c'].map(name => ({ name, votes: 1 })),
+    });
+    if (action !== undefined)
+      handleFencingOutcome(turn, { kind: 'fence-outcome', request: 1, target: b, ok: true });
+    const status = element('status', {}, [
+      element('node_state', { id: 2, uname: 'b', expected: 'down' }),
+      element('node_state', { id: 3, uname: 'c', ...ONLINE, join: 'down' }),
+    ]);
+    return deleteOutdatedNodeStates(turn, element('cib', { 'have-quorum': 1 }, [status]));
+  };
+  assert.equal(isDeleted(), true);
+  assert.equal(isDeleted('reboot'), false);
 });
 
 test('a fenced node that is a member again before the result of its fencing is expected to be down', () => {

@@ -202,13 +202,16 @@ function mayHaveMissedJoin(turn: Turn, cib: XmlElement): boolean {
 
 /**
  * In these two cases a node that this CIB has as stopped may run services. So it counts as never seen, unless an administrator
- * has confirmed that it is off. Must run before the CIB has the new quorum and the new node states.
+ * has confirmed that it is off, or this DC has fenced it since the missed join. Must run before the CIB has the new quorum and the new
+ * node states.
  */
 export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
   const { view } = turn.state;
-  if (!mayHaveMissedQuorum(turn.state, cib) && !mayHaveMissedJoin(turn, cib)) return false;
+  const hasMissedQuorum = mayHaveMissedQuorum(turn.state, cib);
+  if (!hasMissedQuorum && !mayHaveMissedJoin(turn, cib)) return false;
   const stoppedNodes = listNodes(turn.state, cib).filter(({ name, nodeState }) => {
     if (view.members.has(name) || nodeState === undefined || isConfirmedManually(nodeState)) return false;
+    if (!hasMissedQuorum && getDcState(turn).fencedNodes.has(name)) return false;
     return attribute(nodeState, 'expected') === 'down';
   });
   for (const { id } of stoppedNodes) deleteClusterState(turn, xpathOfNodeState(id));

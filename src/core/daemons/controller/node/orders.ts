@@ -84,7 +84,7 @@ export function deleteResourceHistory(turn: Turn, resource: string, remainder?: 
   dropOperations(turn, action => action.resource === resource && action.interval > 0, HISTORY_DELETED);
 }
 
-/** A result can share a message with the deletion of its record. Then no CIB ever shows it, and the DC would wait for its timeout. */
+/** If a record is deleted before its write has succeeded, no CIB may ever show the result, and the DC would wait for its timeout. */
 export function listUnwrittenOrders({ state }: Turn, resource: string): readonly string[] {
   const isUnwritten = [...state.pendingWrites.values()].some(
     write => write.kind === 'history' && write.resource === resource && write.results.length > 0,
