@@ -47,6 +47,17 @@ test('a remote node is fenced if its holder is lost, and its start has failed on
   );
 });
 
+test('a remote node is fenced if the last usable member is lost just after it has connected', () => {
+  play(
+    OPERATIONS['drain-holder'],
+    [
+      ['end migrate_from r1 n1', 'standby:n1'],
+      ['begin start r1 n3', 'isolate:n3'],
+    ],
+    ['end start r1 n3', 'fence r1'],
+  );
+});
+
 test('the services of a remote node continue if its lost holder reboots during its fencing', () => {
   const steps = play(
     OPERATIONS['migrate-to-remote'],
