@@ -19,11 +19,11 @@ import type { ControllerMessage } from '../../messages/controller.ts';
 import type { NodeName } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
 import { element } from '../../xml/element.ts';
+import { createDcState } from './dc/dc-state.ts';
 import { isOverdue, offerJoin } from './dc/joins.ts';
 import { readNodeField } from './node/history.ts';
 import { dropWaitingOrders } from './node/waiting-orders.ts';
 import { onAllNodes } from './remote/served-node.ts';
-import { createDcState } from './state.ts';
 import { log, multicast, send, type Turn, writeCib } from './turn.ts';
 
 /** The oldest feature set wins, so this one loses also against the nodes of earlier releases. */

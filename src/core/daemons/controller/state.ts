@@ -2,7 +2,6 @@
 
 import type { Instant } from '../../base/time.ts';
 import type { ConfiguredOptions } from '../../cib/executor-option-table.ts';
-import type { FencedInstance } from '../../cib/fenced-instances.ts';
 import * as election from '../../cluster/election.ts';
 import type { LoadReport } from '../../cluster/load.ts';
 import { EMPTY_VIEW, type View } from '../../cluster/view.ts';
@@ -19,9 +18,9 @@ import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/execut
 import type { NodeName } from '../../model/names.ts';
 import type { ReloadRules } from '../../operation-history/format-record.ts';
 import type { OperationRecord } from '../../operation-history/operation-record.ts';
-import type { ActiveTransition } from '../../transition/active-transition.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { EffectId } from '../contract.ts';
+import type { DcState } from './dc/dc-state.ts';
 import { DEFAULT_OPTIONS, type Options } from './options.ts';
 
 export interface ControllerState {
@@ -287,100 +286,6 @@ export interface ResourceHistory {
   readonly records: ReadonlyMap<string, OperationRecord>;
 }
 
-/** State of the DC. */
-export interface DcState {
-  /** Identifies this term as DC; part of every transition key. */
-  readonly run: string;
-  readonly lastJoinId: number;
-  readonly joins: ReadonlyMap<NodeName, Join>;
-  /** The last report of each node that has joined. */
-  readonly loads: ReadonlyMap<NodeName, LoadReport>;
-  /** Nodes that may have queued orders, see `dc/queues.ts`. */
-  readonly filledQueues: ReadonlySet<NodeName>;
-  /** Until when the scheduler waits for the return of their orders. */
-  readonly recalls: ReadonlyMap<NodeName, Instant>;
-  /** Nodes that a transition shuts down. The order is sent once the CIB has `expected="down"`. */
-  readonly shutdownOrders: ReadonlyMap<NodeName, 'unsent' | 'sent'>;
-  /** Why a new transition is needed. */
-  readonly transitionRequest: string | undefined;
-  /** Earliest time of the next scheduler run. */
-  readonly notBefore: Instant;
-  /** This DC has added the nodes of the node list to the CIB. */
-  readonly hasAddedListedNodes: boolean;
-  /** The scheduler does not run until the attributes of these nodes have changed, or until this time. */
-  readonly awaitedFailCount: { readonly nodes: readonly NodeName[]; readonly until: Instant } | undefined;
-  /** When to retry a write that was refused. */
-  readonly retryWriteAt: Instant | undefined;
-  /** Number of the last transition. */
-  readonly lastTransition: number;
-  /** Scheduler runs in a row that only the end of the previous transition requested. */
-  readonly followUps: number;
-  /** The scheduler run in progress. */
-  readonly computing:
-    | { readonly effect: EffectId; readonly transition: number; readonly inFlightIds?: readonly number[] }
-    | undefined;
-  readonly activeTransition: ActiveTransition | undefined;
-  /** The `configuration` element for which the active transition was computed. */
-  readonly plannedConfiguration: XmlElement | undefined;
-  /** The actions that the active transition has from earlier ones, by id. */
-  readonly carried: ReadonlyMap<number, CarriedAction>;
-  /** The ids of the actions that the DC has adopted, by their transition keys. See `dc/running-actions.ts`. */
-  readonly adopted: ReadonlyMap<string, number>;
-  readonly recentDispatches: readonly Dispatch[];
-  /** When running actions count as failed, by their number in the graph. */
-  readonly actionDeadlines: ReadonlyMap<number, Instant>;
-  readonly fencingRequests: ReadonlyMap<number, FencingRequest>;
-  /** Failed fencing attempts in a row. */
-  readonly fencingFailures: ReadonlyMap<NodeName, number>;
-  /** The nodes that were switched off or rebooted at the request of this DC. */
-  readonly fencedNodes: ReadonlySet<NodeName>;
-  /** See `dc/fenced-instances.ts`. */
-  readonly fencedInstances: readonly FencedInstance[];
-  readonly recheckAt: Instant | undefined;
-  /** Inputs of the last attempt to start actions. While they are the same, no further action can start. */
-  readonly lastInputs: readonly unknown[];
-  /** When a transition without running actions is replaced. */
-  readonly stallDeadline: Instant | undefined;
-}
-
-/** See `dc/carried-actions.ts`. */
-export interface CarriedAction {
-  /** Number of the transition that has planned the action. */
-  readonly since: number;
-  /** The `configuration` element of that plan. */
-  readonly configuration: XmlElement;
-  /** Whether the scheduler must run after the action. */
-  readonly isAwaited: boolean;
-}
-
-/** Actions that have started together. */
-interface Dispatch {
-  readonly ids: readonly number[];
-  /** From when they count as long, see `dc/long-actions.ts`. */
-  readonly longAt: Instant;
-}
-
-export interface Join {
-  readonly id: number;
-  readonly phase: 'offered' | 'integrated' | 'accepted' | 'confirmed' | 'refused';
-  /** Until when the scheduler waits for this join. Absent: it does not wait. */
-  readonly awaitedUntil?: Instant | undefined;
-  /** The answer to the request waits for the end of a fencing. */
-  readonly isDeferred?: true;
-  /** Present once the join is confirmed. */
-  readonly incarnation?: string;
-  readonly ownsActions?: boolean;
-}
-
-interface FencingRequest {
-  readonly target: NodeName;
-  readonly action: 'on' | 'off' | 'reboot';
-  /** Id of the fencing action. It is running until the answer, so each new transition carries it on. */
-  readonly actionId: number;
-  /** When the fencer counts as unresponsive. */
-  readonly deadline: Instant;
-}
-
 const INITIAL_LOCAL_STATE: LocalState = {
   executor: 'disconnected',
   nextCall: 1,
@@ -452,42 +357,6 @@ export const INITIAL_STATE: ControllerState = {
   dcState: undefined,
   shutdown: undefined,
 };
-
-/** The fields that end with the last running action. */
-export const NO_TRANSITION = {
-  activeTransition: undefined,
-  carried: new Map(),
-  adopted: new Map(),
-  filledQueues: new Set(),
-  recalls: new Map(),
-  recentDispatches: [],
-  actionDeadlines: new Map(),
-  stallDeadline: undefined,
-} satisfies Partial<DcState>;
-
-export const createDcState = (run: string, now: Instant): DcState => ({
-  ...NO_TRANSITION,
-  run,
-  lastJoinId: 0,
-  joins: new Map(),
-  loads: new Map(),
-  shutdownOrders: new Map(),
-  transitionRequest: 'a new DC was elected',
-  notBefore: now,
-  hasAddedListedNodes: false,
-  lastTransition: 0,
-  followUps: 0,
-  plannedConfiguration: undefined,
-  fencingRequests: new Map(),
-  fencingFailures: new Map(),
-  fencedNodes: new Set(),
-  fencedInstances: [],
-  awaitedFailCount: undefined,
-  retryWriteAt: undefined,
-  computing: undefined,
-  recheckAt: undefined,
-  lastInputs: [],
-});
 
 /** Only while the node declines to be the DC: see `crash-loop.ts`. */
 interface CrashLoop {

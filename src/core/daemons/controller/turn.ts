@@ -14,7 +14,8 @@ import { type AlertEvent, createAlerts } from '../alerts.ts';
 import type { LogLevel } from '../contract.ts';
 import type { CommonEffect, DaemonEnv, EffectOf } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
-import type { ControllerState, DcState, LocalState, WritePurpose } from './state.ts';
+import type { DcState } from './dc/dc-state.ts';
+import type { ControllerState, LocalState, WritePurpose } from './state.ts';
 
 export type Effect =
   | CommonEffect

@@ -27,8 +27,9 @@ import { appendSynapses, listActions, listOpenSynapses } from '../../../transiti
 import type { GraphAction, TransitionGraph } from '../../../transition/graph.ts';
 import { findHeldActions, identifyAction } from '../../../transition/held-actions.ts';
 import { element, type XmlElement } from '../../../xml/element.ts';
-import type { CarriedAction, ControllerState, DcState } from '../state.ts';
+import type { ControllerState } from '../state.ts';
 import { getDcState, getTransition, log, type Turn, updateDcState } from '../turn.ts';
+import type { CarriedAction, DcState } from './dc-state.ts';
 
 export const getConfiguration = ({ cib }: ControllerState): XmlElement =>
   (cib && sectionOf(cib, 'configuration')) ?? element('configuration');

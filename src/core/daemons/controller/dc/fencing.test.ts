@@ -14,8 +14,9 @@ import {
 import type { GraphAction } from '../../../transition/graph.ts';
 import { element } from '../../../xml/element.ts';
 import { handleMembership } from '../membership.ts';
-import { createDcState, type DcState, INITIAL_STATE } from '../state.ts';
+import { INITIAL_STATE } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
+import { createDcState, type DcState } from './dc-state.ts';
 import {
   dropSettledFencings,
   enforceFencingTimeouts,

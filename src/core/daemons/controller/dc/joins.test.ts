@@ -5,8 +5,8 @@ import { instant } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import { parseXml } from '../../../xml/parse.ts';
-import type { DcState, Join } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
+import type { DcState, Join } from './dc-state.ts';
 import {
   continueJoins,
   enforceJoinLimits,

@@ -11,7 +11,8 @@ import {
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { element } from '../../../xml/element.ts';
-import { type ControllerState, createDcState, INITIAL_STATE } from '../state.ts';
+import { type ControllerState, INITIAL_STATE } from '../state.ts';
+import { createDcState } from './dc-state.ts';
 import { limitsFor } from './limits.ts';
 
 const NODES = ['a', 'b'].map(nodeName);

@@ -9,9 +9,9 @@ import {
 import { Families } from '../../../transition/families.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import type { XmlElement } from '../../../xml/element.ts';
-import type { DcState } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
 import { isOpen } from './carried-actions.ts';
+import type { DcState } from './dc-state.ts';
 
 /** Most actions end within this time, and a plan with their results is the better one. */
 const LONG_ACTION = seconds(1);

@@ -6,7 +6,8 @@ import { updateState } from '../../../base/turn.ts';
 import { nodeId } from '../../../model/names.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import { type AttributeValues, attribute, element } from '../../../xml/element.ts';
-import type { ControllerState, DcState, Join } from '../state.ts';
+import type { ControllerState } from '../state.ts';
+import type { DcState, Join } from './dc-state.ts';
 import { handleFencingOutcome } from './fencing.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 

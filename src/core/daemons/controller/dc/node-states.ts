@@ -27,7 +27,7 @@ import { nodeId } from '../../../model/names.ts';
 import { attribute, child, element, type XmlElement } from '../../../xml/element.ts';
 import { nodeStateOf, xpathOfLrm, xpathOfNodeState } from '../node/history.ts';
 import { deleteShutdownAttribute } from '../node/shutdown.ts';
-import type { ControllerState, DcState } from '../state.ts';
+import type { ControllerState } from '../state.ts';
 import {
   deleteAttributes,
   deleteClusterState,
@@ -39,6 +39,7 @@ import {
   type Turn,
   writeClusterState,
 } from '../turn.ts';
+import type { DcState } from './dc-state.ts';
 import { deleteJoins, isBeingFenced, isOverdue, markOverdue } from './joins.ts';
 import { writeRemoteStates } from './remote-states.ts';
 import { failActionsOn } from './results.ts';

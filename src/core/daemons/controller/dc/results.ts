@@ -30,10 +30,10 @@ import {
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { isDelayedAction } from '../long-delay.ts';
-import type { DcState } from '../state.ts';
 import { getDcState, getTransition, log, type Turn, updateDcState } from '../turn.ts';
 import { findOrderedAction, findRunningAction, isOpen } from './carried-actions.ts';
 import type { CibChange } from './cib-changes.ts';
+import type { DcState } from './dc-state.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
 import { dependsOn, nodeOf } from './queues.ts';
 import { abortTransition, requestTransition } from './transition-requests.ts';

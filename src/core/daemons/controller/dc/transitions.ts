@@ -31,7 +31,7 @@ import { hostNow, toDeadline } from '../../host-clock.ts';
 import { assertCurrentCib } from '../assertions.ts';
 import { isDelayedAction } from '../long-delay.ts';
 import { readNodeField } from '../node/history.ts';
-import { type ControllerState, type DcState, NO_TRANSITION } from '../state.ts';
+import type { ControllerState } from '../state.ts';
 import {
   areSameInputs,
   getCib,
@@ -46,6 +46,7 @@ import {
 } from '../turn.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
 import { writeClusterProperties, writeRootAttributes } from './cluster-properties.ts';
+import { type DcState, NO_TRANSITION } from './dc-state.ts';
 import { dispatchActions } from './dispatch.ts';
 import { dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
