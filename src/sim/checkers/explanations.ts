@@ -1,5 +1,5 @@
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
-import type { DcState } from '../../core/daemons/controller/state.ts';
+import type { DcState } from '../../core/daemons/controller/dc/dc-state.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';

@@ -64,8 +64,6 @@ export class Judge extends Checker {
   readonly #membersInStandby = new Set<string>();
   /** By `CONNECTION MEMBER`: the end of the ban after a failed start. */
   readonly #banEnds = new Map<string, number>();
-  /** By resource: the member that has started it. The CIB names the holder of a connection only a moment later. */
-  readonly #starters = new Map<string, string>();
   readonly #remotesWithLostHolder = new Set<string>();
   /** Those for which a transition has had no member. Their fencing can end after the return of one. */
   readonly #strandedRemotes = new Set<string>();
@@ -104,7 +102,9 @@ export class Judge extends Checker {
   loseResults(member: string): void {
     const state = this.#world.findNode(member)?.supervisor?.process.state.controller;
     for (const { name, holder } of readRemoteStates(state?.cib ?? readCibOfDc(this.#world)).values()) {
-      if ((holder ?? this.#starters.get(name)) === member) this.#remotesWithLostHolder.add(name);
+      // Between two holders, the damaged member can be the next one.
+      if (holder === undefined ? this.#damagedHosts.has(member) : holder === member)
+        this.#remotesWithLostHolder.add(name);
       if (holder === member && name === this.#disconnects) this.#damagedHosts.add(name);
     }
     // For all other nodes, an action has begun with its pending record.
@@ -137,8 +137,6 @@ export class Judge extends Checker {
     const { operation, resource, userData, node } = request.action;
     const [service, executor] = [this.#world.serviceOf(resource), this.#world.node(index).member.name];
     if (node !== undefined && changesService(operation)) this.#actions.set(userData, { service, executor });
-    if (operation === 'start') this.#starters.set(resource, executor);
-    if (operation === 'stop' && this.#starters.get(resource) === executor) this.#starters.delete(resource);
     if (operation === 'stop' && this.#nodesWithoutQuorum.has(executor)) this.#stoppable.add(service);
   }
 

@@ -47,15 +47,16 @@ test('a remote node is fenced if its holder is lost, and its start has failed on
   );
 });
 
-test('a remote node is fenced if the last usable member is lost just after it has connected', () => {
-  play(
-    OPERATIONS['drain-holder'],
-    [
-      ['end migrate_from r1 n1', 'standby:n1'],
-      ['begin start r1 n3', 'isolate:n3'],
-    ],
-    ['end start r1 n3', 'fence r1'],
-  );
+test('a remote node is fenced if the last usable member is lost while the connection moves there', () => {
+  for (const fault of [
+    ['end stop r1 n2', 'power:n3'],
+    ['begin start r1 n3', 'isolate:n3'],
+  ])
+    play(
+      OPERATIONS['drain-holder'],
+      [['end migrate_from r1 n1', 'standby:n1'], fault],
+      ['end stop r1 n1', 'fence r1'],
+    );
 });
 
 test('the services of a remote node continue if its lost holder reboots during its fencing', () => {
