@@ -3,6 +3,7 @@
  *
  * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it. So may a remote node that loses
  *    its holder while its connection has to stop, or has no member left: nothing else can prove that its services have ended.
+ *    Between two holders, the loss of any member counts as that of the holder.
  *    A failed start of the connection bans it from that member for its `reconnect_interval`, as the configuration requires.
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.

@@ -124,8 +124,8 @@ const FAULTY_AGENTS: Record<string, readonly [agent: string, verdict: RegExp]> =
   ],
   'a start that hangs': [
     prepend('action_start', 'sleep 600', replace(DUMMY, '"start" timeout="20s"', '"start" timeout="3s"')),
-    // On a busy host the kill does not wait for the arguments, and a late `sleep` is too young to hang.
-    /^FAILED +start +timed out after 3 s: start (hung|was still busy, last) in `sleep( 600)?` \(state S\)/m,
+    // On a busy host the kill does not wait for the arguments.
+    /^FAILED +start +timed out after 3 s: start hung in `sleep( 600)?` \(state S\) for \d+ s/m,
   ],
   'a start that kills itself': [
     prepend('action_start', 'kill $$'),

@@ -161,7 +161,7 @@ test('a stopped node counts as never seen when a partition without a majority re
   assert.equal(isDeleted({ expected: 'member' }), false, 'a lost node keeps its history');
 });
 
-test('after a restart, the loss of a saved peer makes the stopped nodes unseen, except those that this DC has fenced', () => {
+test('the loss of a peer from the saved status deletes the node_state of a stopped node, but not after its fencing by this DC', () => {
   const isDeleted = (action?: string): boolean => {
     const turn = createDcTurn({ fencingRequests: new Map([[1, { target: b, action, actionId: 1 }]]) });
     updateState(turn, {
