@@ -3,7 +3,7 @@
  *
  * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it. So may a remote node that loses
  *    its holder while its connection has to stop, or has no member left: nothing else can prove that its services have ended.
- *    Between two holders, the loss of any member counts as that of the holder.
+ *    Between two holders, the loss of any member counts as that of the holder. The next connection of a present member ends that cause.
  *    A failed start of the connection bans it from that member for its `reconnect_interval`, as the configuration requires.
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
@@ -16,6 +16,7 @@
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
+import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
 import { isProbe } from '../../core/operation-history/operation-record.ts';
@@ -66,8 +67,10 @@ export class Judge extends Checker {
   /** By `CONNECTION MEMBER`: the end of the ban after a failed start. */
   readonly #banEnds = new Map<string, number>();
   readonly #remotesWithLostHolder = new Set<string>();
-  /** Those for which a transition has had no member. Their fencing can end after the return of one. */
+  /** Those for which a transition has had no member. */
   readonly #strandedRemotes = new Set<string>();
+  /** Those whose fencing was requested then. It can end after their next connection. */
+  readonly #remotesToFence = new Set<string>();
   readonly #nodesWithoutQuorum = new Set<string>();
   readonly #stoppable: Set<string>;
   /** By service: the hosts on which it has run. */
@@ -155,17 +158,30 @@ export class Judge extends Checker {
   override resultReported(node: NodeName, result: ExecutorResult): void {
     const action = this.#actions.get(result.action.userData);
     if (action !== undefined) action.endedAt = this.#world.now;
-    const isLostProbe = isProbe(result.action) && result.status === EXECUTION.notConnected;
-    if (isLostProbe || !isFailedResult(result)) return;
-    this.#stoppable.add(this.#world.serviceOf(result.action.resource));
     const { operation, resource } = result.action;
+    if (!isFailedResult(result)) {
+      if ((operation === 'start' || operation === 'migrate_from') && !this.#absentMembers.has(node)) {
+        this.#remotesWithLostHolder.delete(resource);
+        this.#strandedRemotes.delete(resource);
+      }
+      return;
+    }
+    if (isProbe(result.action) && result.status === EXECUTION.notConnected) return;
+    this.#stoppable.add(this.#world.serviceOf(resource));
     if (operation === 'stop') this.damage(node);
     if (operation === 'start' && resource === this.#disconnects)
       this.#banEnds.set(`${resource} ${node}`, this.#world.now + RECONNECT_SECONDS * 1000);
   }
 
+  override messageSent(_from: NodeName, { to, body }: PeerMessage): void {
+    if (to !== 'fencer') return;
+    if (body.kind === 'request' && this.#strandedRemotes.has(body.target))
+      this.#remotesToFence.add(body.target);
+    if (body.kind === 'result' && body.entry.ok) this.#remotesToFence.delete(body.entry.target);
+  }
+
   override powerSwitchedOff(target: NodeName): void {
-    if (!this.#damagedHosts.has(target) && !this.#strandedRemotes.has(target))
+    if (![this.#damagedHosts, this.#strandedRemotes, this.#remotesToFence].some(hosts => hosts.has(target)))
       this.#world.fail('needless-fencing', `the healthy ${target} is fenced`);
     this.loseResults(target);
   }

@@ -1,6 +1,7 @@
 /** Accidents of nodes, guests and connections. Each test fails if its situation does not arise. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { nodeName } from '../../core/model/names.ts';
 import { configure, play } from '../../testing/sweep-scenario.ts';
 import { injectFault, type Scene } from './faults.ts';
 import { move, OPERATIONS, service, withRemote } from './operations.ts';
@@ -57,6 +58,18 @@ test('a remote node is fenced if the last usable member is lost while the connec
       [['end migrate_from r1 n1', 'standby:n1'], fault],
       ['end stop r1 n1', 'fence r1'],
     );
+});
+
+test('the judge reports the fencing of a remote node that has a holder again', () => {
+  const fence = ({ cluster }: Scene): void =>
+    cluster.notifyCheckers(checker => checker.powerSwitchedOff(nodeName('r1')));
+  const { violation, missed } = runTrial(OPERATIONS['drain-holder'], [
+    ['end migrate_from r1 n1', 'standby:n1'],
+    ['end stop r1 n2', 'power:n3'],
+    ['end start app r1', fence],
+  ]);
+  assert.deepEqual(missed, []);
+  assert.equal(violation, 'needless-fencing: the healthy r1 is fenced');
 });
 
 test('the services of a remote node continue if its lost holder reboots during its fencing', () => {
