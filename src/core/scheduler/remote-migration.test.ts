@@ -153,3 +153,26 @@ test('without quorum, a service does not move to a remote node, and one that is 
   const onRemote = { vm: record('vm', 'start') };
   assert.deepEqual(listActions({ onA: { ...onA, ...absent('vm') }, onRemote, edit: freeze }), []);
 });
+
+test('the announcement of a migration does not clear the failures on its target', () => {
+  const announcement = record('vm', 'migrate_from', {
+    exitStatus: 193,
+    call: -1,
+    key: 'vm_migrate_from_0',
+  }).replace('op-status="0"', 'op-status="-1" announced="true" migrate_source="a" migrate_target="r"');
+  const failures = `<transient_attributes id="r"><instance_attributes id="f">
+    <nvpair id="f-1" name="fail-count-vm#monitor_10000" value="1"/></instance_attributes></transient_attributes>`;
+  const { keys } = plan({
+    resource: REMOTE_NODE,
+    onA: { r: record('r', 'start'), vm: record('vm', 'stop') },
+    onRemote: { vm: announcement },
+    edit: text =>
+      text
+        .replace('holder="a">', `$&${failures}`)
+        .replace(
+          '<meta_attributes id="m">',
+          '<instance_attributes id="p"><nvpair id="p-1" name="state" value="/run/vm"/></instance_attributes>$&',
+        ),
+  });
+  assert.deepEqual(keys.filter(key => key?.startsWith('vm_')).sort(), ['vm_start_0', 'vm_stop_0']);
+});

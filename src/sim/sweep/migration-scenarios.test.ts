@@ -7,6 +7,7 @@ import { createObject } from '../clients.ts';
 import { setConnectionRole } from '../remote/faults.ts';
 import { injectFault, type Scene } from './faults.ts';
 import { move, OPERATIONS, type Operation, service } from './operations.ts';
+import { runTrial } from './trial.ts';
 
 const withMeta = (operation: Operation, meta: string): Operation => ({
   ...operation,
@@ -247,3 +248,19 @@ test('a new DC without quorum keeps the connection to the target of a running mi
     ['end migrate_to vm n2', 'end stop vm r1', 'begin stop r1 n2'],
   );
 });
+
+for (const parameters of ['params setting=vm', '']) {
+  test(`a target with only its announcement is stopped because of the migration: ${parameters || 'no parameters'}`, () => {
+    const base = OPERATIONS['migrate-from-remote'];
+    const operation = { ...base, configuration: base.configuration.replace('params setting=vm', parameters) };
+    const lines: string[] = [];
+    const { violation } = runTrial(operation, [['end migrate_to vm r1', 'isolate:n2']], line =>
+      lines.push(line),
+    );
+    assert.equal(violation, undefined);
+    assert.match(
+      lines.join('\n'),
+      /end stop vm r1.*will restart vm on n3: a live migration of vm was not completed.*end stop vm n3.*end start vm n3/s,
+    );
+  });
+}

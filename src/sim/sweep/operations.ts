@@ -12,11 +12,12 @@ export interface Operation extends Layout {
 }
 
 const locate = (id: string, node: string): string => `location at-${id} ${id} 500: ${node}\n`;
+/** With a parameter, a record with a wrong digest restarts the service. */
 export const service = (id: string, node: string, meta?: string): string =>
-  `primitive ${id} ocf:sim:Service op monitor interval=10s ${meta ? `meta ${meta}` : ''}\n${locate(id, node)}`;
+  `primitive ${id} ocf:sim:Service params setting=${id} op monitor interval=10s ${meta ? `meta ${meta}` : ''}\n${locate(id, node)}`;
 const vm = (node: string): string => service('vm', node, 'allow-migrate=true');
 const promotable = (id: string): string =>
-  `primitive ${id} ocf:sim:Service op monitor interval=10s role=Promoted op monitor interval=9s role=Unpromoted\n`;
+  `primitive ${id} ocf:sim:Service params setting=${id} op monitor interval=10s role=Promoted op monitor interval=9s role=Unpromoted\n`;
 
 const database = (primary: string): string => `${promotable('db')}clone dbs db meta promotable=true
 location at-dbs dbs role=Promoted 500: ${primary}\n`;

@@ -1,3 +1,4 @@
+import { isAnnouncement } from '../../operation-history/migration.ts';
 import {
   type ResourceHistory,
   recordsSinceStart,
@@ -121,7 +122,9 @@ function checkRecord(resource: Resource, node: Node, record: OperationRecord): v
     return;
   }
   if (interval === 0 && !RECORDS_PARAMETERS.has(operation)) return;
-  if (usesHostAsAddress(resource))
+  // No agent has run with its digest. The resource may have arrived in part, so it gets a stop before its start.
+  if (isAnnouncement(record)) requireAction(resource, { task: 'start', interval }, 'migration-leftover');
+  else if (usesHostAsAddress(resource))
     resource.cluster.deferredChecks.push({ resource, node, record, of: 'definition' });
   else clearFailuresIfChanged(resource, node, record);
 }
@@ -188,14 +191,21 @@ function handleDefinitionChange(resource: Resource, node: Node, record: Operatio
   return true;
 }
 
-function forceRestart(
-  resource: Resource,
-  node: Node,
-  { task, interval }: { readonly task: string; readonly interval: number },
-): void {
-  const key = formatActionKey(resource.id, task, interval);
-  const action = ensureAction(resource, { task, key, optional: false, demand: 'definition-changed' });
-  setReason(action, 'resource definition change', true);
+interface Operation {
+  readonly task: string;
+  readonly interval: number;
+}
+
+const requireAction = (resource: Resource, { task, interval }: Operation, demand: DemandRule) =>
+  ensureAction(resource, {
+    task,
+    key: formatActionKey(resource.id, task, interval),
+    optional: false,
+    demand,
+  });
+
+function forceRestart(resource: Resource, node: Node, operation: Operation): void {
+  setReason(requireAction(resource, operation, 'definition-changed'), 'resource definition change', true);
   triggerUnfencing(resource, node, { reason: 'Device parameters changed' });
 }
 
