@@ -264,3 +264,27 @@ for (const parameters of ['params setting=vm', '']) {
     );
   });
 }
+
+for (const [step, fault] of [
+  ['begin migrate_to guest n2', 'shutdown:n3'],
+  ['begin migrate_to guest n2', 'standby:n3'],
+  ['end migrate_to guest n2', 'shutdown:n3'],
+] as const) {
+  test(`the connection of a guest arrives before its machine migrates again: ${fault} at "${step}"`, () => {
+    // After the refresh, the machine needs no stop on the source, and the connection migrates a second time.
+    play(
+      OPERATIONS['migrate-guest'],
+      [
+        ['end migrate_to guest n2', 'refresh'],
+        ['end probe app guest', () => {}],
+        [step, fault],
+      ],
+      [
+        'end probe app guest',
+        'end stop guest n2',
+        'begin migrate_to machine n3',
+        'begin migrate_to guest n3',
+      ],
+    );
+  });
+}

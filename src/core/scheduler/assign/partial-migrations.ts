@@ -19,10 +19,12 @@ export const listArrivals = ({ status, resources }: Cluster): readonly Arrival[]
   status.hasOwnStatus ? resources.flatMap(listArrivalsOf) : [];
 
 function listArrivalsOf(resource: Resource): readonly Arrival[] {
-  const { partialMigration, danglingMigrations, activeOn, flags, children } = resource;
+  const { partialMigration, danglingMigrations, activeOn, flags, children, launcher } = resource;
   const { source, target } = partialMigration ?? { source: danglingMigrations[0], target: activeOn[0] };
   if (source === undefined || target === undefined) return children.flatMap(listArrivalsOf);
-  if (flags.failed || !flags.migratable || flags.remoteConnection || source.unclean) return [];
+  if (flags.failed || !flags.migratable || source.unclean) return [];
+  // The migration of a guest ends with that of its connection, which could not follow the machine again before.
+  if (flags.remoteConnection && (!launcher?.activeOn.includes(target) || launcher.flags.failed)) return [];
   return isOnlineAndClean(target) && !target.pending && !target.status.failStandby
     ? [{ resource, target }]
     : [];
@@ -41,7 +43,11 @@ export function isCompleted({ resource, target }: Arrival, actions: readonly Act
 export function keepOnTargets(cluster: Cluster, arrivals: readonly Arrival[]): void {
   if (arrivals.length === 0) return;
   for (const resource of cluster.resources) preferPresentNode(resource);
-  for (const arrival of arrivals) keepOnTarget(arrival);
+  for (const { resource, target } of arrivals) {
+    keepOnTarget({ resource, target });
+    if (resource.flags.remoteConnection && resource.launcher !== undefined)
+      keepOnTarget({ resource: resource.launcher, target });
+  }
 }
 
 /** The targets have more load only for one transition, which must not move a resource without stickiness. */
