@@ -19,7 +19,7 @@ import { resolveParameters, usesHostAsAddress } from '../model/parameters.ts';
 import type { Resource } from '../model/resource.ts';
 import { getTopResource, isAnonymousClone } from '../model/tree.ts';
 import { cancelBeforeStop, rescheduleOperation } from './cancel.ts';
-import { ensureAction, ensureStop, ensureTask } from './resource-actions.ts';
+import { ensureAction, ensureStart, ensureStop, ensureTask } from './resource-actions.ts';
 import { triggerUnfencing } from './unfencing.ts';
 
 /**
@@ -123,7 +123,7 @@ function checkRecord(resource: Resource, node: Node, record: OperationRecord): v
   }
   if (interval === 0 && !RECORDS_PARAMETERS.has(operation)) return;
   // No agent has run with its digest. The resource may have arrived in part, so it gets a stop before its start.
-  if (isAnnouncement(record)) requireAction(resource, { task: 'start', interval }, 'migration-leftover');
+  if (isAnnouncement(record)) ensureStart(resource, undefined, 'migration-leftover');
   else if (usesHostAsAddress(resource))
     resource.cluster.deferredChecks.push({ resource, node, record, of: 'definition' });
   else clearFailuresIfChanged(resource, node, record);
@@ -191,21 +191,14 @@ function handleDefinitionChange(resource: Resource, node: Node, record: Operatio
   return true;
 }
 
-interface Operation {
-  readonly task: string;
-  readonly interval: number;
-}
-
-const requireAction = (resource: Resource, { task, interval }: Operation, demand: DemandRule) =>
-  ensureAction(resource, {
-    task,
-    key: formatActionKey(resource.id, task, interval),
-    optional: false,
-    demand,
-  });
-
-function forceRestart(resource: Resource, node: Node, operation: Operation): void {
-  setReason(requireAction(resource, operation, 'definition-changed'), 'resource definition change', true);
+function forceRestart(
+  resource: Resource,
+  node: Node,
+  { task, interval }: { readonly task: string; readonly interval: number },
+): void {
+  const key = formatActionKey(resource.id, task, interval);
+  const action = ensureAction(resource, { task, key, optional: false, demand: 'definition-changed' });
+  setReason(action, 'resource definition change', true);
   triggerUnfencing(resource, node, { reason: 'Device parameters changed' });
 }
 
