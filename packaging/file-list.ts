@@ -139,6 +139,7 @@ function listPrograms(
     copyFile('bin/launch'),
     copyFile('scripts/node-options'),
     copyFile('scripts/daemon-options'),
+    copyFile('scripts/daemon-signals.cjs'),
     copyFile('packaging/link-shell', `${PROGRAM_FOLDER}/scripts/link-shell`),
     {
       target: `${PROGRAM_FOLDER}/bin/${COMMAND_CLIENT}`,

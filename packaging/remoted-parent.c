@@ -49,6 +49,10 @@ int main(int count, char **arguments) {
   if (is_init) setenv("PCMK_remote_pid1", "vars", 1);
   else setenv("PCMK_remote_watched", "yes", 1);
 
+  /* They end no daemon: see scripts/daemon-signals.cjs. */
+  const int ignored[] = {SIGUSR1, SIGUSR2, SIGTRAP, SIGHUP, SIGPIPE, 0};
+  for (const int *number = ignored; *number; number++) signal(*number, SIG_IGN);
+
   sigset_t signals, previous;
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);

@@ -87,6 +87,9 @@ export const tool: Tool<typeof definition.options> = {
       report.line(findAddress(paths.webAddressFile));
       return 'ok' as const;
     }
+    // The demo needs no native library.
+    if (environment[NODE_FOLDER_VARIABLE] === undefined)
+      (await import('../host/service/traps.ts')).ignoreSentTraps();
     const { peers, history, cluster } = await startServer({
       services: createServices(environment),
       paths,

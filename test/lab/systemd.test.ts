@@ -215,6 +215,15 @@ esac`;
     await until('grep -x "2000 new" /run/settings');
   });
 
+  test('diagnostic signals end no process of pacemaker.service, nor the executor, and open no port', async () => {
+    const listProcesses = () => run('pgrep -x "pacemakerd|pacemaker-execd|service-control"');
+    const processes = await listProcesses();
+    await run(`for name in USR1 USR2 TRAP PIPE; do kill -$name ${processes.replaceAll('\n', ' ')}; done
+      systemctl kill --kill-who=main --signal=HUP pacemaker-execd; sleep 1; crm_resource --wait`);
+    assert.equal(await listProcesses(), processes);
+    assert.doesNotMatch(await run('ss -Hltnp'), /pacemakerd|pacemaker-execd/);
+  });
+
   test('the executor continues after a crash of pacemakerd, and ends with its stop', async () => {
     const readExecutor = () => run('systemctl show -P MainPID pacemaker-execd');
     const executor = await readExecutor();

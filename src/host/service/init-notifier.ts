@@ -18,9 +18,11 @@ export class InitNotifier {
   readonly #descriptor: number | undefined;
   /** The process of `packaging/service-control`, if a reload has started this daemon. */
   readonly #reloadPid: number | undefined;
+  readonly #predecessorPid: number;
 
   constructor(environment: NodeJS.ProcessEnv) {
     const { NOTIFY_SOCKET: path, WATCHDOG_USEC: microseconds, PACEMAKER_RELOAD_PID: reloadPid } = environment;
+    this.#predecessorPid = Number(environment.MAINPID);
     for (const name of VARIABLES) delete environment[name];
     if (path === undefined) return;
     this.#descriptor = connectSocket(path, linuxNumbers().SOCK_DGRAM);
@@ -43,7 +45,8 @@ export class InitNotifier {
     if (reloadPid === undefined) return Promise.resolve(true);
     const { promise, resolve } = Promise.withResolvers<boolean>();
     const timer = setInterval(() => sendSignal(reloadPid, 0) || resolve(false), RELOAD_POLL_MS);
-    process.once('SIGUSR2', () => resolve(true));
+    // While the previous process runs, the signal is from an administrator.
+    process.on('SIGUSR2', () => sendSignal(this.#predecessorPid, 0) || resolve(true));
     this.#send(`STATUS=process ${process.pid} is loaded`);
     return promise.finally(() => clearInterval(timer));
   }

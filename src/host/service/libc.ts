@@ -22,6 +22,7 @@ function load() {
     capset: library.func('int capset(void *header, void *data)'),
     getrlimit: library.func('int getrlimit(int resource, void *limits)'),
     setrlimit: library.func('int setrlimit(int resource, const void *limits)'),
+    signal: library.func('uintptr_t signal(int number, uintptr_t handler)'),
     sync: library.func('void sync()'),
     mlock2: library.func('int mlock2(uintptr_t address, size_t length, unsigned int flags)'),
     malloc_trim: library.func('int malloc_trim(size_t padding)'),

@@ -16,6 +16,7 @@ import { lockPrograms, trimHeapRegularly } from './memory.ts';
 import { protectFromOomKiller } from './oom-score.ts';
 import { type ClusterAccount, dropPrivileges, findClusterAccount, prepareFolder } from './privileges.ts';
 import { openSystemLog } from './system-log.ts';
+import { ignoreSentTraps } from './traps.ts';
 
 export class SystemService {
   readonly log: Log;
@@ -27,6 +28,7 @@ export class SystemService {
 
   constructor(daemon: string, paths: NodePaths) {
     this.#paths = paths;
+    ignoreSentTraps();
     // `crm report` of crmsh finds a running cluster by this name at the start of a command line.
     if (daemon === 'pacemakerd') process.title = 'pacemaker-controld (part of pacemakerd)';
     // The name that `ps`, `pidof` and `killall` compare. Node.js calls its main thread "MainThread".
