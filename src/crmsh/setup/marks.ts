@@ -2,6 +2,7 @@
 import { withMark } from '../../client/procedure-mark.ts';
 import type { RunContext } from '../../client/procedure-runner.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
+import { exitNumber } from '../../core/model/exit-code.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { hostTime } from '../../system/clock.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
@@ -12,14 +13,20 @@ import type { Session } from '../shell/session.ts';
 /** A host that is off delays the start of another one by this time. */
 const PROBE_SECONDS = 3;
 
-/** Those of the hosts that answer, and run a node with quorum. */
-export async function selectQuorateHosts(
-  session: Session,
-  hosts: readonly ClusterHost[],
-): Promise<readonly ClusterHost[]> {
+export interface Peers {
+  /** The hosts that answer, and run a node with quorum. */
+  readonly quorate: readonly ClusterHost[];
+  /** Whether a host runs a node, or does not answer. */
+  readonly mayRun: boolean;
+}
+
+export async function probePeers(session: Session, hosts: readonly ClusterHost[]): Promise<Peers> {
   const command = { script: 'crm_node --quorum', loginSeconds: PROBE_SECONDS, timeoutSeconds: PROBE_SECONDS };
   const results = await runOnHosts(session, hosts, command);
-  return hosts.filter((_, i) => results[i]?.output.trim() === '1');
+  return {
+    quorate: hosts.filter((_, i) => results[i]?.output.trim() === '1'),
+    mayRun: results.some(({ status }) => status !== exitNumber('disconnected')),
+  };
 }
 
 interface Mark {

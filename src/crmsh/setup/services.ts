@@ -1,24 +1,27 @@
 /** `crm cluster start`, `stop`, `restart`, `enable` and `disable`. */
 
+import { parseDocument } from '../../core/corosync/document.ts';
+import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import { waitAtMost } from '../../planning/procedures/decision.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { withRunContext } from '../procedures/client.ts';
 import type { Session } from '../shell/session.ts';
-import { selectQuorateHosts } from './marks.ts';
+import { type Peers, probePeers } from './marks.ts';
 import {
   describeSilence,
   type Facts,
   hasQuorum,
   isActive,
   isOnline,
+  isStopped,
   listIds,
   listNames,
   listUnmanaged,
   observeCluster,
   selectStates,
 } from './observation.ts';
-import { hasTried, type Next, pursue, refuseIf, runSetup, type Setup, type Situation } from './steps.ts';
+import { hasTried, type Next, pursue, refuseIf, runSetup, type Situation } from './steps.ts';
 import {
   awaitOnline,
   awaitVotes,
@@ -72,13 +75,14 @@ export async function controlServices(
   const goal = { verb, all, selected, first };
   const isStop = verb === 'stop' || verb === 'restart';
   if (isStop && !(await confirmStop(session, goal))) return false;
-  const writers = await chooseMarkWriters(session, goal);
+  const { markHosts, peers } = await surveyOthers(session, goal);
   const last = await withRunContext(session, context =>
     runSetup(session, context, {
       command: ['crm cluster', verb, ...(words.length > 0 ? words : [listNames(selected)])].join(' '),
       first,
-      ...writers,
-      decide: now => decide(now, goal),
+      markHosts,
+      markPeers: peers.quorate,
+      decide: now => decide(now, goal, peers),
       giveBack: now => (verb === 'restart' ? restoreNodes(now, first, selected) : undefined),
     }),
   );
@@ -86,26 +90,27 @@ export async function controlServices(
 }
 
 /** A stopped node cannot write the mark. A node that stops cannot delete it, but the mark ends with the last node. */
-async function chooseMarkWriters(
+async function surveyOthers(
   session: Session,
   { verb, all, selected, first }: Goal,
-): Promise<Pick<Setup, 'markHosts' | 'markPeers'>> {
+): Promise<{ readonly markHosts: readonly ClusterHost[]; readonly peers: Peers }> {
   const others = all.filter(({ name }) => findNodeByName(selected, name) === undefined);
   const peers = others.filter(host => first.status?.dc === undefined || isOnline(first, host));
   const staying = verb === 'stop' || verb === 'restart' ? selectStates(first, others) : first.hosts;
   const needsPeer = !staying.some(host => isActive(host, 'pacemaker'));
   return {
     markHosts: verb === 'stop' && peers.length > 0 ? staying : first.hosts,
-    markPeers: needsPeer ? await selectQuorateHosts(session, peers) : [],
+    peers: needsPeer ? await probePeers(session, peers) : { quorate: [], mayRun: true },
   };
 }
 
-function decide(now: Situation, goal: Goal): Next {
+function decide(now: Situation, goal: Goal, peers: Peers): Next {
   const { verb } = goal;
   if (verb === 'enable' || verb === 'disable') return decideBoot(now, goal);
   if (verb === 'stop') return decideStop(now, goal);
   return (
-    (verb === 'start' || hasTried(now, START) ? undefined : decideStop(now, goal)) ?? decideStart(now, goal)
+    (verb === 'start' || hasTried(now, START) ? undefined : decideStop(now, goal)) ??
+    decideStart(now, goal, peers)
   );
 }
 
@@ -132,20 +137,27 @@ function decideStop(now: Situation, goal: Goal): Next {
 }
 
 /** The first nodes of a cluster have started even though they have no quorum yet. */
-function decideStart(now: Situation, goal: Goal): Next {
+function decideStart(now: Situation, goal: Goal, peers: Peers): Next {
   const { all, selected, first, verb } = goal;
   const hosts = selectStates(now, selected);
   const rejoins = verb === 'restart' && hasQuorum(first) && findDanger(first, goal) === undefined;
+  const expectsQuorum = hasQuorum(now) || rejoins || peers.quorate.length > 0 || hosts.length === all.length;
   const broken = listUnvoted(hosts).filter(host => !isActive(host, 'corosync-qdevice'));
   return (
     startNodes(now, hosts) ??
-    (hasQuorum(now) || rejoins || hosts.length === all.length ? awaitOnline(now, hosts) : undefined) ??
-    (!hasQuorum(now) && 2 * hosts.length > all.length
-      ? waitAtMost(now, 'the quorum', QUORUM_MS)
-      : undefined) ??
+    (expectsQuorum ? awaitOnline(now, hosts) : awaitQuorum(now, goal, peers)) ??
     refuseIf(broken.length > 0 && describeUnvoted(broken)) ??
     awaitVotes(now, hosts)
   );
+}
+
+/** Corosync's links come up after a part of the token time. Until then, a started node is alone beside running ones. */
+function awaitQuorum(now: Situation, { all, selected }: Goal, { mayRun }: Peers): Next {
+  const hosts = selectStates(now, selected);
+  const { tokenMs, consensusMs } = readCorosyncTimes(parseDocument(hosts[0]?.configuration ?? '').document);
+  const ringMs = tokenMs + consensusMs;
+  if (2 * hosts.length > all.length) return waitAtMost(now, 'the quorum', Math.max(ringMs, QUORUM_MS));
+  return mayRun ? waitAtMost(now, 'the quorum', ringMs) : undefined;
 }
 
 function findObstacle(facts: Facts, { selected, first }: Goal): string | undefined {
@@ -162,16 +174,26 @@ function findObstacle(facts: Facts, { selected, first }: Goal): string | undefin
 }
 
 /** A loss of all services that the administrator may not expect. */
-function findDanger(facts: Facts, { verb, all, selected }: Goal): string | undefined {
+function findDanger(facts: Facts, goal: Goal): string | undefined {
+  const { verb, all, selected } = goal;
   const hosts = selectStates(facts, selected);
-  const loss = selected.length < all.length ? findLossByStop(hosts) : undefined;
+  const loss =
+    selected.length < all.length && !stopsLastNodes(facts, goal) ? findLossByStop(hosts) : undefined;
   if (loss !== undefined || verb === 'stop' || !hasQuorum(facts)) return loss;
   // A restart of all running nodes deletes the record that the others have left cleanly.
   const absent = all.filter(({ name }) => findNodeByName(hosts, name) === undefined);
-  const isComplete = hosts.filter(hasQuorum).length === facts.votes?.members.size;
-  return isComplete && absent.length > 0
+  return areAllMembers(facts, selected) && absent.length > 0
     ? `after the restart, no service would start until ${listNames(absent)} has joined or is fenced`
     : undefined;
+}
+
+const areAllMembers = (facts: Facts, hosts: readonly ClusterHost[]): boolean =>
+  selectStates(facts, hosts).filter(hasQuorum).length === facts.votes?.members.size;
+
+/** Then no other node loses the quorum. If the others have left since the begin, the caller may still count on them. */
+function stopsLastNodes(facts: Facts, { selected, first }: Goal): boolean {
+  const haveStopped = selectStates(facts, selected).every(host => isStopped(host, 'pacemaker'));
+  return areAllMembers(facts, selected) && (areAllMembers(first, selected) || haveStopped);
 }
 
 async function confirmStop(session: Session, goal: Goal): Promise<boolean> {

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { CommandRunner } from '../../system/ssh/host-command.ts';
+import { ModelCluster } from '../../testing/model-cluster.ts';
+import { createModelShell } from '../../testing/model-shell.ts';
+import type { CommandResult } from '../../testing/procedure-judge.ts';
+import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+
+function stopNodes(cluster: ModelCluster, ...names: readonly string[]): ModelCluster {
+  for (const name of names) cluster.stop(cluster.host(name), 'corosync');
+  cluster.settle();
+  return cluster;
+}
+
+/** Starts node1 with a token of 20 s. It is alone for so many pauses of 9 s. */
+function startWithSlowLinks(cluster: ModelCluster, lonePauses: number): Promise<CommandResult> {
+  const text = cluster.readConfiguration('node1').replace(/token:.*/, '');
+  cluster.files.set(`node1:${COROSYNC_CONF}`, text.replace('totem {', 'totem {\ntoken: 20000'));
+  let pauses = 0;
+  const wrap =
+    (next: CommandRunner): CommandRunner =>
+    async command => {
+      const result = await next(command);
+      const output = result.output.replace(/Quorate:\s*Yes/, 'Quorate: No').replace(/dc-uuid="\w+"/, '');
+      return pauses < lonePauses ? { ...result, output } : result;
+    };
+  return createModelShell(cluster, { wrap, onWait: () => pauses++ }).crm('cluster start');
+}
+
+for (const [peers, stopped, hasSsh] of [
+  ['peers with quorum', ['node1'], true],
+  ['a peer that needs its vote', ['node1', 'node3'], true],
+  ['peers that ssh does not reach', ['node1'], false],
+] as const) {
+  test(`a start waits for slow links to ${peers}`, async () => {
+    const cluster = stopNodes(new ModelCluster(3), ...stopped);
+    for (const name of ['node2', 'node3']) cluster.host(name).hasSsh = hasSsh;
+    const { status, output, errors } = await startWithSlowLinks(cluster, 4);
+    assert.equal(status, 0, errors);
+    assert.match(output + errors, /waiting for/);
+    assert.doesNotMatch(output + errors, /no quorum/);
+  });
+}
+
+test('a start fails if the node never reaches its peers with quorum', async () => {
+  const { status, errors } = await startWithSlowLinks(stopNodes(new ModelCluster(3), 'node1'), 1000);
+  assert.equal(status, 1);
+  assert.match(errors, /not online after 180 s: node1/);
+});
+
+test('the start of the first node does not wait', async () => {
+  const { status, output, errors } = await startWithSlowLinks(
+    stopNodes(new ModelCluster(3), 'node1', 'node2', 'node3'),
+    0,
+  );
+  assert.equal(status, 0, errors);
+  assert.doesNotMatch(output + errors, /waiting for/);
+});
+
+for (const [count, hasDevice, line] of [
+  [2, false, 'cluster stop'],
+  [2, true, 'cluster stop'],
+  [3, false, 'cluster stop node1 node3'],
+] as const) {
+  test(`"${line}" stops the last of ${count} nodes without a question${hasDevice ? ', with a quorum device' : ''}`, async () => {
+    const cluster = stopNodes(new ModelCluster(count, { hasDevice }), 'node2');
+    assert.ok(cluster.isQuorate);
+    const { status, errors } = await createModelShell(cluster).crm(line);
+    assert.equal(status, 0, errors);
+    assert.deepEqual(cluster.members, []);
+  });
+}
+
+test('a restart of the last node still asks, because its services would stay down', async () => {
+  const { errors } = await createModelShell(stopNodes(new ModelCluster(2), 'node2')).crm('cluster restart');
+  assert.match(errors, /no service would start until node2 has joined.*not confirmed/s);
+});
