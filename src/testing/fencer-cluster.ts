@@ -172,7 +172,8 @@ export class FencerCluster {
         return;
       case 'send-to-controller': {
         const { body } = effect;
-        this.log.push(`${node} outcome ${body.request} ${body.ok ? 'ok' : body.refusal}`);
+        if (body.kind === 'device-answers') this.log.push(`${node} device answers for ${body.target}`);
+        else this.log.push(`${node} outcome ${body.request} ${body.ok ? 'ok' : body.refusal}`);
         return;
       }
       case 'reply':

@@ -58,7 +58,7 @@ type DaemonMessage =
       readonly body: AttributeWrite | AttributeFailure | ClearNode | ClientStatusWrite;
     }
   | { readonly kind: 'send-to-fencer'; readonly body: FenceOrder | ClearNode }
-  | { readonly kind: 'send-to-controller'; readonly body: FenceOutcome }
+  | { readonly kind: 'send-to-controller'; readonly body: FenceOutcome | DeviceAnswer }
   | { readonly kind: 'send-to-recorder'; readonly body: ConfigurationWrite }
   | {
       readonly kind: 'send-write-result';
@@ -157,6 +157,12 @@ export type FenceOutcome = {
       readonly message: string;
     }
 );
+
+/** A device that may fence the target was silent, and answers again. */
+export interface DeviceAnswer {
+  readonly kind: 'device-answers';
+  readonly target: NodeName;
+}
 
 /** A message to all other daemons of the node. */
 export type Announcement =

@@ -61,6 +61,8 @@ export function encodeFencerMessage(message: FencerMessage): XmlElement {
       return element(ROOT, { st_op: 'st_notify_fence', st_target_incarnation: message.targetIncarnation }, [
         encodeEntry(message.entry),
       ]);
+    case 'device-answers':
+      return element(ROOT, { st_op: 'st_device_answers', st_target: message.target });
     case 'history':
       return element(ROOT, { st_op: 'st_fence_history' }, message.entries.map(encodeEntry));
     case 'clear-history':
@@ -141,6 +143,10 @@ export function decodeFencerMessage(from: XmlElement): FencerMessage | undefined
       const [entry] = from.children.map(decodeEntry);
       const incarnation = readOptionalText(from, 'st_target_incarnation', 'targetIncarnation');
       return entry === undefined ? undefined : { kind: 'result', entry, ...incarnation };
+    }
+    case 'st_device_answers': {
+      const target = attribute(from, 'st_target');
+      return target === undefined ? undefined : { kind: 'device-answers', target: nodeName(target) };
     }
     case 'st_fence_history':
       return { kind: 'history', entries: from.children.map(decodeEntry) };

@@ -16,6 +16,9 @@ import type { Duration, Instant } from '../base/time.ts';
 import type { NodeName } from '../model/names.ts';
 import { FENCING_ACTION } from './client.ts';
 
+/** Name of the controller in its requests, as in Pacemaker. */
+export const CONTROLLER_CLIENT = 'pacemaker-controld';
+
 const NODE = text<NodeName>();
 const DURATION = number<Duration>({ minimum: 0 });
 
@@ -107,6 +110,8 @@ export const FENCER_MESSAGE = variants('kind', {
   }),
   /** `targetIncarnation`: see `daemons/incarnations.ts`. */
   result: record({ entry: FENCING_ENTRY, targetIncarnation: optional(TEXT) }),
+  /** To the DC whose fencing has failed: a device for the target was silent, and answers again. */
+  'device-answers': record({ target: NODE }),
   /** To all, when a peer joins. */
   history: record({ entries: list(FENCING_ENTRY) }),
   'clear-history': record({ target: optional(NODE) }),

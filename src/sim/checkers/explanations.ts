@@ -204,7 +204,8 @@ export class ExplanationChecker extends Checker {
   #conclude(observation: Observation): void {
     const { plan, dc, dcState, clock, roles, runs, connected } = observation;
     const present = getDcState(dc);
-    const hasFailedFencing = plan.graph.synapses.length > 0 && present?.fencingFailures.size !== 0;
+    const failures = dc.supervisor?.process.state.controller.fencingFailures;
+    const hasFailedFencing = plan.graph.synapses.length > 0 && failures?.size !== 0;
     if (present?.run !== dcState.run || hasFailedFencing || !this.#isIntact(plan, dc)) {
       this.#interrupt();
       return;

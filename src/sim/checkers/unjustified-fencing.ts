@@ -1,10 +1,10 @@
 import { compareMarks, lastChangeOf, rankOf } from '../../core/cib/lineage.ts';
 import { nodeStateOf } from '../../core/daemons/controller/node/history.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
-import { CONTROLLER_CLIENT } from '../../core/daemons/fencer/state.ts';
 import { readIncarnation } from '../../core/daemons/incarnations.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { FenceRequest, FenceRun } from '../../core/messages/fencer.ts';
+import { CONTROLLER_CLIENT } from '../../core/messages/fencer.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';

@@ -24,6 +24,7 @@ import type {
   ClientEvent,
   ClockStepped,
   DaemonEnv,
+  DeviceAnswer,
   EventOf,
   FenceOutcome,
   PeerEvent,
@@ -36,6 +37,7 @@ import { continueCrashLoop, loadCrashLoop } from './crash-loop.ts';
 import { findCibChanges } from './dc/cib-changes.ts';
 import { handleReturnedOrders } from './dc/dispatch.ts';
 import { dropSettledFencings, handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
+import { handleDeviceAnswer } from './dc/fencing-retries.ts';
 import { handleJoinAnnounce, handleJoinConfirm, handleJoinRequest, resumeJoinLimits } from './dc/joins.ts';
 import { handleLoadReport } from './dc/limits.ts';
 import { handleRemoteStateChanges } from './dc/remote-states.ts';
@@ -117,6 +119,7 @@ export type Event =
   | PeerEvent<'controller'>
   | ClientEvent<ControllerRequest>
   | FenceOutcome
+  | DeviceAnswer
   | CibWriteResult
   | Announcement
   | ClockStepped
@@ -222,6 +225,9 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'fence-outcome':
       handleFencingOutcome(turn, event);
+      return;
+    case 'device-answers':
+      handleDeviceAnswer(turn, event.target);
       return;
     case 'transition-computed':
       startTransition(turn, event.effect, event.result);

@@ -1,6 +1,6 @@
 /** State of the controller; its invariants are in `controller.ts`. */
 
-import type { Instant } from '../../base/time.ts';
+import type { Duration, Instant } from '../../base/time.ts';
 import type { ConfiguredOptions } from '../../cib/executor-option-table.ts';
 import * as election from '../../cluster/election.ts';
 import type { LoadReport } from '../../cluster/load.ts';
@@ -72,6 +72,7 @@ export interface ControllerState {
   readonly shutdown: Shutdown | undefined;
   /** Successful fencings that the CIB does not show yet, by target. Every node has them, because it may become the DC. */
   readonly unrecordedFencings: ReadonlyMap<NodeName, Fencing>;
+  readonly fencingFailures: ReadonlyMap<NodeName, FencingFailures>;
   /** Until when members have to join, see `dc/joins.ts`. An election that this node wins again does not renew them. */
   readonly joinLimits: ReadonlyMap<NodeName, Instant | 'overdue'>;
   readonly hasAppliedStartState: boolean;
@@ -322,6 +323,19 @@ const INITIAL_LOCAL_STATE: LocalState = {
   rewriteAt: undefined,
 };
 
+/** The attempts to fence or unfence one incarnation of a node that have failed in a row. See `dc/fencing-retries.ts`. */
+export interface FencingFailures {
+  readonly incarnation: string;
+  readonly count: number;
+  readonly failedAt: Instant;
+  /** After the last failure. */
+  readonly pause: Duration;
+  /** What remains of a pause if a device answers again. */
+  readonly shortestPause: Duration;
+  /** Present during the pause. */
+  readonly retryAt: Instant | undefined;
+}
+
 export const INITIAL_STATE: ControllerState = {
   view: EMPTY_VIEW,
   configuredNodes: [],
@@ -340,6 +354,7 @@ export const INITIAL_STATE: ControllerState = {
   serviceParameters: new Map(),
   hasNewPeers: false,
   unrecordedFencings: new Map(),
+  fencingFailures: new Map(),
   joinLimits: new Map(),
   hasAppliedStartState: false,
   stopped: false,

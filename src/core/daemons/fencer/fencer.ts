@@ -65,6 +65,7 @@ import {
 } from './placement.ts';
 import { handleFenceOrder, handleRequest } from './requests.ts';
 import { recordDeviceResult, runSelfTestIfDue } from './self-test.ts';
+import { finishWatchTest, testWatchedDevices } from './silent-devices.ts';
 import { type FencerState, INITIAL_STATE } from './state.ts';
 import { type FencerEffect, multicast, type Turn } from './turn.ts';
 
@@ -97,6 +98,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   const turn: Turn = { state, effects: [], env };
   handleEvent(turn, event);
   runSelfTestIfDue(turn);
+  testWatchedDevices(turn);
   // The end of a call can answer a query, or add another call.
   let ended: readonly EndedCall[] = [];
   do {
@@ -109,8 +111,10 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
 }
 
 /** Time of the next `tick`. */
-export function deadline({ deviceQueries, coordinated, agentCalls, selfTestAt }: State): Instant | undefined {
-  let first = selfTestAt;
+export function deadline(state: State): Instant | undefined {
+  const { deviceQueries, deviceWatches, coordinated, agentCalls } = state;
+  let first = state.selfTestAt;
+  for (const { testAt } of deviceWatches.values()) first = earliest(first, testAt);
   for (const { nextOfferAt } of deviceQueries) first = earliest(first, nextOfferAt);
   for (const { awaitedOffers, currentRun, selfFencing } of coordinated.values()) {
     for (const until of awaitedOffers.values()) first = earliest(first, until);
@@ -207,6 +211,9 @@ function handleMessage(turn: Turn, from: NodeName, message: FencerMessage): void
     case 'result':
       handleResult(turn, message);
       return;
+    case 'device-answers':
+      turn.effects.push({ kind: 'send-to-controller', body: message });
+      return;
     case 'history':
       mergeHistory(turn, message.entries);
       return;
@@ -258,6 +265,7 @@ function finishCall(turn: Turn, ended: EndedCall): void {
   if (purpose.kind === 'run') finishRun(turn, purpose.order, ended.outcome);
   else if (purpose.kind === 'query') finishCheck(turn, ended);
   else if (purpose.kind === 'self-test') recordDeviceResult(turn, device, ended.outcome);
+  else if (purpose.kind === 'watch') finishWatchTest(turn, device, ended.outcome);
   else finishDeviceRequest(turn, ended);
 }
 

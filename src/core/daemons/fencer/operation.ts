@@ -2,12 +2,13 @@
 
 import { updateState } from '../../base/turn.ts';
 import type { FencingAction } from '../../messages/client.ts';
-import type {
-  FenceRequest,
-  FenceResult,
-  FenceRun,
-  FenceRunResult,
-  FencingEntry,
+import {
+  CONTROLLER_CLIENT,
+  type FenceRequest,
+  type FenceResult,
+  type FenceRun,
+  type FenceRunResult,
+  type FencingEntry,
 } from '../../messages/fencer.ts';
 import { isSameNodeName, type NodeName, nodeName } from '../../model/names.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
@@ -16,7 +17,8 @@ import { isMarkedAsReplaced, markAsReplaced, readIncarnation } from '../incarnat
 import { startFencing } from './coordinator.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { acceptRun, refuseRun } from './local-runs.ts';
-import { CONTROLLER_CLIENT, type FencingOperation, type Outcome } from './state.ts';
+import { updateDeviceWatches } from './silent-devices.ts';
+import type { FencingOperation, Outcome } from './state.ts';
 import { log, multicast, multicastEntry, type Turn, withoutKey } from './turn.ts';
 
 /** Maximum number of entries in the history. */
@@ -237,6 +239,7 @@ export function handleResult(turn: Turn, result: FenceResult): void {
     replyToRequester(turn, requestId, target, toOutcome(entry));
   if (ok && action !== 'on' && targetIncarnation !== undefined)
     recordCrossedResult(turn, entry, targetIncarnation);
+  updateDeviceWatches(turn, entry);
   if (ok && isManual) completeFencingsOf(turn, target);
 }
 

@@ -7,6 +7,7 @@ import { canWriteSection } from '../../cib/access/write-access.ts';
 import { hasInvalidPattern, isValidLevel, withoutLevel } from '../../cib/fencing-levels.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { ClientReply, FencerRequest, FencingAction } from '../../messages/client.ts';
+import { CONTROLLER_CLIENT } from '../../messages/fencer.ts';
 import { isSameNodeName, type NodeName, nodeName, resolveNodeName } from '../../model/names.ts';
 import { attribute, element, type XmlElement } from '../../xml/element.ts';
 import { DENIED, userOf } from '../client-access.ts';
@@ -16,7 +17,7 @@ import { startDeviceQuery } from './device-queries.ts';
 import { handleDeviceRequest, registerDevice } from './device-requests.ts';
 import { createEventElement, createPendingElement, MANUAL_CONFIRMATION } from './operation.ts';
 import { createDevicesElement } from './self-test.ts';
-import { CONTROLLER_CLIENT, type PendingRequest } from './state.ts';
+import type { PendingRequest } from './state.ts';
 import { createNumber, getDefaultTimeout, multicast, type Turn, withoutKey } from './turn.ts';
 
 export function handleFenceOrder(turn: Turn, { request, target, action, timeout, delay }: FenceOrder): void {

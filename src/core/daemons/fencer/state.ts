@@ -37,6 +37,8 @@ export interface FencerState {
   readonly history: readonly FencingEntry[];
   /** Results of the runs on this node, by device. */
   readonly deviceResults: ReadonlyMap<string, DeviceResults>;
+  /** By device, see `silent-devices.ts`. */
+  readonly deviceWatches: ReadonlyMap<string, DeviceWatch>;
   readonly selfTestAt: Instant | undefined;
   /** The last step of the host's clock. */
   readonly clockSteppedAt: Instant | undefined;
@@ -49,6 +51,16 @@ interface DeviceResults {
   readonly problem?: string;
 }
 
+export interface DeviceWatch {
+  /** The nodes whose fencing has failed, each with its incarnation. */
+  readonly targets: ReadonlyMap<NodeName, string>;
+  readonly dc: NodeName;
+  /** The last test has failed. */
+  readonly isSilent: boolean;
+  readonly testAt: Instant;
+  readonly until: Instant;
+}
+
 interface Placement {
   /** All devices of the configuration. */
   readonly configured: readonly DeviceDefinition[];
@@ -59,9 +71,6 @@ interface Placement {
   /** The configuration of the last computation, finished or pending. */
   readonly configuration?: XmlElement;
 }
-
-/** Name of the controller in its requests, as in Pacemaker. */
-export const CONTROLLER_CLIENT = 'pacemaker-controld';
 
 /** A pending fencing. All peers have the same record, because they receive the same messages in the same order. */
 export interface FencingOperation {
@@ -147,6 +156,7 @@ export interface AgentCall {
     | { readonly kind: 'run'; readonly order: FenceRun }
     | { readonly kind: 'query'; readonly definition: Device }
     | { readonly kind: 'self-test' }
+    | { readonly kind: 'watch' }
     | { readonly kind: 'list-targets'; readonly requester: ClientRequester }
     | {
         readonly kind: 'query-device';
@@ -207,6 +217,7 @@ export const INITIAL_STATE: FencerState = {
   pendingRequests: new Map(),
   history: [],
   deviceResults: new Map(),
+  deviceWatches: new Map(),
   selfTestAt: undefined,
   clockSteppedAt: undefined,
   nextNumber: 1,

@@ -14,7 +14,7 @@ import { hostNow } from '../host-clock.ts';
 import { hasIncarnation, isSameBoot, readIncarnation } from '../incarnations.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { findHistory, isOnline, isRemote, listLostServices, listNodeStates, nameOf } from './services.ts';
-import { observeFact, reportFact, type Turn, toPrintableLine } from './state.ts';
+import { listKnownEvents, observeFact, reportFact, type Turn, toPrintableLine } from './state.ts';
 
 /** A version alone is used again after a restart of the whole cluster. */
 export const identifyCib = (cib: XmlElement | undefined): string =>
@@ -116,10 +116,33 @@ export function noteFencingRequest(turn: Turn, target: string): void {
     updateState(turn, { lastSeen: new Map(lastSeen).set(target, turn.env.now) });
 }
 
+/** After so many failed fencings without another event, the same failure is recorded once in the interval. */
+const REPEATED_FAILURES = { count: 10, intervalMs: 3_600_000 };
+
+/** The DC never stops trying, and its attempts must not push other events out of the record. */
+function isRepeatedFailure(
+  turn: Turn,
+  { target, client }: FencingEnded,
+  reason: string | undefined,
+): boolean {
+  const { count, intervalMs } = REPEATED_FAILURES;
+  const failures = listKnownEvents(turn)
+    .slice(-count)
+    .flatMap(event => (event.kind === 'fencing' && event.failure !== undefined ? event : []));
+  const same = failures.findLast(
+    event => event.node === target && event.client === client && event.failure === reason,
+  );
+  return (
+    failures.length === count && same !== undefined && Math.abs(hostNow(turn.env) - same.time) < intervalMs
+  );
+}
+
 export function observeFencing(turn: Turn, ended: FencingEnded): void {
   const { id, target: node, action, ok, origin, client, delegate, isManual, failure } = ended;
   if (!ok && !turn.state.goneNodes.has(node))
     updateState(turn, { lastSeen: new Map([...turn.state.lastSeen].filter(([name]) => name !== node)) });
+  const reason = failure && toPrintableLine(failure.reason ?? failure.refusal);
+  if (isRepeatedFailure(turn, ended, reason)) return;
   // A late result can name an incarnation that has been replaced since.
   const isPresentTarget =
     ended.targetIncarnation === undefined
@@ -129,7 +152,7 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
   observeFact(turn, `${id} ${ok}`, {
     ...({ kind: 'fencing', node, action, origin, client } as const),
     ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
-    ...(failure && { failure: toPrintableLine(failure.reason ?? failure.refusal) }),
+    ...(reason !== undefined && { failure: reason }),
     services: lastSeen === undefined ? [] : markAsGone(turn, node, lastSeen),
     ...(lastSeen !== undefined && hasIncarnation(turn.state.cib, node) && { lastSeen }),
   });

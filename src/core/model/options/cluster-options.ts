@@ -102,7 +102,7 @@ export const CLUSTER_OPTIONS = [
     type: 'score',
     default: '10',
     summary: 'Number of failed attempts to fence a node after which the cluster stops retrying immediately',
-    help: 'The next attempt then waits for another change in the cluster.',
+    help: 'Further attempts follow after pauses that double from 10 seconds to cluster-recheck-interval, or when a silent fence device answers again.',
   },
   {
     name: 'load-threshold',

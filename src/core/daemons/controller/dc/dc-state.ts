@@ -50,8 +50,6 @@ export interface DcState {
   /** When running actions count as failed, by their number in the graph. */
   readonly actionDeadlines: ReadonlyMap<number, Instant>;
   readonly fencingRequests: ReadonlyMap<number, FencingRequest>;
-  /** Failed fencing attempts in a row. */
-  readonly fencingFailures: ReadonlyMap<NodeName, number>;
   /** The nodes that were switched off or rebooted at the request of this DC. */
   readonly fencedNodes: ReadonlySet<NodeName>;
   /** See `fenced-instances.ts`. */
@@ -127,7 +125,6 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   followUps: 0,
   plannedConfiguration: undefined,
   fencingRequests: new Map(),
-  fencingFailures: new Map(),
   fencedNodes: new Set(),
   fencedInstances: [],
   awaitedFailCount: undefined,

@@ -190,7 +190,7 @@ test('every node keeps a result until the CIB shows it, or the target has joined
   );
 });
 
-test('failed fencing is retried up to fencing-max-attempts; then the DC waits for a change', () => {
+test('failed fencing is retried up to fencing-max-attempts; then the DC pauses', () => {
   const turn = fencingTurn({ isTargetMember: false });
   handleFencingOutcome(turn, failure);
   assert.equal(fencingPhase(turn), 'failed');
@@ -218,7 +218,7 @@ test('a fencing without an answer of the fencer fails when its time is over', ()
   assert.equal(fencingPhase(lateTurn), 'failed');
 });
 
-test('without a fence device the DC waits for a change after the first attempt', () => {
+test('without a fence device the DC pauses after the first attempt', () => {
   const turn = fencingTurn({ isTargetMember: false });
   handleFencingOutcome(turn, { ...failure, refusal: 'no-device' });
   assert.equal(dcStateOf(turn).activeTransition?.completion, 'wait');

@@ -3,7 +3,7 @@
  *
  * 1. A node counts as fenced only when the fencer reports a success that names the incarnation that has joined last
  *    (`../../incarnations.ts`). A timeout or the node's absence prove nothing.
- * 2. After `fencing-max-attempts` failures in a row, or a few without a device, the DC waits for a change in the cluster.
+ * 2. A failed fencing is repeated as long as the scheduler plans it: at once, and later after pauses (`fencing-retries.ts`).
  */
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
@@ -11,6 +11,7 @@ import { addDuration, hasTimedOut, milliseconds, seconds } from '../../../base/t
 import { updateState } from '../../../base/turn.ts';
 import { findNodeState, isConfirmedManually } from '../../../cib/node-state.ts';
 import { isRemoteState, readRemoteState } from '../../../cib/remote-states.ts';
+import { CONTROLLER_CLIENT } from '../../../messages/fencer.ts';
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import {
@@ -35,6 +36,7 @@ import {
   writeNodeAttribute,
 } from '../turn.ts';
 import { addFencedNode } from './fenced-instances.ts';
+import { clearFencingFailures, countFencingFailure } from './fencing-retries.ts';
 import { completeAction } from './results.ts';
 import { abortTransition, requestFollowUp, requestTransition } from './transition-requests.ts';
 
@@ -65,32 +67,28 @@ export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
   const request = dcState?.fencingRequests.get(outcome.request);
   if (dcState === undefined || request === undefined) return;
   const { target, actionId } = request;
-  const failures = (dcState.fencingFailures.get(target) ?? 0) + 1;
-  updateDcState(turn, {
-    fencingRequests: withoutEntry(dcState.fencingRequests, outcome.request),
-    fencingFailures: outcome.ok
-      ? withoutEntry(dcState.fencingFailures, target)
-      : withEntry(dcState.fencingFailures, target, failures),
-  });
+  updateDcState(turn, { fencingRequests: withoutEntry(dcState.fencingRequests, outcome.request) });
   // After a failure, the actions that wait for the fencing do not run: the services of the target stay down.
   completeAction(turn, actionId, { failed: !outcome.ok });
   if (outcome.ok) {
+    clearFencingFailures(turn, target);
     if (request.action === 'on') recordUnfencedNode(turn, target, findAction(getTransition(turn), actionId));
     else updateDcState(turn, { fencedNodes: new Set(dcState.fencedNodes).add(target) });
     return;
   }
   const level = outcome.refusal === 'timeout' ? 'warning' : 'info';
   log(turn, level, `fencing of ${target} failed: ${outcome.message}`);
-  const hasAttemptsLeft = failures < turn.state.options.maxFencingAttempts;
-  if (hasAttemptsLeft && outcome.refusal !== 'no-device') {
+  const { count, pause, retryAt } = countFencingFailure(turn, target, outcome.refusal);
+  if (retryAt === undefined) {
     requestTransition(turn, `fencing of ${target} failed`);
     return;
   }
   // Another transition would only try the same fencing again.
-  log(turn, 'err', `cannot fence ${target}: waiting for a change in the cluster`);
+  const verb = request.action === 'on' ? 'unfence' : 'fence';
+  log(turn, 'err', `cannot ${verb} ${target}: next attempt in ${pause / 1000} s`);
   abortTransition(turn, { priority: INFINITE_PRIORITY, completion: 'wait', reason: 'fencing is impossible' });
   // The fencer of a peer may be about to register its device.
-  if (hasAttemptsLeft) requestFollowUp(turn);
+  if (count < turn.state.options.maxFencingAttempts) requestFollowUp(turn);
 }
 
 /** Fails the requests that the fencer has not answered in time. */
@@ -117,6 +115,11 @@ function recordUnfencedNode(turn: Turn, target: NodeName, action: GraphAction | 
 /** Handles the end of any fencing in the cluster. For a request of this DC, `handleFencingOutcome` is called afterwards. */
 export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
   const { target, action, ok, origin, targetIncarnation: incarnation, isManual } = event;
+  // The DC counts the outcomes of its requests. After a success of an administrator, it may still need its own attempt.
+  if (event.client === CONTROLLER_CLIENT && turn.state.dcState === undefined) {
+    if (ok) clearFencingFailures(turn, target);
+    else countFencingFailure(turn, target, event.failure?.refusal ?? 'failed');
+  }
   // Only a success that names an incarnation proves that services have ended.
   if (!ok || action === 'on' || incarnation === undefined) return;
   if (target === turn.env.node.name) {

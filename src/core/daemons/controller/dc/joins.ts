@@ -22,6 +22,7 @@ import type { ControllerState } from '../state.ts';
 import { getDcState, hasJoined, log, send, type Turn, updateDcState } from '../turn.ts';
 import type { DcState, Join } from './dc-state.ts';
 import { countRecordedFailures } from './fail-counts.ts';
+import { clearFencingFailures } from './fencing-retries.ts';
 import { failActionsOn } from './results.ts';
 import { adoptActions, listRecordedOrders, replaceRunningActions } from './running-actions.ts';
 import { requestTransition } from './transition-requests.ts';
@@ -86,7 +87,7 @@ export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'
   updateState(turn, { joinLimits: withoutEntry(turn.state.joinLimits, from) });
   if (join.awaitedUntil === undefined) requestTransition(turn, `${from} has joined`);
   countRecordedFailures(turn, from);
-  updateDcState(turn, { fencingFailures: withoutEntry(getDcState(turn).fencingFailures, from) });
+  clearFencingFailures(turn, from);
   replaceRunningActions(turn, from, ownsActions ? message.running : listRecordedOrders(turn.state, from));
 }
 

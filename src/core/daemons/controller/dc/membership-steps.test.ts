@@ -67,20 +67,20 @@ test('without a device the DC tries again as after a finished transition', () =>
     ),
     [
       'log info: fencing of c failed: why',
-      'log err: cannot fence c: waiting for a change in the cluster',
+      'log err: cannot fence c: next attempt in 10 s',
       'compute-transition',
     ],
   ));
 
 test('the count of failed fencings starts again after a success, and after a join', () => {
-  const givesUp = (between: (dc: LoneController) => unknown) => {
+  const pauses = (between: (dc: LoneController) => unknown) => {
     const dc = startDc({ options: { 'stonith-max-attempts': 2 } });
     between(answer(dc.plan(['stonith - c']), FAILED));
     return answer(dc.plan(['stonith - c']), FAILED).take(/cannot fence/).length > 0;
   };
-  assert.ok(givesUp(() => {}));
-  assert.ok(!givesUp(dc => answer(dc.plan(['stonith - c']), { ok: true })));
-  assert.ok(!givesUp(dc => dc.receive('c', { kind: 'join_announce' })));
+  assert.ok(pauses(() => {}));
+  assert.ok(!pauses(dc => answer(dc.plan(['stonith - c']), { ok: true })));
+  assert.ok(!pauses(dc => dc.receive('c', { kind: 'join_announce' })));
 });
 
 test('a fenced member is recorded as down without history and attributes, loses its actions, and gets no orders', () => {

@@ -50,6 +50,7 @@ import { type DcState, NO_TRANSITION } from './dc-state.ts';
 import { dispatchActions } from './dispatch.ts';
 import { dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
+import { listFencingRetries, retryDueFencings } from './fencing-retries.ts';
 import { adoptActionsOfAbsentNodes, continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
 import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
@@ -73,6 +74,7 @@ export function continueDcWork(turn: Turn): void {
   if (turn.state.dcState === undefined) return;
   enforceActionTimeouts(turn);
   enforceFencingTimeouts(turn);
+  retryDueFencings(turn);
   enforceJoinLimits(turn);
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const ready = prepareCib(turn);
@@ -304,6 +306,7 @@ export function dcDeadlines(state: ControllerState): readonly (Instant | undefin
   return [
     findFirstDeadline(dcState.actionDeadlines).at,
     ...[...dcState.fencingRequests.values()].map(({ deadline }) => deadline),
+    ...listFencingRetries(state),
     dcState.stallDeadline,
     ...joinDeadlines(state),
     dcState.retryWriteAt,
