@@ -1,4 +1,5 @@
 /** `npm run sim -- --sweep` */
+import { formatCounts } from './allowances.ts';
 import { listFaults } from './faults.ts';
 import { OPERATION_NAMES, OPERATIONS, type OperationName } from './operations.ts';
 import { drawPairs, type Finding, sweepSingleFaults } from './sweep.ts';
@@ -36,21 +37,24 @@ function showTrial(name: OperationName, text: string, print: Print): boolean {
       const [step = '', fault = ''] = word.split('=');
       return [parseNumber('--inject', step), choose(fault, listFaults(OPERATIONS[name]))];
     });
-  const { violation, missed } = runTrial(OPERATIONS[name], injections, print);
+  const { violation, missed, allowances } = runTrial(OPERATIONS[name], injections, print);
   if (violation === undefined && missed[0] !== undefined)
     throw new Error(`--inject: ${name} has not reached step ${missed[0][0]}`);
+  print(`allowed: ${formatCounts(allowances)}`);
   print(violation === undefined ? 'no violation found' : `FAILED ${violation}`);
   return violation === undefined;
 }
 
 function report(title: string, findings: Iterable<Finding>, print: Print): boolean {
   let [trials, failures] = [0, 0];
-  for (const { options, violation } of findings) {
+  const allowed: string[] = [];
+  for (const { options, violation, allowances } of findings) {
+    allowed.push(...allowances);
     trials += 1;
     if (violation === undefined) continue;
     failures += 1;
     print(`FAILED ${options}: ${violation}`);
   }
-  print(`${title}: ${failures} of ${trials} trials failed`);
+  print(`${title}: ${failures} of ${trials} trials failed; allowed: ${formatCounts(allowed)}`);
   return failures === 0;
 }

@@ -1,18 +1,4 @@
-/**
- * Requires a cause for each fencing, and for each stop of a running service. It accepts no exception.
- *
- * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it. So may a remote node that loses
- *    its holder while its connection has to stop, or has no member left: nothing else can prove that its services have ended.
- *    Between two holders, the loss of any member counts as that of the holder. The next connection of a present member ends that cause.
- *    A failed start of the connection bans it from that member for its `reconnect_interval`, as the configuration requires.
- * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
- *    the node that requests the stop has been without quorum.
- *    An action on a remote node is also interrupted if its holder loses the result: Pacemaker's daemon keeps none.
- *    A probe that ends with its connection has not failed.
- * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there. All may by a transition for which
- *    no member is left. A damaged member counts again when it has rebooted and joined, a stopped one when it has joined.
- * 4. A guest shares the fate of its machine or container, and a container that of its address, which it is colocated with.
- */
+/** Requires an allowance (`allowances.ts`) for each fencing, and for each stop of a running service. */
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
@@ -27,6 +13,7 @@ import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
+import type { Allowance } from './allowances.ts';
 import { MEMBERS, RECONNECT_SECONDS } from './cluster.ts';
 
 const MAX_TRANSITIONS = 100;
@@ -56,10 +43,12 @@ const hasJoined = ({ supervisor }: SimNode): boolean =>
   supervisor?.process.state.controller.join?.phase === 'joined';
 
 export class Judge extends Checker {
+  /** One for each fencing and each stop so far. */
+  readonly allowances: Allowance[] = [];
   readonly #world: World;
   readonly #migratable: readonly string[];
   readonly #disconnects: string | undefined;
-  readonly #damagedHosts = new Set<string>();
+  readonly #damagedHosts = new Map<string, Allowance>();
   readonly #evacuatedHosts = new Set<string>();
   /** The members that are damaged or shut down, each with the test whether it has returned. */
   readonly #absentMembers = new Map<string, () => boolean>();
@@ -72,7 +61,7 @@ export class Judge extends Checker {
   /** Those whose fencing was requested then. It can end after their next connection. */
   readonly #remotesToFence = new Set<string>();
   readonly #nodesWithoutQuorum = new Set<string>();
-  readonly #stoppable: Set<string>;
+  readonly #stoppable = new Map<string, Allowance>();
   /** By service: the hosts on which it has run. */
   readonly #hosts = new Map<string, Set<string>>();
   /** The actions that change a service on a remote node, by their transition key. */
@@ -85,13 +74,13 @@ export class Judge extends Checker {
     this.#world = world;
     this.#migratable = migratable;
     this.#disconnects = disconnects;
-    this.#stoppable = new Set(stops);
+    for (const service of stops) this.#allowStop(service, 'requested-stop');
     for (const service of world.truth.services())
       for (const node of world.truth.activeOn(service).keys()) this.#addHost(service, node);
   }
 
-  damage(host: string): void {
-    this.#damagedHosts.add(host);
+  damage(host: string, allowance: Allowance = 'damaged-host'): void {
+    this.#allowFencing(host, allowance);
     this.loseResults(host);
     const node = this.#world.findNode(host);
     if (node !== undefined) {
@@ -99,7 +88,7 @@ export class Judge extends Checker {
       this.#absentMembers.set(host, () => node.boots > boots && hasJoined(node));
     }
     const launcher = this.#world.findRemoteHost(host)?.launcher;
-    if (launcher !== undefined) this.#stoppable.add(launcher);
+    if (launcher !== undefined) this.#allowStop(launcher, 'damaged-guest');
   }
 
   /** The member will not record the results of its present actions on remote nodes. */
@@ -109,15 +98,17 @@ export class Judge extends Checker {
       // Between two holders, the damaged member can be the next one.
       if (holder === undefined ? this.#damagedHosts.has(member) : holder === member)
         this.#remotesWithLostHolder.add(name);
-      if (holder === member && name === this.#disconnects) this.#damagedHosts.add(name);
+      if (holder === member && name === this.#disconnects)
+        this.#allowFencing(name, 'interrupted-disconnection');
     }
     // For all other nodes, an action has begun with its pending record.
     for (const { order, record } of [...(state?.servedNodes.values() ?? [])].flatMap(
       ({ local }) => local.waitingOrders,
     ))
-      if (record !== undefined) this.#stoppable.add(this.#world.serviceOf(order.resource.id));
+      if (record !== undefined) this.#allowStop(this.#world.serviceOf(order.resource.id), 'pending-record');
     for (const { service, executor, endedAt = this.#world.now } of this.#actions.values())
-      if (executor === member && this.#world.now - endedAt < RECORDING_MS) this.#stoppable.add(service);
+      if (executor === member && this.#world.now - endedAt < RECORDING_MS)
+        this.#allowStop(service, 'lost-result');
   }
 
   evacuate(host: string): void {
@@ -141,18 +132,21 @@ export class Judge extends Checker {
     const { operation, resource, userData, node } = request.action;
     const [service, executor] = [this.#world.serviceOf(resource), this.#world.node(index).member.name];
     if (node !== undefined && changesService(operation)) this.#actions.set(userData, { service, executor });
-    if (operation === 'stop' && this.#nodesWithoutQuorum.has(executor)) this.#stoppable.add(service);
+    if (operation === 'stop' && this.#nodesWithoutQuorum.has(executor)) this.#allowStop(service, 'no-quorum');
   }
 
   override actionStarted({ node, service, action, parameters }: AgentRun): void {
     if (action === 'start') this.#addHost(service, node);
     if (action === 'migrate_to') this.#addHost(service, parameters.CRM_meta_migrate_target ?? '');
-    if (action === 'stop' && this.#world.truth.roleOn(service, node) && !this.#mayStop(service))
-      this.#world.fail('needless-stop', `the healthy ${service} is stopped on ${node}`);
+    if (action !== 'stop' || this.#world.truth.roleOn(service, node) === undefined) return;
+    this.allowances.push(
+      this.#findStopAllowance(service) ??
+        this.#world.fail('needless-stop', `the healthy ${service} is stopped on ${node}`),
+    );
   }
 
   override actionInterrupted({ service, action }: AgentRun): void {
-    if (changesService(action)) this.#stoppable.add(service);
+    if (changesService(action)) this.#allowStop(service, 'interrupted-action');
   }
 
   override resultReported(node: NodeName, result: ExecutorResult): void {
@@ -167,8 +161,8 @@ export class Judge extends Checker {
       return;
     }
     if (isProbe(result.action) && result.status === EXECUTION.notConnected) return;
-    this.#stoppable.add(this.#world.serviceOf(resource));
-    if (operation === 'stop') this.damage(node);
+    this.#allowStop(this.#world.serviceOf(resource), 'failed-action');
+    if (operation === 'stop') this.damage(node, 'failed-stop');
     if (operation === 'start' && resource === this.#disconnects)
       this.#banEnds.set(`${resource} ${node}`, this.#world.now + RECONNECT_SECONDS * 1000);
   }
@@ -181,8 +175,10 @@ export class Judge extends Checker {
   }
 
   override powerSwitchedOff(target: NodeName): void {
-    if (![this.#damagedHosts, this.#strandedRemotes, this.#remotesToFence].some(hosts => hosts.has(target)))
-      this.#world.fail('needless-fencing', `the healthy ${target} is fenced`);
+    this.allowances.push(
+      this.#findFencingAllowance(target) ??
+        this.#world.fail('needless-fencing', `the healthy ${target} is fenced`),
+    );
     this.loseResults(target);
   }
 
@@ -221,19 +217,37 @@ export class Judge extends Checker {
     this.#hosts.set(service, new Set(this.#hosts.get(service)).add(host));
   }
 
-  #mayStop(service: string): boolean {
+  #allowStop(service: string, allowance: Allowance): void {
+    if (!this.#stoppable.has(service)) this.#stoppable.set(service, allowance);
+  }
+
+  #allowFencing(host: string, allowance: Allowance): void {
+    if (!this.#damagedHosts.has(host)) this.#damagedHosts.set(host, allowance);
+  }
+
+  #findFencingAllowance(host: string): Allowance | undefined {
+    if (this.#damagedHosts.has(host)) return this.#damagedHosts.get(host);
+    if (this.#strandedRemotes.has(host)) return 'stranded-remote';
+    return this.#remotesToFence.has(host) ? 'late-fencing' : undefined;
+  }
+
+  #findStopAllowance(service: string): Allowance | undefined {
+    const allowance = this.#findOwnAllowance(service);
+    if (allowance !== undefined) return allowance;
     const replica = this.#world.remoteHosts
       .map(({ launcher = '', address }) => [launcher, `${GUEST_BUNDLE.id}-ip-${address}`])
       .find(parts => parts.includes(service));
-    return (replica ?? [service]).some(part => this.#hasCause(part));
+    return replica?.some(part => this.#findOwnAllowance(part)) ? 'same-replica' : undefined;
   }
 
-  #hasCause(service: string): boolean {
-    if (this.#stoppable.has(service) || !this.#hasMemberLeft) return true;
-    return [...(this.#hosts.get(service) ?? [])].some(host => {
+  #findOwnAllowance(service: string): Allowance | undefined {
+    if (this.#stoppable.has(service)) return this.#stoppable.get(service);
+    for (const host of this.#hosts.get(service) ?? []) {
       const launcher = this.#world.findRemoteHost(host)?.launcher;
-      if (this.#damagedHosts.has(host) || (launcher !== undefined && this.#mayStop(launcher))) return true;
-      return this.#evacuatedHosts.has(host) && !this.#migratable.includes(service);
-    });
+      if (this.#damagedHosts.has(host)) return 'was-on-damaged-host';
+      if (launcher !== undefined && this.#findStopAllowance(launcher)) return 'stopped-guest';
+      if (this.#evacuatedHosts.has(host) && !this.#migratable.includes(service)) return 'evacuated-host';
+    }
+    return this.#hasMemberLeft ? undefined : 'no-member-left';
   }
 }

@@ -13,6 +13,7 @@ import { Guests } from '../remote/guests.ts';
 import { Checker } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';
 import { CheckFailure } from '../world/world.ts';
+import type { Allowance } from './allowances.ts';
 import { MEMBERS, SweptCluster } from './cluster.ts';
 import { type Fault, injectFault, type Scene } from './faults.ts';
 import { Judge } from './judge.ts';
@@ -26,6 +27,7 @@ export interface TrialResult {
   readonly steps: readonly string[];
   /** The injections whose step has not occurred. */
   readonly missed: readonly Injection[];
+  readonly allowances: readonly Allowance[];
   readonly violation: string | undefined;
 }
 
@@ -49,10 +51,10 @@ export function runTrial(operation: Operation, injections: readonly Injection[],
   const { steps, missed } = trial;
   try {
     trial.run();
-    return { steps, missed, violation: undefined };
+    return { steps, missed, allowances: trial.allowances, violation: undefined };
   } catch (error) {
     if (!(error instanceof CheckFailure)) throw error;
-    return { steps, missed, violation: `${error.checker}: ${error.message}` };
+    return { steps, missed, allowances: trial.allowances, violation: `${error.checker}: ${error.message}` };
   }
 }
 
@@ -86,6 +88,10 @@ class Trial extends Checker {
       new ExclusivityChecker(cluster, COPY_LIMITS),
     ])
       cluster.addChecker(checker);
+  }
+
+  get allowances(): readonly Allowance[] {
+    return this.#scene?.judge.allowances ?? [];
   }
 
   run(): void {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { ALLOWANCES } from '../sweep/allowances.ts';
 import {
   ASSUMPTIONS,
   addVerdicts,
@@ -24,6 +25,7 @@ function readTable(heading: string) {
 
 test('the manual lists exactly the causes and the excuses of the checkers', () => {
   assert.deepEqual(readTable('Causes'), CAUSES);
+  assert.deepEqual(readTable('Allowances of the sweep'), ALLOWANCES);
   assert.deepEqual(readTable('Assumptions'), ASSUMPTIONS);
   assert.deepEqual(readTable('Imprecise checkers'), IMPRECISIONS);
   assert.deepEqual(readTable('Open faults'), OPEN_FAULTS);
@@ -32,10 +34,10 @@ test('the manual lists exactly the causes and the excuses of the checkers', () =
 test('the simulator uses each cause and each excuse', () => {
   const folder = new URL('..', import.meta.url);
   const source = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter(path => path.endsWith('.ts') && !/(\.test|verdicts|bugs)\.ts$/.test(path))
+    .filter(path => path.endsWith('.ts') && !/(\.test|verdicts|allowances|bugs)\.ts$/.test(path))
     .map(path => readFileSync(new URL(path, folder), 'utf8'))
     .join('\n');
-  const unused = Object.entries({ ...CAUSES, ...EXCUSES }).filter(
+  const unused = Object.entries({ ...CAUSES, ...ALLOWANCES, ...EXCUSES }).filter(
     ([name, checker]) => !source.includes(checker === 'settings' ? `excuse \`${name}\`` : `'${name}'`),
   );
   assert.deepEqual(unused, []);
