@@ -19,17 +19,31 @@ export interface Queue {
   readonly concurrency: number;
 }
 
+/** Its queues run at the same time. */
+export interface Phase {
+  readonly title: string;
+  readonly queues: readonly Queue[];
+}
+
+export const listFiles = ({ queues }: Phase): string[] =>
+  queues.flatMap(({ jobs }) => jobs).flatMap(({ files }) => files);
+
 export interface Result {
   readonly title: string;
   /** The files of the job, and the title that selects this test or its parent among them. */
   readonly files: readonly string[];
   readonly outerTitle: string;
+  /** The file that declares the test, which can be a helper. */
+  readonly file?: string;
+  /** Absent for a subtest. */
+  readonly durationMs?: number;
   readonly skip?: string;
   readonly error?: string;
 }
 
 const TIMEOUT_MINUTES = 20;
 const OUTPUT_LINES = 100;
+const SLOWEST_FILES = 5;
 
 export const readJsonLines = <Line>(path: string): Line[] =>
   readFileSync(path, 'utf8')
@@ -116,6 +130,17 @@ export async function runQueues(queues: readonly Queue[]): Promise<Result[]> {
     }),
   );
   return all;
+}
+
+export function printSlowestFiles(results: readonly Result[]): void {
+  const groups = Map.groupBy(results, ({ files, file }) => (files.length === 1 ? files[0] : file));
+  const times = [...groups].map(([file, tests]) => ({
+    file,
+    seconds: tests.reduce((sum, { durationMs = 0 }) => sum + durationMs / 1000, 0),
+  }));
+  console.log('The slowest files:');
+  for (const { file, seconds } of times.sort((a, b) => b.seconds - a.seconds).slice(0, SLOWEST_FILES))
+    console.log(`${seconds.toFixed(1).padStart(8)} s  ${file}`);
 }
 
 export function printTotal(results: readonly Result[]): void {

@@ -14,6 +14,7 @@ module.exports = async function* reportResults(events) {
       file: relative('.', outermost.file ?? '.'),
       outerTitle: outermost.name,
       title: data.name,
+      durationMs: data.nesting === 0 ? data.details.duration_ms : undefined,
       skip: data.skip === true ? 'no reason is given' : data.skip || undefined,
       error: error && inspect(error.cause ?? error, { depth: 4 }),
     };

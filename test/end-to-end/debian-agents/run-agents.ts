@@ -1,5 +1,5 @@
 /**
- * Runs agents of the Debian package resource-agents with the executor. `debian-agents.test.ts` starts this program in
+ * Runs agents of the Debian package resource-agents with the executor. `debian-agents.long.test.ts` starts this program in
  * network and mount namespaces of its own. It prints a JSON line for each agent: the result of each action, and whether
  * the service was active before, during and after.
  */

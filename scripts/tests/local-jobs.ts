@@ -1,0 +1,77 @@
+/** The tests that need no root: their phases, and the files that share a process. */
+import { globSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import type { Job, Phase } from './jobs.ts';
+
+/**
+ * Loading and compiling the source costs more than most tests. The tests in these folders leave the state of their process as it
+ * was, so those of one entry share a process.
+ */
+const SHARED_PROCESSES = [
+  ['src/core', 'src/sim', 'src/crmsh'],
+  ['src/planning', 'src/page', 'src/playground', 'src/tools', 'src/client'],
+  ['src/web'],
+  ['src/system'],
+  ['test/twin', 'test/corpus'],
+  ['test/procedures'],
+  ['test/manual'],
+];
+
+/** These run real daemons, whose timeouts need free processors. */
+const REAL_CLUSTERS = /^test\/(?:browser|end-to-end)\//;
+
+/** Their long tests only compute, so they can take the time that the daemons leave. */
+const SEARCHES = /^(?:src\/sim|test\/(?:corpus|models|procedures|twin))\//;
+
+/** With a low priority on a busy host. */
+const SEARCH_MINUTES = process.env.FULL_SWEEP === '1' ? 600 : 60;
+
+const findFiles = ({ isLong }: { readonly isLong: boolean }): string[] =>
+  globSync('{src,packaging,scripts,test}/**/*.test.ts')
+    .filter(file => !/^test\/(?:guests|lab|tidy)\//.test(file) && file.endsWith('.long.test.ts') === isLong)
+    .sort();
+
+/** The largest come first, so that no processor is idle at the end. */
+function createJobs(all: readonly string[]): Job[] {
+  const has = (folder: string, files: readonly string[]): boolean =>
+    files.some(file => file.startsWith(`${folder}/`));
+  const findName = (file: string): string =>
+    SHARED_PROCESSES.find(folders => folders.some(folder => has(folder, [file])))
+      ?.filter(folder => has(folder, all))
+      .join(', ') ?? file;
+  return [...Map.groupBy(all, findName)]
+    .map(([name, files]) => ({ name, files }))
+    .sort((a, b) => b.files.length - a.files.length);
+}
+
+export function listShortPhases(): readonly Phase[] {
+  const files = findFiles({ isLong: false });
+  const units = createJobs(files.filter(file => !REAL_CLUSTERS.test(file)));
+  const clusters = createJobs(files.filter(file => REAL_CLUSTERS.test(file)));
+  return [
+    { title: 'Units', queues: [{ jobs: units, concurrency: availableParallelism() }] },
+    { title: 'Real clusters', queues: [{ jobs: clusters, concurrency: 1 }] },
+  ];
+}
+
+export function listLongPhases(): readonly Phase[] {
+  const files = findFiles({ isLong: true });
+  const concurrency = availableParallelism();
+  const units = createJobs(files.filter(file => !REAL_CLUSTERS.test(file) && !SEARCHES.test(file)));
+  const clusters = createJobs(files.filter(file => REAL_CLUSTERS.test(file)));
+  const searches = createJobs(files.filter(file => SEARCHES.test(file))).map(job => ({
+    ...job,
+    hasLowPriority: true,
+    timeoutMinutes: SEARCH_MINUTES,
+  }));
+  return [
+    { title: 'Long tests of units', queues: [{ jobs: units, concurrency }] },
+    {
+      title: 'Simulations and real clusters',
+      queues: [
+        { jobs: searches, concurrency },
+        { jobs: clusters, concurrency: 1 },
+      ],
+    },
+  ];
+}
