@@ -133,7 +133,7 @@ test('ping sets its attribute to the number of reachable hosts', context => {
 test('HealthCPU and SysInfo set their node attributes', () => {
   const recurring = { CRM_meta_interval: '10000' };
   expectResults('ocf/pacemaker/HealthCPU', 'start ok, monitor ok, stop ok', recurring);
-  assert.match(takeCalls()[0] ?? '', /^attrd_updater -n #health-cpu -U (green|yellow|red) -d 30s$/);
+  assert.match(takeCalls()[0] ?? '', /^attrd_updater -n #health-cpu -B (green|yellow|red) -d 30s$/);
   expectResults('ocf/pacemaker/SysInfo', 'start ok, monitor ok, stop ok', recurring);
   const updates = takeCalls().join('\n');
   for (const name of ['arch', 'os', 'cpu_cores', 'cpu_load', 'ram_total', 'root_free']) {
@@ -144,7 +144,7 @@ test('HealthCPU and SysInfo set their node attributes', () => {
 test('HealthIOWait and HealthSMART set their node attributes', () => {
   const recurring = { CRM_meta_interval: '10000' };
   expectResults('ocf/pacemaker/HealthIOWait', LIFE_CYCLE, recurring);
-  assert.match(takeCalls()[0] ?? '', /^attrd_updater -n #health-iowait -U (green|yellow|red) -d 5s$/);
+  assert.match(takeCalls()[0] ?? '', /^attrd_updater -n #health-iowait -B (green|yellow|red) -d 5s$/);
   const smartctl = join(root, 'smartctl');
   const setReport = (report: string) => writeFileSync(smartctl, `#!/bin/sh\ncat <<END\n${report}\nEND\n`);
   const passed = 'SMART overall-health self-assessment test result: PASSED';
@@ -252,6 +252,33 @@ test('controld starts only with fencing', () => {
   assert.equal(result.status, 6);
   assert.match(result.stderr, /needs fencing/);
   takeCalls();
+});
+
+test('controld reads both names of the cluster option and of its parameter, and the newer one counts', context => {
+  const tool = join(commands, 'crm_attribute');
+  const recorder = readFileSync(tool);
+  context.after(() => writeFileSync(tool, recorder));
+  writeFileSync(join(commands, 'dlm_controld'), '', { mode: 0o755 });
+  const accepts = ({ fencing = '$8', stonith = '$8' }, parameters = {}): boolean => {
+    writeFileSync(tool, `#!/bin/sh\n[ $4 = fencing-enabled ] && echo ${fencing} || echo ${stonith}\n`);
+    return run('ocf/pacemaker/controld', 'validate-all', parameters).status === OCF.ok;
+  };
+  const off = { fencing: 'false' };
+  assert.ok(accepts({}));
+  assert.ok(accepts({ fencing: 'Y', stonith: 'false' }));
+  assert.ok(!accepts({ stonith: 'Off' }));
+  assert.ok(!accepts({ ...off, stonith: 'true' }));
+  assert.ok(accepts(off, { allow_fencing_disabled: 'true' }));
+  assert.ok(accepts(off, { allow_stonith_disabled: 'true' }));
+  assert.ok(!accepts(off, { allow_fencing_disabled: 'false', allow_stonith_disabled: 'true' }));
+});
+
+test('HealthCPU and HealthIOWait also set the dampening of an attribute that exists', () => {
+  for (const agent of ['HealthCPU', 'HealthIOWait']) {
+    const parameters = { CRM_meta_interval: '10000', dampening: '2min' };
+    expectResults(`ocf/pacemaker/${agent}`, 'start ok, reload-agent ok, monitor ok, stop ok', parameters);
+    assert.match(takeCalls().join(), /^attrd_updater -n #health-\w+ -B \w+ -d 2min$/);
+  }
 });
 
 test('controld is healthy while DLM waits for a fencing, and fails after a merge of partitions', () => {
