@@ -1,6 +1,20 @@
+# The name of each cluster's job must begin with "pacemaker".
 groups:
   - name: pacemaker
     rules:
+      # No host of the cluster has a pacemakerd that answers.
+      - alert: PacemakerClusterDown
+        expr: max without (instance) (up{job=~"pacemaker.*"}) unless max without (instance) (pacemaker_up) == 1
+        for: 2m
+      # The host is off or out of reach, or its pacemaker-web does not run.
+      - alert: PacemakerHostUnreachable
+        expr: up{job=~"pacemaker.*"} == 0
+        for: 2m
+      # Without such a job, the two rules above can never fire.
+      - alert: PacemakerNotMonitored
+        expr: absent(up{job=~"pacemaker.*"})
+        for: 5m
+      # The host answers, but its pacemakerd is stopped or hangs.
       - alert: PacemakerDown
         expr: pacemaker_up == 0
         for: 2m

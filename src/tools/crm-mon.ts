@@ -53,7 +53,9 @@ export const tool: Tool<typeof definition.options> = {
       return showDisplay({ settings, interval, pageOptions, screen, agent }, invocation);
     }
     if (values['simple-status']) {
-      const { cib, isLive } = await readSnapshot(values['xml-file'], report, invocation);
+      const { cib, isLive } = await readSnapshot(values['xml-file'], report, invocation).catch(error =>
+        reportCritical(error, report),
+      );
       const status = readClusterStatus({ cib, ...hostTime() });
       const problems = isLive ? selectWarnings(createOverview(status).problems) : [];
       report.line(
@@ -74,6 +76,14 @@ export const tool: Tool<typeof definition.options> = {
     return showDisplay({ settings: { ...settings, sections }, interval, screen, agent }, invocation);
   },
 };
+
+/** Nagios reads only the standard output, and takes the exit status 2 as critical. */
+function reportCritical(error: unknown, report: Report): never {
+  if (!(error instanceof ToolError)) throw error;
+  const message = `CLUSTER CRIT: ${error.message}`;
+  report.line(message);
+  throw new ToolError('invalid-parameter', message);
+}
 
 /** Set in the environment of the `crm_mon` that runs in the background. */
 const BACKGROUND_VARIABLE = 'PCMK_crm_mon_background';

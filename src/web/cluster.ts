@@ -48,6 +48,8 @@ const PAUSE_FACTOR = 6;
 const MAX_PAUSE_MS = 250;
 const MAX_LEASE_DELAY_MS = 600_000;
 const NODE_TIMEOUT_MS = 2000;
+/** Prometheus and Nagios wait for 10 s by default. */
+const CONFIRMATION_TIMEOUT_MS = 5000;
 
 export const NO_CONNECTION = {
   ok: false,
@@ -91,6 +93,11 @@ export class Cluster extends EventEmitter<ClusterEvents> {
   get state(): ClusterState | undefined {
     if (this.#cib !== undefined) this.#state ??= this.#createState(this.#cib);
     return this.#state;
+  }
+
+  /** For monitoring: a `pacemakerd` that hangs keeps its connection open, so `state` stays as it was. */
+  async readConfirmedState(): Promise<ClusterState | undefined> {
+    return (await this.readLocalNode(CONFIRMATION_TIMEOUT_MS)) && this.state;
   }
 
   /** The part that the ACLs permit a user to read, by the function that `pacemakerd` uses for its queries. */

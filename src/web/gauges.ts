@@ -3,9 +3,10 @@
 import { NODE_STATES } from '../core/health/overview.ts';
 import { selectFailures } from '../core/health/problems.ts';
 import { INFINITY } from '../core/model/score.ts';
-import { isSecret } from '../core/model/secrets.ts';
+import { hideEmbedded, isSecret } from '../core/model/secrets.ts';
 import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
 import { findLocationScores } from '../core/report/simulation/location-scores.ts';
+import { INTERNAL_ATTRIBUTES } from '../core/report/status/node-attributes.ts';
 import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { getFailCount, hasFailures } from '../core/status/history/fail-counts.ts';
@@ -40,7 +41,7 @@ export function listGauges(
   losses: readonly NodeLoss[],
 ): readonly GaugeValues[] {
   const up = ownGauge('pacemaker_up', [[{}, state !== undefined]]);
-  if (state === undefined) return [up];
+  if (state === undefined) return [up, ownGauge('pacemaker_healthy', [[{}, false]])];
   const { cluster, nodes, resources, problems } = state.overview;
   const primitives = resources.filter(({ kind }) => kind === 'primitive');
   const nodeStates = nodes.flatMap(node =>
@@ -65,7 +66,10 @@ export function listGauges(
     ownGauge('pacemaker_node_attribute', state.status.nodes.flatMap(listAttributes)),
     ownGauge('pacemaker_resource_active', active),
     ownGauge('pacemaker_resource_down', down),
-    ownGauge('pacemaker_fail_count', listFailCounts(state.status)),
+    ownGauge(
+      'pacemaker_fail_count',
+      measureOnNodes(state.status, (_, count) => count),
+    ),
     ownGauge('pacemaker_healthy', [[{}, selectFailures(problems).length === 0]]),
     ownGauge('pacemaker_problems', counts),
     ownGauge(
@@ -78,7 +82,7 @@ export function listGauges(
 
 const COLOURS = ['green', 'yellow', 'red'];
 
-/** Texts are left out: the metrics need no login. */
+/** The attributes with a number or a colour. */
 const listAttributes = ({ name: node, attributes }: NodeStatus): readonly Sample[] =>
   [...attributes].flatMap(([name, text]): readonly Sample[] => {
     const value = COLOURS.includes(text) ? COLOURS.indexOf(text) : Number(text);
@@ -90,14 +94,17 @@ const listAttributes = ({ name: node, attributes }: NodeStatus): readonly Sample
 const listPrimitives = ({ resourceById }: ClusterStatus): readonly ResourceStatus[] =>
   [...resourceById.values()].filter(({ kind }) => kind === 'primitive');
 
-/** For the nodes where the resource is active or has failed. */
-function listFailCounts(status: ClusterStatus): readonly Sample[] {
+/** A sample for each resource on each node where it is active or has failed. */
+function measureOnNodes(
+  status: ClusterStatus,
+  measure: (resource: ResourceStatus, failCount: number) => number,
+): readonly Sample[] {
   const failedNodes = status.nodes.filter(hasFailures);
   return listPrimitives(status).flatMap(resource =>
     [...new Set([...resource.activeOn, ...failedNodes])].flatMap((node): readonly Sample[] => {
       const { count } = getFailCount(resource, node, { now: status.now, effective: true });
       return count > 0 || resource.activeOn.includes(node)
-        ? [[{ node: node.name, resource: getDisplayId(resource) }, count]]
+        ? [[{ node: node.name, resource: getDisplayId(resource) }, measure(resource, count)]]
         : [];
     }),
   );
@@ -111,11 +118,8 @@ export function listExporterGauges(state: ClusterState | undefined): readonly Ga
   if (state === undefined) return [up];
   const { status } = state;
   const primitives = listPrimitives(status);
-  const thresholds = primitives.flatMap(resource =>
-    resource.activeOn.map(
-      ({ name }): Sample => [{ node: name, resource: getDisplayId(resource) }, resource.migrationThreshold],
-    ),
-  );
+  const thresholds = measureOnNodes(status, ({ migrationThreshold }) => migrationThreshold);
+  const failCounts = measureOnNodes(status, (_, count) => expandInfinity(count));
   return [
     up,
     gauge('ha_cluster_corosync_quorate', 'Whether the partition has quorum', [[{}, status.quorate]]),
@@ -131,7 +135,7 @@ export function listExporterGauges(state: ClusterState | undefined): readonly Ga
       status.nodes.flatMap(node => listNodeFlags(node, status)),
     ),
     gauge('ha_cluster_pacemaker_resources', 'States of each resource', primitives.flatMap(listResourceFlags)),
-    gauge('ha_cluster_pacemaker_fail_count', 'Failures of a resource on a node', listFailCounts(status)),
+    gauge('ha_cluster_pacemaker_fail_count', 'Failures of a resource on a node', failCounts),
     gauge(
       'ha_cluster_pacemaker_migration_threshold',
       'Failures after which a resource leaves a node',
@@ -141,20 +145,34 @@ export function listExporterGauges(state: ClusterState | undefined): readonly Ga
   ];
 }
 
+const expandInfinity = (score: number): number =>
+  Math.abs(score) >= INFINITY ? score * Number.POSITIVE_INFINITY : score;
+
+/** The attributes that `crm_mon` shows, without secrets, and the internal ones that have a number. */
+const listAttributeTexts = (node: NodeStatus): readonly Sample[] => [
+  ...[...node.attributes]
+    .filter(([name]) => !INTERNAL_ATTRIBUTES.test(name) && !isSecret(name))
+    .map(([name, text]): Sample => [{ node: node.name, name, value: hideEmbedded(text) }, 1]),
+  ...listAttributes(node)
+    .filter(([{ name = '' }]) => INTERNAL_ATTRIBUTES.test(name))
+    .map(([labels, value]): Sample => [{ ...labels, value: String(value) }, 1]),
+];
+
 function listConfigurationGauges(status: ClusterStatus): readonly GaugeValues[] {
   const scores = findLocationScores(status).map(
     ({ id, node, resource, promotedOnly, score }): Sample => [
       { constraint: id, node: node.name, resource, role: promotedOnly ? 'promoted' : 'started' },
-      Math.abs(score) === INFINITY ? score * Number.POSITIVE_INFINITY : score,
+      expandInfinity(score),
     ],
   );
-  const attributes = status.nodes
-    .flatMap(listAttributes)
-    .map(([labels, value]): Sample => [{ ...labels, value: String(value) }, 1]);
   const changedAt = Date.parse(attribute(status.cib, 'cib-last-written') ?? '');
   return [
     gauge('ha_cluster_pacemaker_location_constraints', 'Scores of the location constraints', scores),
-    gauge('ha_cluster_pacemaker_node_attributes', 'Node attributes with a number', attributes),
+    gauge(
+      'ha_cluster_pacemaker_node_attributes',
+      'Node attributes',
+      status.nodes.flatMap(listAttributeTexts),
+    ),
     gauge(
       'ha_cluster_pacemaker_config_last_change',
       'Time of the last change, in seconds since 1970',

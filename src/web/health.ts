@@ -35,8 +35,8 @@ export function addHealthAddresses(app: Hono, cluster: Cluster): void {
     const isReady = node !== undefined && findNodeState(cluster.state?.overview, node) === 'online';
     return answer(context, isReady, isReady ? 'the node accepts resources' : 'the node accepts no resources');
   });
-  app.on(METHODS, '/health/cluster', context => {
-    const overview = cluster.state?.overview;
+  app.on(METHODS, '/health/cluster', async context => {
+    const overview = (await cluster.readConfirmedState())?.overview;
     if (overview === undefined) return answer(context, false, 'pacemakerd does not answer');
     const [problem] = selectFailures(overview.problems);
     if (problem === undefined) return answer(context, true, 'all services run');

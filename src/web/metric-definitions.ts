@@ -9,7 +9,11 @@ interface MetricDefinition {
 export const METRICS = {
   pacemaker_up: { type: 'gauge', labels: [], help: 'Whether pacemakerd of this host answers' },
   pacemaker_quorate: { type: 'gauge', labels: [], help: 'Whether the partition has quorum' },
-  pacemaker_healthy: { type: 'gauge', labels: [], help: 'Whether no problem has the severity failed' },
+  pacemaker_healthy: {
+    type: 'gauge',
+    labels: [],
+    help: 'Whether pacemakerd answers, and no problem has the severity failed',
+  },
   pacemaker_problems: { type: 'gauge', labels: ['severity'], help: 'Problems by severity' },
   pacemaker_problem: {
     type: 'gauge',

@@ -36,7 +36,7 @@ export class Metrics {
   }
 
   async respond(names: string | undefined): Promise<Response> {
-    const { state } = this.#services.cluster;
+    const state = await this.#services.cluster.readConfirmedState();
     const registry = new Registry();
     registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE as never);
     if (names === 'ha_cluster_exporter') addGauges(registry, listExporterGauges(state));

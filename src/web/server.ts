@@ -62,10 +62,11 @@ export async function startServer(options: ServerOptions): Promise<Services> {
   };
   const monitoring = createMonitoringApp(services);
   const server = isPlain ? createServer() : await createTlsServer(options, secret, name);
-  server.on('request', getRequestListener(createApp(services, monitoring, options.pageFolder).fetch));
+  // HAProxy's usual check is a request of HTTP/1.0 without the header Host.
+  const serve = ({ fetch }: typeof monitoring) => getRequestListener(fetch, { hostname: 'localhost' });
+  server.on('request', serve(createApp(services, monitoring, options.pageFolder)));
   const port = await listen(server, address, options.port);
-  if (plainPort !== undefined)
-    await listen(createServer(getRequestListener(monitoring.fetch)), address, plainPort);
+  if (plainPort !== undefined) await listen(createServer(serve(monitoring)), address, plainPort);
   const { peers, key, cluster } = services;
   peers.origin =
     options.proxy?.origin ?? `${isPlain ? 'http' : 'https'}://${isIPv6(name) ? `[${name}]` : name}:${port}`;

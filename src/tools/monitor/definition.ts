@@ -113,7 +113,7 @@ export const definition = defineCommand({
     'simple-status': {
       short: 's',
       takes: 'nothing',
-      help: 'Print the status once, as one line for monitoring systems; the exit code is 1 if there is a problem',
+      help: 'Print the status once, as one line for monitoring systems; the exit code is 0 for CLUSTER OK and CLUSTER WARN, and 2 without a cluster',
       group: 'additional',
     },
     'one-shot': { short: '1', takes: 'nothing', help: 'Print the status once and exit', group: 'additional' },

@@ -15,7 +15,7 @@ interface ShownAttribute {
 }
 
 /** Node attributes that the cluster uses itself. */
-const INTERNAL_ATTRIBUTES = /^(?:#|fail-count|last-failure|shutdown$|terminate$|standby$)/;
+export const INTERNAL_ATTRIBUTES = /^(?:#|fail-count|last-failure|shutdown$|terminate$|standby$)/;
 const PING_TYPES: ReadonlySet<string> = new Set(['ping', 'pingd']);
 
 /** The attributes of a node that are shown, sorted by name. */
