@@ -1,8 +1,10 @@
 /** The changes of the configuration that steps cause. */
 
 import { failWith } from '../core/base/failure.ts';
+import { formatList } from '../core/base/text.ts';
 import { type Instant, instant } from '../core/base/time.ts';
 import { resolveNodeNameInCib } from '../core/cib/cluster-nodes.ts';
+import { readHealingNotes } from '../core/cib/healing-notes.ts';
 import { createMoveConstraint } from '../core/cib/move-constraint.ts';
 import { addNodeEntries } from '../core/cib/node-entries.ts';
 import { getAttributeValue, setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
@@ -20,6 +22,7 @@ import {
 } from '../core/crm-language/objects.ts';
 import { isTrue } from '../core/model/boolean.ts';
 import { formatDate } from '../core/model/iso8601.ts';
+import { formatOutlook } from '../core/report/status/retries.ts';
 import { findTickets } from '../core/status/tickets.ts';
 import { attribute, walk, type XmlElement } from '../core/xml/element.ts';
 import { DEFAULT_LIFETIME_MS, isNodeVerb, isTicketVerb, type Step, type Verb } from './steps.ts';
@@ -66,6 +69,7 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
     return failWith(`there is no node ${node}`);
   if ((verb === 'promote' || verb === 'demote' || step.role !== undefined) && !isPromotable(object))
     return failWith(`${subject} is not a promotable clone`);
+  if (verb === 'retry') return checkRetry(cib, subject);
   const pair = ATTRIBUTES[verb];
   if (pair !== undefined) return { cib: setAttribute(withNodes, object, pair) };
   if (verb === 'delete') return { cib: removeObjects(cib, [subject]).cib };
@@ -77,6 +81,16 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
       ),
     };
   return verb === 'move' || verb === 'ban' ? addMove(cib, object, step, now) : { cib };
+}
+
+function checkRetry(cib: XmlElement, id: string): ChangeResult {
+  const outages = readHealingNotes(cib).retries.filter(({ state }) => state !== 'recovered');
+  const retry = outages.find(other => other.id === id);
+  if (retry?.state === 'waiting') return { cib };
+  if (retry !== undefined) return failWith(`${id} ${formatOutlook(retry, 0)}`);
+  const others =
+    outages.length === 0 ? '' : `; self-heal works on ${formatList(outages.map(other => other.id))}`;
+  return failWith(`${id} does not wait for an attempt${others}`);
 }
 
 const hasHistory = (cib: XmlElement, id: string): boolean =>

@@ -3,6 +3,7 @@
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { memoize } from '../core/base/memoize.ts';
 import type { Instant } from '../core/base/time.ts';
+import { createRetryRequest } from '../core/cib/healing-notes.ts';
 import { requireConfiguration } from '../core/cib/patchset/apply.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
 import { Draft } from '../core/crm-language/draft.ts';
@@ -138,6 +139,7 @@ export function createRequest({ verb, subject, node }: Step, now: Instant): Clie
   if (verb === 'fence')
     return { kind: 'fencer', operation: verb, target: nodeName(subject), action: 'reboot' };
   if (verb === 'confirm') return { kind: 'fencer', operation: verb, target: nodeName(subject) };
+  if (verb === 'retry') return { kind: 'cib', ...createRetryRequest(subject) };
   if (verb !== 'cleanup' && verb !== 'refresh') return undefined;
   const scope = { resource: resourceId(subject), ...(node !== undefined && { node: nodeName(node) }) };
   return { kind: 'controller', operation: 'refresh', failuresOnly: verb === 'cleanup', ...scope };

@@ -222,6 +222,8 @@ function assumeRequest(input: ScheduleInput, step: Step): XmlElement {
     return injectChanges(readClusterStatus(input), { cib: input.cib, injections, currentTime: input.now })
       .cib;
   }
+  // The DC chooses the node, and rehearses the attempt itself.
+  if (verb === 'retry') return input.cib;
   if (verb === 'restart') return assumeRestart(input.cib, { resource: subject, node });
   const objects = listObjects(input.cib);
   const members = objects.flatMap(object => (object.id === subject ? listMembers(objects, object) : []));

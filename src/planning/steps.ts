@@ -12,6 +12,7 @@ export const RESOURCE_VERBS = [
   'unmanage',
   'cleanup',
   'refresh',
+  'retry',
   'delete',
 ] as const;
 export const NODE_VERBS = ['standby', 'online', 'maintenance', 'ready', 'fence', 'confirm'] as const;
@@ -41,7 +42,7 @@ export const isTicketVerb = (verb: Verb): verb is (typeof TICKET_VERBS)[number] 
 
 /** These steps leave the configuration as it is: they are requests to the daemons. */
 export const isRequest = ({ verb }: Step): boolean =>
-  ['restart', 'cleanup', 'refresh', 'fence', 'confirm'].includes(verb) || isTicketVerb(verb);
+  ['restart', 'cleanup', 'refresh', 'retry', 'fence', 'confirm'].includes(verb) || isTicketVerb(verb);
 
 const TICKET_OPTIONS = {
   grant: '--grant --force',

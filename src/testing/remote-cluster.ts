@@ -21,7 +21,7 @@ import { ScenarioCluster } from './scenario-cluster.ts';
 export const R1 = nodeName('r1');
 export const SERVICE = resourceId('resident-r1');
 
-const REMOTES: RemoteSettings = {
+export const REMOTES: RemoteSettings = {
   ...{ remoteNodes: [R1], hasGuest: false, isGuestMigratable: false, replicas: 0, reconnectInterval: 0 },
   ...{ release: '3.0', clockOffset: 0, isHarmless: false, faults: {} },
 };

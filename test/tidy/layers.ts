@@ -130,6 +130,20 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     // Only the pure rule by which the CIB manager refuses the end of the maintenance mode.
     'core/daemons/cib-manager',
   ],
+  'core/healing': [
+    ...[
+      'core/base',
+      'core/xml',
+      'core/model',
+      'core/cib',
+      'core/operation-history',
+      'core/status',
+      'core/transition',
+    ],
+    ...['core/scheduler', 'core/injection', 'core/report', 'core/health', 'core/rehearsal'],
+    // Only the type of the scheduler's answer.
+    'core/daemons',
+  ],
   'core/crm-language': ['core/base', 'core/xml', 'core/model', 'core/cib'],
   'core/api': ['core/crm-language'],
   system: ['core/*'],

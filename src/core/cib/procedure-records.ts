@@ -114,3 +114,7 @@ function describeRoll(set: XmlElement): ProcedureRecord {
     ? { ...abandon(ROLL_COMMAND, `It has stopped: ${trouble}. ${advice}`), state: 'stopped' }
     : abandon(ROLL_COMMAND, advice);
 }
+
+/** The one resource that a procedure concerns. All but a switchover can concern each. */
+export const findProcedureResource = ({ command }: ProcedureRecord): string | undefined =>
+  /^crm resource switchover (\S+)/.exec(command)?.[1];

@@ -17,6 +17,8 @@ const ABILITIES = {
   'keeps-parameters': 3,
   /** A fencer accepts the message `device-answers`. */
   'retries-fencing': 4,
+  /** A controller keeps the record of a stop during a repeated probe, and its cleanup releases the brake of `self-heal`. */
+  heals: 4,
 } as const;
 
 export interface PeerProtocols {

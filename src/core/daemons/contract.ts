@@ -6,9 +6,11 @@
  * A machine never waits. An effect with a result has a number in `effect`; its result is a later event with the same
  * number. The time is `Env.now`, which is monotonic; at the time that `deadline(state)` returns, the machine gets a `tick`.
  */
+
 import type { Random } from '../base/random.ts';
 import type { Duration, Instant, StepTime } from '../base/time.ts';
 import type { Problem } from '../cib/call.ts';
+import type { HealingStep } from '../cib/healing-notes.ts';
 import type { Lineage } from '../cib/lineage.ts';
 import type { HostLoad } from '../cluster/load.ts';
 import type { PeerProtocols } from '../cluster/protocol.ts';
@@ -144,6 +146,7 @@ export interface ComputedTransition {
   readonly graph: TransitionGraph;
   readonly decisions?: readonly Decision[];
   readonly assessment?: Assessment;
+  readonly healing?: HealingStep;
   readonly problems: readonly string[];
 }
 

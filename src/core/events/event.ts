@@ -113,6 +113,9 @@ const FACT = variants('kind', {
     isAvailable: FLAG,
     /** No other node provides it. */
     isAlone: FLAG,
+    /** Of an attempt of `self-heal`: its outage, as in `healing`, and its number. */
+    outage: optional(TEXT),
+    attempt: optional(COUNT),
   }),
   slow: OPERATION.extend({
     durationMs: number(),
@@ -152,6 +155,13 @@ const FACT = variants('kind', {
     /** No incident waits for these any more: lost nodes that are members or removed, and deleted services. */
     closed: optional(NAMES),
   }),
+  /** `self-heal` has found a service down, has given it up after two fencings, or has started it. `outage` connects these. */
+  healing: open({
+    resource: TEXT,
+    state: oneOf('down', 'braked', 'recovered'),
+    attempts: COUNT,
+    outage: TEXT,
+  }),
   /** See `weaknesses.ts`. */
   weakness: open({ text: TEXT, subjects: NAMES, isOver: FLAG }),
   /** The author has run the alert agents. `incident` is the id of an event of the incident. */
@@ -160,6 +170,8 @@ const FACT = variants('kind', {
   clock: open({ stepMs: number() }),
 });
 export type Fact = TypeOf<typeof FACT>;
+
+export type FactOfKind<Kind extends Fact['kind']> = Extract<Fact, { readonly kind: Kind }>;
 
 export const CLUSTER_EVENT = FACT.extend({
   /** The same on all nodes that observe the fact. */

@@ -123,7 +123,12 @@ export const isAside = ({ kind }: ClusterEvent): boolean => kind === 'weakness' 
 
 function groupEvents(events: readonly ClusterEvent[]): readonly Group[] {
   const groups: Group[] = [];
+  const outages = new Map<string | undefined, Group>();
   for (const event of events) {
+    // All attempts belong to the incident in which their outage began, whatever has happened since.
+    const origin = 'outage' in event ? outages.get(event.outage) : undefined;
+    origin?.events.push(event);
+    if (origin !== undefined) continue;
     let group = groups.at(-1);
     if (group === undefined || !continues(group, event)) {
       if (event.kind === 'settled' || event.kind === 'input') continue;
@@ -131,6 +136,7 @@ function groupEvents(events: readonly ClusterEvent[]): readonly Group[] {
       groups.push(group);
     }
     addEvent(group, event);
+    if (event.kind === 'healing') outages.set(event.outage, group);
   }
   // A later incident can begin before the work for an earlier one has ended.
   for (const group of groups.slice(0, groups.findLastIndex(({ phase }) => phase === 'settled') + 1))

@@ -1,13 +1,13 @@
 /**
  * The record: the newest events, sorted by `order`. Merging is a union, so nodes that have received the same events have the
  * same record, whatever their sequence was. Of two events with one id, the earlier one stays.
- * A full record first drops the routine of agents, and then its oldest events.
+ * A full record first drops the routine of agents and outdated attempts of `self-heal`, and then its oldest events.
  */
 
 import { memoize } from '../base/memoize.ts';
 import { compareText } from '../base/text.ts';
 import type { ClusterEvent } from './event.ts';
-import { findRoutineSeries } from './routine.ts';
+import { findDispensable } from './routine.ts';
 
 export const MAX_EVENTS = 10_000;
 /** Characters of JSON. */
@@ -79,7 +79,7 @@ const isWithinLimits = (count: number, size: number): boolean =>
 function dropRoutine(events: readonly ClusterEvent[], size: number): [events: ClusterEvent[], size: number] {
   const dropped = new Set<ClusterEvent>();
   let remainingSize = size;
-  for (const series of findRoutineSeries(events)) {
+  for (const series of findDispensable(events)) {
     if (isWithinLimits(events.length - dropped.size, remainingSize)) break;
     for (const event of series) {
       dropped.add(event);

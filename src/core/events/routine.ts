@@ -1,6 +1,7 @@
 /** Some agents write a promotion score or a note with each monitor. One a minute would fill the record in less than four days. */
+
 import { isAgentNote } from '../model/agent-notes.ts';
-import type { ClusterEvent } from './event.ts';
+import type { ClusterEvent, EventOfKind } from './event.ts';
 import { isScore } from './incidents.ts';
 
 /** The latest scores stay, even if other events fill the record. */
@@ -23,4 +24,23 @@ export function* findRoutineSeries(events: readonly ClusterEvent[]): Generator<r
       start = i + 1;
     } else if (!isScore(event) && !isNote(event)) start = undefined;
   }
+}
+
+/** Yields the results of each attempt of `self-heal` that another one has followed. The oldest comes first. */
+function* findOutdatedAttempts(events: readonly ClusterEvent[]): Generator<readonly ClusterEvent[]> {
+  const latest = new Map<string, EventOfKind<'result'>[]>();
+  for (const event of events) {
+    if (event.kind !== 'result' || event.outage === undefined) continue;
+    const results = latest.get(event.outage);
+    if (results?.[0]?.attempt === event.attempt) results?.push(event);
+    else {
+      if (results !== undefined) yield results;
+      latest.set(event.outage, [event]);
+    }
+  }
+}
+
+export function* findDispensable(events: readonly ClusterEvent[]): Generator<readonly ClusterEvent[]> {
+  yield* findRoutineSeries(events);
+  yield* findOutdatedAttempts(events);
 }

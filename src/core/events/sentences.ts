@@ -6,7 +6,7 @@ import { formatList } from '../base/text.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
 import type { Absence, Precision } from './absences.ts';
-import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
+import type { ClusterEvent, Decision, EventOfKind, FactOfKind } from './event.ts';
 
 const conjugate = (names: readonly string[], singular: string, plural: string): string =>
   `${formatList(names)} ${names.length === 1 ? singular : plural}`;
@@ -58,6 +58,8 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
       ];
     case 'weakness':
       return [event.isOver ? `no longer true: ${event.text}` : event.text];
+    case 'healing':
+      return [describeHealing(event)];
     case 'alert':
     case 'input':
       return [];
@@ -76,6 +78,8 @@ export function isProblem(event: ClusterEvent): boolean {
       return true;
     case 'weakness':
       return event.isOver !== true;
+    case 'healing':
+      return event.state !== 'recovered';
     case 'quorum':
       return !event.hasQuorum;
     case 'request':
@@ -160,7 +164,7 @@ const formatOperation = ({
   operation,
   resource,
   node,
-}: EventOfKind<'result' | 'slow' | 'output' | 'near-miss'>): string =>
+}: FactOfKind<'result' | 'slow' | 'output' | 'near-miss'>): string =>
   `${operation} of ${resource} on ${node}`;
 
 const SUCCESSES: ReadonlyMap<string, string> = new Map([
@@ -178,7 +182,7 @@ function describeFailure({
   executionStatus,
   exitStatus,
   exitReason,
-}: EventOfKind<'result' | 'near-miss'>): string {
+}: FactOfKind<'result' | 'near-miss'>): string {
   const status =
     executionStatus === EXECUTION.done
       ? `${formatExitStatus(exitStatus)} (exit status ${exitStatus})`
@@ -191,7 +195,7 @@ function describeNearMiss(event: EventOfKind<'near-miss'>): string {
   return `${formatOperation(event)} is repeated${kill}: ${describeFailure(event)}`;
 }
 
-function describeResult(event: EventOfKind<'result'>): string {
+export function describeResult(event: FactOfKind<'result'>): string {
   const { resource, operation, node, outcome, durationMs } = event;
   if (outcome === 'failed') return `${formatOperation(event)} failed: ${describeFailure(event)}`;
   if (outcome === 'active')
@@ -218,6 +222,13 @@ function describeReturn(absence: Absence | undefined): string {
   return absence.isMigration
     ? '; it was not away'
     : `; it was away for ${formatElapsed(absence.to - absence.from)}${formatPrecision(absence.precision)}`;
+}
+
+function describeHealing({ resource, state, attempts }: EventOfKind<'healing'>): string {
+  if (state === 'down') return `failures keep ${resource}, or a part of it, from running`;
+  if (state === 'braked')
+    return `${resource} is not started again, because its failures have caused two fencings`;
+  return `after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}, ${resource} recovered by itself`;
 }
 
 function describeDelay(event: EventOfKind<'slow'>): string {

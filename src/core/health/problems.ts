@@ -1,17 +1,17 @@
 /** The one judgement of the cluster's problems, for the tools, the page, the addresses of load balancers and the metrics. */
 
 import { formatDuration } from '../base/duration-text.ts';
-import { type Instant, milliseconds } from '../base/time.ts';
+import { milliseconds } from '../base/time.ts';
+import type { Hold } from '../cib/healing-notes.ts';
 import { wasNeverSeen } from '../cib/node-state.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { CERTIFICATE_EXPIRY, describeExpiry } from '../model/certificate-expiry.ts';
 import { DROPPED_CHANGES } from '../model/dropped-changes.ts';
-import { formatDate } from '../model/iso8601.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { STORAGE_PROBLEM } from '../model/storage-attributes.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
 import type { FencingEvent } from '../report/status/fencing-history.ts';
-import { formatOutcome, getChangeTime } from '../report/status/operation-text.ts';
+import { formatIsoTime, formatOutcome, getChangeTime } from '../report/status/operation-text.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, FailedOperation, NodeStatus } from '../status/cluster-status.ts';
 import { isShownOnline } from '../status/node-state.ts';
@@ -21,6 +21,7 @@ import { lacksPrimary, listMissingMembers } from './expectations.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
+import { findFencedFailures, findRetries, recommendHealing } from './retries.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { findStalledActions } from './stalled-actions.ts';
 import { findStalls } from './stalls.ts';
@@ -33,7 +34,11 @@ export const PROBLEM_KINDS = [
   'no-quorum',
   'not-running',
   'no-primary',
+  'retry',
+  'no-retry',
+  'healing-disabled',
   'failed-operation',
+  'fenced-failure',
   'lost-redundancy',
   'replica-not-ready',
   'missing-vote',
@@ -78,6 +83,10 @@ export interface Problem {
   readonly command: string;
   /** When it began (ISO 8601), if that is known. */
   readonly since: string | null;
+  /** Of `retry` and `no-retry`: the attempts so far, the time of the next one, or why there is none. */
+  readonly retry?:
+    | { readonly attempts: number; readonly next: string | null; readonly hold: Hold | null }
+    | undefined;
 }
 
 interface ProblemInput extends Viewpoint {
@@ -95,6 +104,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findTicketProblems(input.status),
     ...findInactiveResources(input),
     ...findIncompleteClones(input),
+    ...(input.isSimulated ? [] : [...findRetries(input.status), ...recommendHealing(input.status)]),
     ...findNodeProblems(input),
     ...findStalls(input.status),
     ...findExpiringCertificates(input),
@@ -103,6 +113,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findDroppedChanges(input),
     ...findInternalErrors(input.status),
     ...findFailures(input),
+    ...findFencedFailures(input.status),
     ...findLostConnections(input.status),
     ...findStalledActions(input.status),
     ...(listUnreachable(input).length > 0 ? [] : findLostRedundancy(input.status)),
@@ -307,9 +318,6 @@ function describeFailure(
     since: formatIsoTime(getChangeTime(record)),
   };
 }
-
-const formatIsoTime = (time: Instant | undefined): string | null =>
-  time === undefined ? null : formatDate(time).replace(' ', 'T');
 
 function findFencingSettings({ status }: ProblemInput): readonly Finding[] {
   const { fencingEnabled, haveFencing } = status.options;

@@ -14,6 +14,8 @@ export interface ResourceHistory {
   readonly active: ActiveSpan;
   /** The only record is a probe that found the resource inactive, as expected. Most histories are of this kind. */
   readonly wasNeverActive: boolean;
+  /** The records count, but the scheduler plans a probe all the same. */
+  readonly needsProbe: boolean;
 }
 
 /** The histories of all resources on a node: an `lrm_resources` element. */
@@ -98,6 +100,7 @@ function readResourceHistory(
     records,
     active: findActiveSpan(records),
     wasNeverActive: records.length === 1 && first !== undefined && isProbeOfInactive(first),
+    needsProbe: attribute(xml, 'needs-probe') === 'true',
   };
 }
 

@@ -1,6 +1,8 @@
 /** The CIB after a transition in which all actions succeed. Unlike `crm_simulate`, it has their side effects. */
+import { milliseconds } from '../base/time.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { executeGraph } from '../injection/execute.ts';
+import { OCF } from '../model/operation-status.ts';
 import { getAllIds } from '../report/status/resource-properties.ts';
 import { listConnectionTests } from '../scheduler/explain/connectivity.ts';
 import { applyEdit } from '../scheduler/explain/edit.ts';
@@ -23,6 +25,31 @@ export function executePossible({ graph, cluster }: Schedule): XmlElement {
   const executed = getExecutedGraph(graph);
   const synapses = executed.synapses.filter(({ actions }) => !actions.some(({ id }) => hopeless.has(id)));
   return execute(cluster, { ...executed, synapses });
+}
+
+/** The CIB after a transition in which the selected actions fail, so that those after them do not begin. */
+export function executeWithFailures(
+  { graph, cluster }: Schedule,
+  isFailing: (action: GraphAction) => boolean,
+): XmlElement {
+  const executed = getExecutedGraph(graph);
+  const { failing = [], others = [] } = Object.groupBy(executed.synapses, ({ actions }) =>
+    actions.some(isFailing) ? 'failing' : 'others',
+  );
+  const { now, resources } = cluster.status;
+  const ids = getAllIds(resources);
+  // An execution ends with its first failure.
+  return failing.reduce(
+    (cib, synapse) => {
+      const failures = synapse.actions.map(({ resource, node, operation }) => ({
+        ...{ specification: '', resource: resource?.id ?? '', node: node?.name ?? '', operation },
+        ...{ interval: milliseconds(0), exitStatus: OCF.unknownError },
+      }));
+      const single = { ...executed, synapses: [{ ...synapse, inputs: [] }] };
+      return executeGraph({ graph: single, cib, now, failures, isResource: id => ids.has(id) }).cib;
+    },
+    execute(cluster, { ...executed, synapses: others }),
+  );
 }
 
 function execute(cluster: Cluster, graph: TransitionGraph): XmlElement {

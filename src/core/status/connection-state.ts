@@ -2,7 +2,9 @@
  * The state of a remote or guest node, from the fields that its holder writes: docs/internals/remote-connections.md. It is
  * known before any operation history is read, and outranks the records of the connection.
  */
+
 import { readRemoteState } from '../cib/remote-states.ts';
+import { attribute } from '../xml/element.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
 
 /**
@@ -40,3 +42,11 @@ export const hasShutDown = ({ kind, nodeState, unclean, activeResources }: NodeS
   activeResources.length === 0 &&
   nodeState !== undefined &&
   readRemoteState(nodeState).hasShutDown;
+
+/** The remote node was fenced, or its connection was stopped after its services, and it has had no connection since. */
+export const isKnownToBeEmpty = ({ kind, nodeState, unclean, activeResources }: NodeStatus): boolean =>
+  kind === 'remote' &&
+  !unclean &&
+  activeResources.length === 0 &&
+  nodeState !== undefined &&
+  attribute(nodeState, 'expected_up') === 'false';

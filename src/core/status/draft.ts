@@ -61,7 +61,7 @@ export class NodeDraft implements NodeStatus {
   holder: NodeDraft | undefined = undefined;
   isConnectionExpected = false;
   isHistoryRead = false;
-  readonly attributes: Map<string, string>;
+  attributes: Map<string, string>;
   readonly utilization = new Map<string, string>();
   probesAllowed = true;
   readonly activeResources: ResourceDraft[] = [];

@@ -15,6 +15,7 @@ import { createGuestConnection } from './configuration/connection-element.ts';
 import { readResources } from './configuration/resources.ts';
 import { getConnectionState } from './connection-state.ts';
 import { Draft, type NodeDraft } from './draft.ts';
+import { applyFencedFailures } from './fenced-failures.ts';
 import { addStop, isGuestNode } from './fencing.ts';
 import { addActiveNode } from './history/active-nodes.ts';
 import { applyNodeHistory } from './history/apply-history.ts';
@@ -32,6 +33,7 @@ export function readClusterStatus(input: ClusterStatusInput): ClusterStatus {
   if (draft.hasOwnStatus) allowGuestHandovers(draft);
   readTags(draft, sectionOf(cib, 'tags'));
   readStatus(draft, sectionOf(cib, 'status'), input.previousHistories);
+  applyFencedFailures(draft);
   return draft;
 }
 

@@ -1,4 +1,5 @@
 import { failWith, isExpectedFailure } from '../../core/base/failure.ts';
+import { createRetryRequest } from '../../core/cib/healing-notes.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import {
@@ -12,6 +13,8 @@ import {
 import { isTrue } from '../../core/model/boolean.ts';
 import { isEqualTree } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { applyStep } from '../../planning/apply-step.ts';
+import { hostTime } from '../../system/clock.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { confirmCommand } from '../shell/side-effects.ts';
@@ -211,6 +214,16 @@ function createSelectionArgs(resource: string | undefined, node: string | undefi
   ];
 }
 
+async function requestRetry(session: Session, [subject, ...rest]: readonly string[]): Promise<boolean> {
+  if (subject === undefined || rest.length > 0) return session.error('usage: retry RSC');
+  const cib = await session.queryCib();
+  if (cib === undefined) return false;
+  const result = applyStep(cib, { verb: 'retry', subject }, hostTime().now);
+  if (isExpectedFailure(result)) return session.error(result.message);
+  const reply = await session.request({ kind: 'cib', ...createRetryRequest(subject) });
+  return reply.ok || session.error(reply.message);
+}
+
 const LIFETIME_HELP = `LIFETIME is a duration such as 90s, 30m, 2h, 1d, or PT5M (ISO 8601). Without it, the constraint does not expire.`;
 
 const SECRET_ACTIONS = ['set', 'stash', 'unstash', 'delete', 'show', 'check'];
@@ -311,6 +324,13 @@ export const RESOURCE_LEVEL: Level = {
       hasPlan: false,
       createArgs: operands => createActionArgs('--cleanup', operands),
     }),
+    retry: {
+      usage: 'RSC',
+      summary: 'end the pause before the next attempt of self-heal; unlike a cleanup, it interrupts nothing',
+      hasPlan: false,
+      run: (session, { words: [, ...ids] }) => requestRetry(session, ids),
+      complete: listResources,
+    },
     refresh: createToolCommand({
       usage: '[RSC] [NODE] [force]',
       summary: 'delete the whole operation history; the cluster then probes the resources again',

@@ -1,10 +1,11 @@
 /** The worker thread of `scheduler-thread.ts`. It uses no file, so that no disk can delay a transition. */
+
 import { parentPort } from 'node:worker_threads';
 import { expectDefined } from '../../core/base/assert.ts';
-import { assessWeaknesses } from '../../core/health/weaknesses.ts';
-import { describeDecisions } from '../../core/report/simulation/decisions.ts';
+import { describeTransition } from '../../core/healing/compute-transition.ts';
+import { heal } from '../../core/healing/heal.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
-import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { Synapse } from '../../core/transition/graph.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { localTimeZone } from '../../system/clock.ts';
@@ -57,29 +58,24 @@ function computeTransition({
   transition,
 }: Extract<WorkerRequest, { readonly kind: 'transition' }>): void {
   clearTimeout(idleSave);
-  const cib = updateCib(changes);
-  const plan = schedule({
-    cib,
+  const healing = heal({
+    cib: updateCib(changes),
     now,
     timeZone: localTimeZone,
     transition,
     previousHistories,
   });
-  const { graph, problems, status } = plan;
+  const result = describeTransition(healing);
+  const [{ graph, problems }, { status }] = [result, healing.plan];
   previousHistories = status.nodeHistories;
   const parts = splitSynapses(graph.synapses);
   post({
     kind: 'transition',
     effect,
-    result: {
-      graph: parts.length === 0 ? graph : { ...graph, synapses: [] },
-      decisions: describeDecisions(plan),
-      assessment: assessWeaknesses(plan.status),
-      problems,
-    },
+    result: parts.length === 0 ? result : { ...result, graph: { ...graph, synapses: [] } },
     parts,
   });
-  const input = { cib, now, problems, options: status.options.values };
+  const input = { cib: healing.cib, now, problems, options: status.options.values };
   const save = () => sendInput(transition, input);
   if (graph.synapses.length > 0) save();
   else idleSave = setTimeout(save, IDLE_SAVE_DELAY_MS);

@@ -1,4 +1,4 @@
-/** The buttons for resources and nodes. All of them add a step to the draft, except fencing and the grant or revocation of a ticket. */
+/** The buttons for resources and nodes. All of them add a step to the draft, except a retry, fencing and the grant or revocation of a ticket. */
 
 import type { ReactNode } from 'react';
 import { stripInstanceNumber } from '../../core/model/names.ts';
@@ -29,6 +29,7 @@ const TITLES: Readonly<Record<Verb, string>> = {
   unmanage: 'Unmanage',
   cleanup: 'Clear the failure',
   refresh: 'Probe again',
+  retry: 'Try now',
   delete: 'Delete',
   standby: 'Empty this node',
   online: 'End standby',
@@ -64,10 +65,18 @@ export function selectSubject(subject: string): void {
   select({ page: '', node: isNode ? subject : '', resource: isNode ? '' : subject });
 }
 
+/** An attempt interrupts nothing, so it needs no plan. */
+function requestRetry(step: Step): void {
+  backend
+    .request('POST changes', { body: { steps: [step] } })
+    .catch((error: Error) => notice.set(error.message));
+}
+
 export function startStep(step: Step): void {
   const { verb, node } = step;
   if (!live.get().abilities.includes(getStepAbility(step)))
     notice.set(`Your role does not permit “${verb}”.`);
+  else if (verb === 'retry') requestRetry(step);
   else if (DANGERS[verb] !== undefined) dialogStore.set(<DangerDialog {...step} />);
   else if ((verb === 'move' || verb === 'ban') && node === undefined)
     dialogStore.set(<MoveDialog {...step} />);
@@ -80,7 +89,8 @@ export const StepButton = (step: Step): ReactNode =>
       title={formatStep({ ...step, lifetimeMs: 0 })}
       onClick={() => startStep({ ...step, subject: stripInstanceNumber(step.subject) })}
     >
-      {TITLES[step.verb]}…
+      {TITLES[step.verb]}
+      {step.verb !== 'retry' && '…'}
     </Button>
   );
 

@@ -87,7 +87,7 @@ function Remedy({ kind, command, subject, text }: Problem): ReactNode {
   if (update !== undefined && mayConfigure)
     return (
       <Button title={command} onClick={() => propose({ update })}>
-        End it…
+        {kind === 'healing-disabled' ? 'Switch it on…' : 'End it…'}
       </Button>
     );
   if (subject !== '') return <Button onClick={() => selectSubject(subject)}>Details</Button>;

@@ -21,6 +21,8 @@ export interface AgentBehaviour {
   readonly migrateFailureShare: number;
   /** False on a node that is cut off from its storage: no run has an effect. */
   readonly hasStorage?: boolean;
+  /** The exit status of a failure. Default: the generic error. */
+  readonly failureStatus?: number;
   /** Replaces the drawn duration. */
   readonly duration?: number | undefined;
 }
@@ -156,7 +158,9 @@ function drawPlan(random: Random, behaviour: AgentBehaviour, draft: PlanTemplate
     ...(effect !== undefined && takesEffect ? { takesEffectAfter: random.below(duration), effect } : {}),
     ignoresTerm,
     outcome: () =>
-      fails ? { status: OCF.unknownError, stdout: 'No space left on device\n' } : { status: status() },
+      fails
+        ? { status: behaviour.failureStatus ?? OCF.unknownError, stdout: 'No space left on device\n' }
+        : { status: status() },
   };
 }
 

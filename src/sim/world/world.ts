@@ -4,13 +4,13 @@ import { Random } from '../../core/base/random.ts';
 import type { Instant } from '../../core/base/time.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ComputedTransition, DevicePlacement, Member } from '../../core/daemons/contract.ts';
-import { assessWeaknesses } from '../../core/health/weaknesses.ts';
+import { describeTransition } from '../../core/healing/compute-transition.ts';
+import { heal } from '../../core/healing/heal.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import { decodePeerMessage, encodePeerMessage } from '../../core/messages/peer-codec.ts';
 import { type NodeName, nodeId, nodeName, stripInstanceNumber } from '../../core/model/names.ts';
-import { describeDecisions } from '../../core/report/simulation/decisions.ts';
 import { placeDevices, placeDevicesByNode } from '../../core/scheduler/device-placement.ts';
-import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
@@ -227,13 +227,9 @@ export class World {
   }
 
   schedule(input: { cib: XmlElement; now: Instant; transition: number }): ComputedTransition {
-    const plan = schedule({
-      ...input,
-      previousHistories: this.#previousHistories,
-    });
-    const { graph, problems, status } = plan;
-    this.#previousHistories = status.nodeHistories;
-    return { graph, problems, decisions: describeDecisions(plan), assessment: assessWeaknesses(plan.status) };
+    const healing = heal({ ...input, previousHistories: this.#previousHistories });
+    this.#previousHistories = healing.plan.status.nodeHistories;
+    return describeTransition(healing);
   }
 
   /** Cached by configuration: the simulated configurations have no rules that depend on time. */

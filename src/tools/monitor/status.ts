@@ -25,6 +25,7 @@ import {
 import { resourceSection } from '../../core/report/status/resource-list.ts';
 import { shownResources } from '../../core/report/status/resource-tree.ts';
 import { resourceElement } from '../../core/report/status/resource-xml.ts';
+import { retryOutline } from '../../core/report/status/retries.ts';
 import {
   maintenanceText,
   optionPageLines,
@@ -100,7 +101,7 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
     ...(sections.has('operations')
       ? operationOutline(status, view)
       : ifSelected('failcounts', () => failCountOutline(status, view))),
-    ...ifSelected('failures', () => failureOutline(status, view)),
+    ...ifSelected('failures', () => [...failureOutline(status, view), ...retryOutline(status, view)]),
     ...fencingOutline(options.isFullFencingHistory ? fencing : reduceFencingHistory(fencing), states, {
       isComplete: options.isFullFencingHistory,
       timeZone: status.timeZone,

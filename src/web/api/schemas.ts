@@ -1,6 +1,7 @@
 /** The schemas that several routes share. */
 
 import { z } from 'zod';
+import { HOLDS } from '../../core/cib/healing-notes.ts';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problems.ts';
 import { ENTRY_KINDS } from '../../planning/history-entries.ts';
@@ -54,6 +55,13 @@ export const OVERVIEW = z.strictObject({
       details: z.string(),
       command: z.string().describe('Command that corrects it'),
       since: z.string().nullable(),
+      retry: z
+        .strictObject({
+          attempts: z.number(),
+          next: z.string().nullable().describe('Time of the next attempt'),
+          hold: z.enum(HOLDS).nullable().describe('Why there is no further attempt'),
+        })
+        .optional(),
     }),
   ),
 });

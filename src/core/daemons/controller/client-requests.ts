@@ -3,6 +3,7 @@
 import { unreachable } from '../../base/assert.ts';
 import type { CibCall } from '../../cib/call.ts';
 import { listClusterNodes, resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
+import { readHealingNotes, xpathOfFencedFailure } from '../../cib/healing-notes.ts';
 import { findNodeState } from '../../cib/node-state.ts';
 import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
@@ -80,10 +81,12 @@ function describeChanges(turn: Turn, body: ControllerRequest): readonly CibCall[
   if (cib === undefined) return [];
   switch (body.operation) {
     case 'refresh':
-      return selectHistories(turn, cib, body).map(({ state, id }) => ({
-        operation: 'delete',
-        xpath: xpathOfResource(attribute(state, 'id') ?? '', id),
-      }));
+      return [
+        ...selectHistories(turn, cib, body).map(({ state, id }) =>
+          xpathOfResource(attribute(state, 'id') ?? '', id),
+        ),
+        ...selectFencedFailures(cib, body),
+      ].map(xpath => ({ operation: 'delete', xpath }));
     case 'fail':
       return [{ operation: 'delete', xpath: `${xpathOfState(body.node)}/lrm` }];
     case 'hint':
@@ -175,6 +178,7 @@ function refreshHistory(turn: Turn, body: Refresh): ClientReply {
   if (cib === undefined || dc === undefined) return createRefusal('no-dc', 'there is no DC');
   const histories = selectHistories(turn, cib, body);
   for (const { state, id } of histories) deleteHistory(turn, { state, id }, body);
+  for (const xpath of selectFencedFailures(cib, body)) deleteFromCib(turn, xpath);
   const affected = histories.map(({ state, id }) =>
     element('resource', { id, node: attribute(state, 'uname') }),
   );
@@ -188,8 +192,27 @@ interface ResourceHistory {
   readonly id: string;
 }
 
+function createSelection(cib: XmlElement, { resource }: Refresh): (id: string) => boolean {
+  if (resource === undefined) return () => true;
+  const resources = primitivesOf(cib, resource);
+  return id => resources.has(stripInstanceNumber(id)) || resources.has(formatBundleKey(findBundleId(id)));
+}
+
+/** The XPath of each failure that `self-heal` has kept beyond a fencing. */
+function selectFencedFailures(cib: XmlElement, body: Refresh): readonly string[] {
+  const isSelected = createSelection(cib, body);
+  return readHealingNotes(cib)
+    .fenced.filter(
+      ({ resource, node, operation }) =>
+        isSelected(resource) &&
+        (body.node ?? node) === node &&
+        (body.failedOperation ?? operation) === operation,
+    )
+    .map(xpathOfFencedFailure);
+}
+
 function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly ResourceHistory[] {
-  const resources = body.resource === undefined ? undefined : primitivesOf(cib, body.resource);
+  const isSelected = createSelection(cib, body);
   const histories: ResourceHistory[] = [];
   for (const state of childrenNamed(sectionOf(cib, 'status') ?? element('status'), 'node_state')) {
     const uname = attribute(state, 'uname');
@@ -197,12 +220,7 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
     if ((!isServed && isExpectedUp(state)) || (body.node ?? uname) !== uname) continue;
     for (const resource of listHistories(state)) {
       const id = attribute(resource, 'id') ?? '';
-      if (
-        resources !== undefined &&
-        !resources.has(stripInstanceNumber(id)) &&
-        !resources.has(formatBundleKey(findBundleId(id)))
-      )
-        continue;
+      if (!isSelected(id)) continue;
       if (body.failuresOnly === true && !hasMatchingFailure(resource, body) && !hasFailCount(state, id, body))
         continue;
       // A node that was stopped in maintenance mode cannot probe, and its service may continue.

@@ -8,6 +8,7 @@ import type { ClusterEvent, Decision } from '../../events/event.ts';
 import { isPending, readOperationRecords } from '../../operation-history/operation-record.ts';
 import type { ActiveTransition } from '../../transition/active-transition.ts';
 import { createProvisionalTest, hasProbes, isConfirmed, listRunningChanges } from './provisional.ts';
+import { omitAttempts } from './retries.ts';
 import { findHistory, listNodeStates } from './services.ts';
 import { reportEnd } from './settling.ts';
 import {
@@ -85,7 +86,8 @@ function reportDecisions(
   active: ActiveTransition | undefined,
 ): void {
   const { decided, recordedTransition } = turn.state;
-  const { graph, decisions: planned = [] } = result;
+  const { graph } = result;
+  const planned = omitAttempts(turn.state.cib, result.decisions ?? []);
   const isProvisional = createProvisionalTest(graph, active, { awaitsProbes });
   const all = planned.map(decision => ({
     ...decision,

@@ -8,6 +8,7 @@ import { formatList } from '../../base/text.ts';
 import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { readAlerts } from '../../cib/alerts.ts';
+import { findNotesElement, RETRIES } from '../../cib/healing-notes.ts';
 import { type ClusterEvent, type EventOfKind, listSubjects } from '../../events/event.ts';
 import { listRecordedIncidents, type RecordedIncident } from '../../events/incidents.ts';
 import { describeIncident, formatIncident } from '../../events/story.ts';
@@ -16,6 +17,7 @@ import { formatTimestamp } from '../../model/iso8601.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { createAlerts } from '../alerts.ts';
 import { hostNow, ruleTime } from '../host-clock.ts';
+import { listOpenOutages } from './retries.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
 import { isDeleted } from './settling.ts';
 import {
@@ -40,7 +42,9 @@ const MAX_STORY_LENGTH = 20_000;
 /** Ends each step. `before` is the state at its begin. */
 export function watchIncidents(turn: Turn, before: State): void {
   const { cib, record, incidents } = turn.state;
-  if (cib === undefined || (record === before.record && before.cib !== undefined)) return;
+  const isUnchanged =
+    record === before.record && findNotesElement(cib, RETRIES) === findNotesElement(before.cib, RETRIES);
+  if (cib === undefined || (isUnchanged && before.cib !== undefined)) return;
   if (!readAlerts(cib, ruleTime(turn.env)).some(({ kinds }) => kinds.has('incident'))) {
     if (incidents !== undefined) updateState(turn, { incidents: undefined });
     return;
@@ -145,7 +149,9 @@ function findPresentLosses(
   const { services, nodes, weaknesses } = findLosses(incident, events);
   const offline = listNodeStates(cib).filter(state => !isOnline(state));
   return {
-    services: services.filter(id => !isDeleted(cib, id)),
+    services: [
+      ...new Set([...services.filter(id => !isDeleted(cib, id)), ...listOpenOutages(cib, incident.events)]),
+    ],
     weaknesses,
     nodes: offline.map(nameOf).filter(name => nodes.includes(name)),
   };

@@ -2,6 +2,7 @@
 
 import { type Instant, instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
+import { findAttempt } from '../../cib/healing-notes.ts';
 import { findNodeState } from '../../cib/node-state.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { formatVersion } from '../../cib/version.ts';
@@ -274,6 +275,8 @@ function observeAttributes(
       ? [...after.keys()].some(other => other.split('#')[0] === name)
       : fullName === 'shutdown' && (value ?? '0') === '0';
     if (value === before.get(fullName) || isSkipped) continue;
+    const resource = /^(?:fail-count|master)-(.*)/.exec(name)?.[1];
+    if (resource !== undefined && findAttempt(cib, { resource, node }) !== undefined) continue;
     observeFact(turn, `${node} ${name} ${identifyCib(cib)}`, {
       ...({ kind: 'attribute', node, name } as const),
       ...(value !== undefined && { value: toPrintableLine(value) }),

@@ -10,6 +10,7 @@
 
 import { earliest, type Instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
+import { RETRIES } from '../../cib/healing-notes.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { formatVersion } from '../../cib/version.ts';
 import type { ClientIdentity } from '../../messages/client.ts';
@@ -40,6 +41,7 @@ import {
 } from './nodes.ts';
 import { answerRequest, observeRequest } from './requests.ts';
 import { observeResults } from './results.ts';
+import { observeRetries } from './retries.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
 import {
   INITIAL_STATE,
@@ -212,6 +214,7 @@ function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void 
   for (const [old, current] of listChangedChildren(sectionOf(before, 'status'), sectionOf(after, 'status'))) {
     if ((current ?? old)?.name === 'tickets') observeTickets(turn, before, after);
     if ((current ?? old)?.name === 'procedure') requestWeaknessCheck(turn);
+    if (current?.name === RETRIES) observeRetries(turn, before, after);
     if (current?.name !== 'node_state') continue;
     observeResults(turn, after, old, current);
     observeNodeState(turn, after, old, current);

@@ -2,6 +2,7 @@
 
 import { type Instant, instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
+import { describeResult } from '../../events/sentences.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { findHistoryElement } from '../../operation-history/node-history.ts';
 import {
@@ -16,6 +17,7 @@ import { idOf, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { RELEASE_TIME_MS } from './nodes.ts';
+import { markAttempt } from './retries.ts';
 import {
   findProbedRole,
   isCloned,
@@ -99,13 +101,17 @@ function observeResult(turn: Turn, result: Result): void {
     ...(exitReason && outcome === 'failed' ? { exitReason: toPrintableLine(exitReason) } : {}),
     ...(isService(history) && judgeService(result, time)),
   };
-  observeFact(turn, `${node} ${subject.resource} ${identify(record)}`, fact, time);
+  const marked = markAttempt(turn, result.cib, fact);
+  if (marked !== undefined)
+    observeFact(turn, `${node} ${subject.resource} ${identify(record)}`, marked, time);
+  else if (outcome === 'failed')
+    turn.effects.push({ kind: 'log', level: 'notice', text: describeResult(fact) });
   const { outputs } = turn.state;
   const output =
     outcome === 'failed' && outputs.find(({ transitionKey }) => transitionKey === record.transitionKey);
   if (!output) return;
   updateState(turn, { outputs: outputs.filter(other => other !== output) });
-  reportFact(turn, { kind: 'output', ...subject, lines: output.lines });
+  if (marked === fact) reportFact(turn, { kind: 'output', ...subject, lines: output.lines });
 }
 
 /**

@@ -16,7 +16,7 @@ import { listKnownEvents, reportFact, type Turn } from './state.ts';
 export function reportEnd(turn: Turn, { hasLateEvents } = { hasLateEvents: false }): void {
   const { membership, cib } = turn.state;
   const events = listKnownEvents(turn);
-  const last = events.findLast(event => event.kind !== 'input' && !isAside(event));
+  const last = events.findLast(event => event.kind !== 'input' && !isAside(event) && !('attempt' in event));
   const isRecorded = last === undefined || (last.kind === 'settled' && last.author === turn.env.node.name);
   if (isRecorded && !hasLateEvents) return;
   const hasQuorum = membership?.quorate === true;

@@ -66,6 +66,13 @@ export const PRIMITIVE_OPTIONS = [
     help: '0: never.',
   },
   {
+    name: 'self-heal',
+    type: 'boolean',
+    default: 'false',
+    summary: 'Whether the cluster tries again to start a resource that its failures keep down',
+    help: 'The pauses double from 10 s to 5 min, and no attempt interrupts a running service. Failures are cleared after an hour of good running. A resource that gets two nodes fenced in a row is not started again.',
+  },
+  {
     name: 'multiple-active',
     type: 'choice',
     values: ['block', 'stop_only', 'stop_start', 'stop_unexpected'],

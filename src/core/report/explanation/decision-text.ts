@@ -12,6 +12,8 @@ export function formatDecision(decision: Decision): string {
   if (decision.isBlocked)
     return `${resource} is blocked and may still be running on ${active}; the cluster neither stops nor starts it`;
   if (decision.cannotStop) return `${presentText(decision)} and must stop there, but cannot`;
+  if (decision.isRetried && activeNodes.length === 0)
+    return `${presentText(decision)} and waits for its next attempt`;
   if (requestedNode !== plannedNode) {
     return plannedNode === undefined
       ? `${resource} will not run on ${requestedNode} or any other node${decision.isInMinority ? ' of this partition' : ''}`

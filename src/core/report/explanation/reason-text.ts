@@ -10,6 +10,7 @@ import type {
   ReasonKind,
 } from '../../scheduler/explain/reason.ts';
 import { formatOutcome } from '../status/operation-text.ts';
+import { formatFencedFailure, formatOutlook } from '../status/retries.ts';
 import { formatAction, formatOrder } from './action-text.ts';
 
 /** A reason as a sentence without its full stop: `node2 is in standby`. */
@@ -79,6 +80,8 @@ const SCORE_PARTS = {
     operation === undefined
       ? `the operation history of ${resource} excludes ${node}`
       : `${operation} of ${resource} on ${node} ${formatOutcome({ exitStatus, executionStatus, exitReason })}`,
+  'self-heal': ({ retry, zoneOffset }) => `${retry.id} ${formatOutlook(retry, zoneOffset)}`,
+  'fenced-failure': ({ failure }) => formatFencedFailure(failure),
   'not-opted-in': ({ resource, node }) =>
     `no location constraint allows ${resource} on ${node} (symmetric-cluster=false)`,
   'exclusive-discovery': ({ constraint, resource }) =>

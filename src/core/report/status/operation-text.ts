@@ -1,6 +1,6 @@
 import { type Instant, instant } from '../../base/time.ts';
 import type { TimeZone } from '../../model/calendar.ts';
-import { formatTimestamp, formatZonedTime } from '../../model/iso8601.ts';
+import { formatDate, formatTimestamp, formatZonedTime } from '../../model/iso8601.ts';
 import { EXECUTION } from '../../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../../model/operation-status-text.ts';
 import type { OperationRecord } from '../../operation-history/operation-record.ts';
@@ -30,3 +30,6 @@ export const formatTime = (time: Instant, timeZone: TimeZone): string =>
 /** A local time with its zone, `2006-01-01 00:30:00 +01:00`. */
 export const formatDateTime = (time: Instant, timeZone: TimeZone): string =>
   formatZonedTime({ time, zoneOffset: timeZone(time) });
+
+export const formatIsoTime = (time: Instant | undefined): string | null =>
+  time === undefined ? null : formatDate(time).replace(' ', 'T');

@@ -1,4 +1,5 @@
-import { getConnectionState, hasShutDown } from '../../status/connection-state.ts';
+import { getConnectionState, hasShutDown, isKnownToBeEmpty } from '../../status/connection-state.ts';
+import { healsItself } from '../../status/fenced-failures.ts';
 import type { Action } from '../model/action.ts';
 import { is, isRecurring } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -19,6 +20,8 @@ function getOutlook(node: Node, connection: Resource): Outlook {
     if (host?.unclean === true) return 'failed';
     // After a clean shutdown nothing runs on the node, and failed starts of its connection do not change that.
     if (!connection.flags.failed || hasShutDown(node.status)) return 'stopped';
+    // Nothing has run there since. A reboot after each failed attempt could keep a slow host from ever returning.
+    if (healsItself(connection.status) && isKnownToBeEmpty(node.status)) return 'stopped';
     const isWaitingToReconnect =
       connection.nextRole === 'Stopped' &&
       connection.status.reconnectInterval > 0 &&

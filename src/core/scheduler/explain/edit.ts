@@ -1,3 +1,5 @@
+import type { Place } from '../../cib/healing-notes.ts';
+import { readHealingNotes, withFencedFailures } from '../../cib/healing-notes.ts';
 import { createMoveConstraint } from '../../cib/move-constraint.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { OCF } from '../../model/operation-status.ts';
@@ -193,7 +195,7 @@ function editNode(
     case 'start-remote':
     case 'stop-by-hand':
     case 'clear-history':
-      return editNodeElements(cib, edit.node, {
+      return editNodeElements(dropFencedFailures(cib, edit), edit.node, {
         keepsAttribute: name => !isFailureOf(name, edit.resource),
         history: history => clearHistory(history, edit),
       });
@@ -216,8 +218,20 @@ function clearHistory(
 ): XmlElement | undefined {
   if (!isHistoryOf(history, resource)) return history;
   if (kind === 'clear-history' || kind === 'stop-by-hand') return undefined;
-  return rewrite(history, operation => (hasFailed(operation) ? undefined : 'skip'));
+  return dropFailedRecords(history);
 }
+
+export const dropFailedRecords = (history: XmlElement): XmlElement =>
+  rewrite(history, operation => (hasFailed(operation) ? undefined : 'skip'));
+
+const dropFencedFailures = (cib: XmlElement, { resource, node }: Place): XmlElement =>
+  withFencedFailures(
+    cib,
+    readHealingNotes(cib).fenced.filter(
+      failure =>
+        failure.node !== node || stripInstanceNumber(failure.resource) !== stripInstanceNumber(resource),
+    ),
+  );
 
 /** Whether the exit status of an `lrm_rsc_op` is a failure. A probe that reports the resource's state has not failed. */
 function hasFailed(element: XmlElement): boolean {

@@ -6,6 +6,7 @@ import { findCurrentNode } from '../model/tree.ts';
 import type { Schedule } from '../schedule.ts';
 import { explainDemand } from './demand.ts';
 import type { Edit } from './edit.ts';
+import { retryReasons } from './failure-reasons.ts';
 import { startInquiry } from './inquiry.ts';
 import { nodeStateReasons } from './node-reasons.ts';
 import { explainImpossible, explainObstacles, explainStopped } from './obstacles.ts';
@@ -43,6 +44,8 @@ export type Decision =
       readonly requestedNode?: string;
       /** The resource may be active on this node, and starts elsewhere only after its fencing. */
       readonly uncleanNode?: string;
+      /** `self-heal` will make a further attempt. */
+      readonly isRetried?: true;
     });
 
 /** The answer for one primitive, or for one action. */
@@ -153,12 +156,15 @@ function describeResource(resource: Resource) {
   // An unmanaged resource stays where it is, but nothing runs on an unclean node for certain.
   const planned = plannedNode === uncleanNode ? undefined : plannedNode;
   const progress = getProgress(resource);
+  const retries = planned === undefined || progress.isBlocked ? retryReasons(resource) : [];
+  const isRetried = retries.some(reason => reason.kind === 'self-heal' && reason.retry.hold === undefined);
   const decision = {
     kind: 'resource',
     resource: id,
     activeNodes: getNames(activeOn),
     plannedNode: planned?.name,
     ...(uncleanNode === undefined ? {} : { uncleanNode: uncleanNode.name }),
+    ...(isRetried && { isRetried }),
     ...progress,
   } as const;
   const addReasons = (placement: readonly Reason[]): readonly Reason[] =>
@@ -167,6 +173,7 @@ function describeResource(resource: Resource) {
       ...explainProgress(resource, progress),
       // No score decides on the node of a blocked resource.
       ...(progress.isBlocked ? [] : placement),
+      ...retries,
     ]);
   return { decision, planned, addReasons };
 }

@@ -1,5 +1,7 @@
+import { readHealingNotes } from '../../cib/healing-notes.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
 import { isMigration, isProbe } from '../../operation-history/operation-record.ts';
+import { getServiceId, isBraked, listFencedFailures } from '../../status/fenced-failures.ts';
 import { getFailCount } from '../../status/history/fail-counts.ts';
 import type { Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
@@ -46,7 +48,7 @@ export function thresholdReasons(resource: Resource, node: Node): readonly Reaso
 /** Why the history of a resource gives a node this score. */
 export function historyReasons(resource: Resource, node: Node, part: ScorePart): readonly Reason[] {
   if (part.score > 0) return [{ kind: 'active-unmanaged', ...part }];
-  const failed = failedOperationReasons(resource, node);
+  const failed = [...failedOperationReasons(resource, node), ...brakeReasons(resource, node)];
   if (failed.length > 0) return failed;
   if (resource.flags.removed) return [removedReason(resource)];
   const failedElsewhere = node.cluster.nodes.flatMap(other => failedOperationReasons(resource, other));
@@ -62,6 +64,26 @@ export function historyReasons(resource: Resource, node: Node, part: ScorePart):
     ];
   }
   return [{ kind: 'failed-operation', ...part }];
+}
+
+function brakeReasons({ cluster, status }: Resource, { name }: Node): readonly Reason[] {
+  const failures = listFencedFailures(cluster.status, status);
+  return (isBraked(failures, name) ? failures : []).map(failure => {
+    const place = { resource: failure.resource, node: failure.node };
+    return { kind: 'fenced-failure', ...place, failure, undo: [{ kind: 'clear-failures', ...place }] };
+  });
+}
+
+/** What `self-heal` does about a resource that has no node. */
+export function retryReasons({ cluster: { status }, status: resource }: Resource): readonly Reason[] {
+  return readHealingNotes(status.cib)
+    .retries.filter(({ id, state }) => id === getServiceId(resource) && state !== 'recovered')
+    .map(retry => ({
+      kind: 'self-heal',
+      resource: retry.id,
+      retry,
+      zoneOffset: status.timeZone(status.now),
+    }));
 }
 
 /** Operations of a resource that failed on a node. */

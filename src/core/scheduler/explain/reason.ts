@@ -1,3 +1,4 @@
+import type { FencedFailure, Retry } from '../../cib/healing-notes.ts';
 import type { Role } from '../../model/role.ts';
 import type { SingleOrderOrigin } from '../model/origins.ts';
 import type { Edit } from './edit.ts';
@@ -121,6 +122,8 @@ export interface Facts {
     readonly exitReason?: string | undefined;
     readonly score?: number | undefined;
   };
+  'self-heal': OfResource & { readonly retry: Retry; readonly zoneOffset: number };
+  'fenced-failure': OfResourceOnNode & { readonly failure: FencedFailure };
   'not-opted-in': OfResourceOnNode;
   'exclusive-discovery': ScorePart & { readonly constraint: string };
   'shutdown-lock': ScorePart & { readonly lockedTo?: string | undefined };

@@ -84,10 +84,10 @@ function applyResourceHistory(
     // A shortcut with the same result as `applyRecords`.
     resource.role = 'Stopped';
     resource.nextRole = 'Unknown';
-    applyState(draft, place, 'ignore');
+    applyState(draft, place, 'ignore', { isKnown: !history.needsProbe });
   } else {
     const onFail = applyRecords(draft, place, history);
-    applyState(draft, place, onFail, { isKnown: attribute(xml, 'needs-probe') !== 'true' });
+    applyState(draft, place, onFail, { isKnown: !history.needsProbe });
   }
   const { targetRole } = resource.configuration;
   if (targetRole !== undefined) {

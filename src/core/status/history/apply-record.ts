@@ -14,6 +14,7 @@ import {
   mayBeActive,
   type OperationRecord,
 } from '../../operation-history/operation-record.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../cluster-status.ts';
 import { addNodeScore, banAllNodes } from '../configuration/allowed-nodes.ts';
 import { readParameters } from '../configuration/attribute-sets.ts';
 import { findConnectedNode, getConnectionState, mayRunServices } from '../connection-state.ts';
@@ -27,6 +28,7 @@ import {
   type ResourceDraft,
   type ResourceOnNode,
 } from '../draft.ts';
+import { mayFenceFor } from '../fenced-failures.ts';
 import { addStop, markFailed } from '../fencing.ts';
 import {
   findOperation,
@@ -151,20 +153,27 @@ function failurePolicy({ draft, resource, node, record }: EvaluatedResult): {
   readonly onFail: OnFail;
   readonly role: Role;
 } {
-  const { interval } = record;
+  const configured = findOnFail(draft, resource, node, record);
+  const withoutFencing = record.operation === 'stop' ? 'block' : 'restart';
+  const onFail =
+    configured === 'fence' && !mayFenceFor(draft, resource, node, record) ? withoutFencing : configured;
+  return { onFail, role: getRoleAfterFailure(resource, record.operation, onFail) };
+}
+
+export function findOnFail(
+  status: ClusterStatus,
+  resource: ResourceStatus,
+  node: NodeStatus,
+  record: OperationRecord,
+): OnFail {
+  const { interval, operation = '' } = record;
   // No agent has failed, so the reaction is that to the probe after any other interrupted action.
-  const name = isLostMigration(record) ? 'monitor' : record.operation;
+  const name = isLostMigration(record) ? 'monitor' : operation;
   const config = findOperation(resource, name, interval, { includeDisabled: true })?.xml;
-  const parameters = () => readParameters(draft, resource, node);
-  const meta = readOperationMeta(draft, resource, { name, interval, config, parameters });
-  const isRemoteNode = draft.nodeByName.get(resource.id)?.kind === 'remote';
-  const onFail = resolveOnFail(
-    draft,
-    resource,
-    { name, interval },
-    { text: meta.get('on-fail'), isRemoteNode },
-  );
-  return { onFail, role: getRoleAfterFailure(resource, name, onFail) };
+  const parameters = () => readParameters(status, resource, node);
+  const meta = readOperationMeta(status, resource, { name, interval, config, parameters });
+  const isRemoteNode = status.nodeByName.get(resource.id)?.kind === 'remote';
+  return resolveOnFail(status, resource, { name, interval }, { text: meta.get('on-fail'), isRemoteNode });
 }
 
 function applyFailure(result: EvaluatedResult, onFail: OnFail, role: Role): void {

@@ -1,5 +1,6 @@
 /** Finds the changes of the CIB that matter to the DC. Compares by reference, so unchanged parts cost nothing. */
 
+import { FENCED_FAILURES, RETRIES, readHealingNotes } from '../../../cib/healing-notes.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { isLastFailure, OperationRecord } from '../../../operation-history/operation-record.ts';
@@ -9,6 +10,7 @@ import { attribute, child, idOf, type XmlElement } from '../../../xml/element.ts
 export type CibChange =
   | { readonly kind: 'configuration' }
   | { readonly kind: 'tickets' }
+  | { readonly kind: 'healing'; readonly hasReleasedBrake: boolean }
   | { readonly kind: 'attributes'; readonly node: string }
   /** A new or changed `lrm_rsc_op`. */
   | { readonly kind: 'result'; readonly node: string; readonly record: OperationRecord }
@@ -25,6 +27,11 @@ export function findCibChanges(before: XmlElement | undefined, after: XmlElement
   const [oldStatus, newStatus] = [childOf(before, 'status'), child(after, 'status')];
   if (newStatus === undefined) return changes;
   if (childOf(oldStatus, 'tickets') !== child(newStatus, 'tickets')) changes.push({ kind: 'tickets' });
+  if ([RETRIES, FENCED_FAILURES].some(name => childOf(oldStatus, name) !== child(newStatus, name)))
+    changes.push({
+      kind: 'healing',
+      hasReleasedBrake: readHealingNotes(after).fenced.length < readHealingNotes(before).fenced.length,
+    });
   for (const [oldState, newState] of changedChildren(oldStatus, newStatus, 'node_state')) {
     const state = newState ?? oldState;
     const node = state && attribute(state, 'uname');

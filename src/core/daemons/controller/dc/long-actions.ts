@@ -1,6 +1,8 @@
 /** When the scheduler runs although the transition has not ended: see `carried-actions.ts` for the next transition. */
+
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
+import { findAttempt } from '../../../cib/healing-notes.ts';
 import {
   type ActiveTransition,
   getActionPhase,
@@ -23,7 +25,12 @@ const MAX_RUNNING_AT_FOLLOW_UP = 20;
 export function recordDispatch(turn: Turn, actions: readonly GraphAction[]): void {
   const { now } = turn.env;
   const recent = turn.state.dcState?.recentDispatches.filter(({ longAt }) => longAt > now) ?? [];
-  const dispatch = { ids: actions.map(({ id }) => id), longAt: addDuration(now, LONG_ACTION) };
+  // No recovery waits for the result of a retry.
+  const awaited = actions.filter(
+    ({ resource, node }) =>
+      !(resource && node && findAttempt(turn.state.cib, { resource: resource.id, node: node.name })),
+  );
+  const dispatch = { ids: awaited.map(({ id }) => id), longAt: addDuration(now, LONG_ACTION) };
   updateDcState(turn, { recentDispatches: [...recent, dispatch] });
 }
 

@@ -35,6 +35,7 @@ import { findOrderedAction, findRunningAction, isOpen } from './carried-actions.
 import type { CibChange } from './cib-changes.ts';
 import type { DcState } from './dc-state.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
+import { handleChangedNotes } from './healing.ts';
 import { dependsOn, nodeOf } from './queues.ts';
 import { abortTransition, requestTransition } from './transition-requests.ts';
 
@@ -46,6 +47,9 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
         break;
       case 'tickets':
         requestTransition(turn, 'a ticket changed');
+        break;
+      case 'healing':
+        handleChangedNotes(turn, change);
         break;
       case 'attributes':
         confirmFailCount(turn, change.node);

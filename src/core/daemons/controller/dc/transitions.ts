@@ -51,6 +51,7 @@ import { dispatchActions } from './dispatch.ts';
 import { dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
 import { listFencingRetries, retryDueFencings } from './fencing-retries.ts';
+import { markOutdatedPeers, takeHealingStep } from './healing.ts';
 import { adoptActionsOfAbsentNodes, continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
 import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
@@ -247,7 +248,10 @@ function runScheduler(turn: Turn): void {
   turn.effects.push({
     kind: 'compute-transition',
     effect: nextEffect,
-    cib: addFencedInstances(addQuorumLoss(turn.state, getCib(turn)), dcState.fencedInstances),
+    cib: addFencedInstances(
+      addQuorumLoss(turn.state, markOutdatedPeers(turn, getCib(turn))),
+      dcState.fencedInstances,
+    ),
     now: hostNow(turn.env),
     transition,
   });
@@ -262,7 +266,7 @@ function addQuorumLoss({ view, hasHadQuorum }: ControllerState, cib: XmlElement)
   return withAttribute(cib, 'no-quorum-panic', '1');
 }
 
-export function startTransition(turn: Turn, effect: number, { graph }: ComputedTransition): void {
+export function startTransition(turn: Turn, effect: number, { graph, healing }: ComputedTransition): void {
   const { dcState } = turn.state;
   if (dcState?.computing === undefined || dcState.computing.effect !== effect) return;
   const { transition, inFlightIds = [] } = dcState.computing;
@@ -285,6 +289,7 @@ export function startTransition(turn: Turn, effect: number, { graph }: ComputedT
   const planned = [...listActions(graph.synapses), ...activeTransition.index.actions];
   completeRestarts(turn, planned);
   keepPlannedInstances(turn, planned);
+  if (healing !== undefined) takeHealingStep(turn, healing);
 }
 
 function beginAlone(graph: TransitionGraph): Continuation {

@@ -2,6 +2,7 @@
 
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, seconds } from '../../../base/time.ts';
+import { findAttempt, findNotesElement, RETRIES } from '../../../cib/healing-notes.ts';
 import { computeLoadLevel, getNodeLimit, type LoadLevel, UNKNOWN_LOAD } from '../../../cluster/load.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { parseTransitionKey } from '../../../operation-history/transition-key.ts';
@@ -36,12 +37,27 @@ export function reportLoad(turn: Turn): void {
 }
 
 /** How many further operations this node may start now, beginning with this order. Those on its remote nodes count. */
-export function countFreeSlots({ local, servedNodes }: ControllerState, order: ResourceOrder): number {
-  let running = listTransitions(local.running);
+export function countFreeSlots(state: ControllerState, order: ResourceOrder): number {
+  const { local, servedNodes } = state;
+  let running = listTransitions(isRetry(state, order) ? local.running : omitRetries(state, order.node.name));
   for (const node of servedNodes.values()) running = running.concat(listTransitions(node.local.running));
   const transition = nameTransitionOf(order);
   const carried = running.filter(name => name !== transition);
   return getNodeLimit(local.lastLoadCheck ?? UNKNOWN_LOAD, carried.length) - running.length;
+}
+
+export const isRetry = ({ cib }: ControllerState, { resource, node }: ResourceOrder): boolean =>
+  findAttempt(cib, { resource: resource.id, node: node.name }) !== undefined;
+
+/** A retry often hangs until its timeout. It takes no slot from other work. */
+function omitRetries(
+  { cib, local: { running } }: ControllerState,
+  node: string,
+): ControllerState['local']['running'] {
+  if (findNotesElement(cib, RETRIES) === undefined) return running;
+  return new Map(
+    [...running].filter(([, { resource }]) => findAttempt(cib, { resource, node }) === undefined),
+  );
 }
 
 /** One entry for each action that takes a slot. Each step counts them for each of up to 250 waiting orders. */

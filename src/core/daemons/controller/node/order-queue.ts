@@ -16,7 +16,7 @@ import type { ControllerState, OrderQueue } from '../state.ts';
 import { areSameInputs, send, type Turn, updateLocal } from '../turn.ts';
 import { endBurst, findBurstDuration, shortenBurst } from './burst.ts';
 import { sendWaitingWrites } from './history-writes.ts';
-import { countFreeSlots } from './load.ts';
+import { countFreeSlots, isRetry } from './load.ts';
 import { isWrittenAhead } from './orders.ts';
 import { createWaitingOrder, startWaitingOrders } from './waiting-orders.ts';
 import { withdrawRecord } from './write-ahead.ts';
@@ -35,7 +35,10 @@ export function addQueuedOrders(turn: Turn, added: readonly QueuedOrder[]): void
   if (added.length === 0) return;
   const { now } = turn.env;
   const { orders, period, activeAt } = turn.state.local.orderQueue;
-  updateQueue(turn, { orders: [...orders, ...added].sort((left, right) => left.rank - right.rank) });
+  const ranked = added.map(queued =>
+    isRetry(turn.state, queued.order) ? { ...queued, rank: Number.MAX_SAFE_INTEGER } : queued,
+  );
+  updateQueue(turn, { orders: [...orders, ...ranked].sort((left, right) => left.rank - right.rank) });
   if (period !== undefined) return;
   const returnAt = addDuration(now, MAX_QUEUE_TIME);
   updateQueue(turn, { period: { conditions: readConditions(turn.state), returnAt } });
@@ -92,8 +95,12 @@ const isActivation = (queued: QueuedOrder | undefined): boolean =>
 function takeOrders(turn: Turn): boolean {
   const { orderQueue, waitingOrders } = turn.state.local;
   const { orders } = orderQueue;
-  const free =
-    orders[0] === undefined ? 0 : countFreeSlots(turn.state, orders[0].order) - waitingOrders.length;
+  const next = orders[0]?.order;
+  if (next === undefined) return false;
+  const ahead = isRetry(turn.state, next)
+    ? waitingOrders
+    : waitingOrders.filter(({ order }) => !isRetry(turn.state, order));
+  const free = countFreeSlots(turn.state, next) - ahead.length;
   if (free <= 0) return false;
   let count = Math.min(free, orders.length);
   const limit = Math.min(orders.length, count + countRecordedAhead(turn));

@@ -15,8 +15,10 @@ import {
   isLastFailure,
   isMigration,
   isPending,
+  isProbe,
   isRecurring,
   mayBeActive,
+  type OperationRecord,
 } from '../../../operation-history/operation-record.ts';
 import { hostNow } from '../../host-clock.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
@@ -253,9 +255,14 @@ export function recordPending(turn: Turn, action: ExecutorAction): void {
   writeResourceHistory(turn, action.resource, []);
 }
 
+const isInactiveAfterFailure = (records: readonly OperationRecord[]): boolean =>
+  records.some(isLastFailure) && !mayBeActive(records.filter(record => !isLastFailure(record)));
+
 export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   // Until the result of its probe, the resource must count as running.
   if (action.operation === 'monitor' && turn.state.local.history?.get(action.resource)?.needsProbe) return;
+  // The record would replace that of the stop, and the failed resource would count as active.
+  if (isProbe(action) && isInactiveAfterFailure(listRecords(turn.state, action.resource))) return;
   if (isActivation(action)) shareParameters(turn, action.resource, action.parameters);
   const reloadRules = reloadRulesOf(turn, action.agent);
   const records = createRecords({

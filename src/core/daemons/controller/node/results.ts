@@ -2,6 +2,7 @@
 
 import { withoutEntry } from '../../../base/map-edits.ts';
 import { durationBetween, type Instant, instant } from '../../../base/time.ts';
+import { findAttempt } from '../../../cib/healing-notes.ts';
 import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../../messages/executor.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
@@ -13,7 +14,12 @@ import {
   replacesLastRecord,
 } from '../../../operation-history/format-record.ts';
 import { needsStop, setNeedsStop } from '../../../operation-history/migration.ts';
-import { isFailure, isProbe, type OperationRecord } from '../../../operation-history/operation-record.ts';
+import {
+  isFailure,
+  isLastFailure,
+  isProbe,
+  type OperationRecord,
+} from '../../../operation-history/operation-record.ts';
 import { changeTimeAfterPeers } from '../migration/protocol.ts';
 import { shareParameters } from '../remote/service-parameters.ts';
 import { acknowledgeOrder, executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
@@ -27,7 +33,7 @@ import { findShutdownTime } from './shutdown.ts';
 
 export function handleResult(turn: Turn, result: ExecutorResult): void {
   const { action, status } = result;
-  sendAlerts(turn, { kind: 'resource', node: turn.env.node.name, result });
+  if (!isRepetition(turn, result)) sendAlerts(turn, { kind: 'resource', node: turn.env.node.name, result });
   const running = new Map(turn.state.local.running);
   if (running.delete(action.call)) updateLocal(turn, { running });
   if (status === EXECUTION.cancelled) {
@@ -44,6 +50,17 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
     acknowledgeResults(turn, [result.result]);
     acknowledgeOrder(turn, action.userData ?? '', { kind: 'lost', reason: 'the connection has failed' });
   } else recordResult(turn, result);
+}
+
+/** The first failure has had its alert. Of a retry, only a success and a failed stop are news. */
+function isRepetition({ state, env }: Turn, result: ExecutorResult): boolean {
+  const { resource, operation, interval } = result.action;
+  if (interval > 0 || findAttempt(state.cib, { resource, node: env.node.name }) === undefined) return false;
+  if (operation !== 'stop') return operation === 'notify' || !isSuccess(result);
+  return (
+    isSuccess(result) &&
+    listRecords(state, resource).some(record => isLastFailure(record) && record.interval === 0)
+  );
 }
 
 /**

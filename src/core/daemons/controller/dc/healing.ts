@@ -1,0 +1,63 @@
+/**
+ * The DC carries out the steps of `self-heal`, which `core/healing` computes with each transition. Invariants:
+ *
+ * 1. A step is taken only on the notes from which it was computed.
+ * 2. The CIB has the new notes before an action of the transition starts, also a fencing, and before the scheduler runs again.
+ */
+
+import { formatList } from '../../../base/text.ts';
+import {
+  findNotesElement,
+  formatHealingNotes,
+  type HealingStep,
+  OUTDATED_PEERS,
+} from '../../../cib/healing-notes.ts';
+import { peerCan } from '../../../cluster/protocol.ts';
+import { nodeName, resourceId } from '../../../model/names.ts';
+import { isEqualTree } from '../../../xml/edit.ts';
+import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
+import { sendHistoryRequest } from '../remote/routing.ts';
+import { deleteClusterState, getDcState, log, type Turn, updateDcState, writeClusterState } from '../turn.ts';
+import { clearFailCounts } from './fail-counts.ts';
+import { requestTransition } from './transition-requests.ts';
+
+export function markOutdatedPeers({ state, env }: Turn, cib: XmlElement): XmlElement {
+  const outdated = [...state.view.peers].filter(peer => !peerCan(env, peer, 'heals'));
+  return outdated.length === 0 ? cib : withAttribute(cib, OUTDATED_PEERS, formatList(outdated));
+}
+
+export function takeHealingStep(turn: Turn, { notes, clearings }: HealingStep): void {
+  for (const input of formatHealingNotes(notes)) {
+    const present = findNotesElement(turn.state.cib, input.name);
+    const xpath = `/cib/status/${input.name}`;
+    if (input.children.length === 0) {
+      if (present !== undefined) deleteClusterState(turn, xpath);
+    } else if (present === undefined) {
+      writeClusterState(turn, {
+        operation: 'modify',
+        section: 'status',
+        input: element('status', {}, [input]),
+        allowCreate: true,
+      });
+    } else if (!isEqualTree(present, input)) writeClusterState(turn, { operation: 'replace', xpath, input });
+  }
+  for (const clearing of clearings) {
+    const [resource, node] = [resourceId(clearing.resource), nodeName(clearing.node)];
+    log(turn, 'info', `self-heal: clearing the failures of ${resource} on ${node}`);
+    sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource });
+    if (!clearing.keepsCount) clearFailCounts(turn, { resource, node });
+  }
+}
+
+/** The running transition continues. A change during a scheduler run is that of an administrator. */
+export function handleChangedNotes(
+  turn: Turn,
+  { hasReleasedBrake }: { readonly hasReleasedBrake: boolean },
+): void {
+  const { computing, activeTransition } = getDcState(turn);
+  // After `multiple-active=stop_only`, a further run would start the resource.
+  if (activeTransition?.graph.isFinal) return;
+  if (computing !== undefined || activeTransition === undefined || hasReleasedBrake)
+    requestTransition(turn, 'the notes of self-heal changed');
+  else updateDcState(turn, { recheckAt: turn.env.now });
+}

@@ -1,0 +1,100 @@
+/** Keeps the failures for which nodes are fenced. `status/fenced-failures.ts` has their effect. */
+
+import {
+  type FencedFailure,
+  type HealingNotes,
+  OUTDATED_PEERS,
+  readHealingNotes,
+} from '../cib/healing-notes.ts';
+import { findMonitorInterval } from '../health/recommendations.ts';
+import { isFailure, isPending, isProbe } from '../operation-history/operation-record.ts';
+import { isFailedProbe } from '../report/status/failed-probes.ts';
+import { getTopResource } from '../report/status/resource-properties.ts';
+import type { ClusterStatus, FailedOperation, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import {
+  digestDefinition,
+  getPlaceId,
+  healsItself,
+  isBraked,
+  listFencedFailures,
+  mayFenceFor,
+} from '../status/fenced-failures.ts';
+import { findOnFail } from '../status/history/apply-record.ts';
+import { listRecords } from '../status/history/doubts.ts';
+import { attribute } from '../xml/element.ts';
+import { isFault, isWorking, listRecordsAt } from './services.ts';
+
+export function followFencedFailures(status: ClusterStatus): readonly FencedFailure[] {
+  const fenced = readHealingNotes(status.cib).fenced.flatMap(failure => followFailure(status, failure) ?? []);
+  // A cleanup on such a peer would not release the brake.
+  if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return fenced;
+  for (const failed of status.failures) {
+    const failure = failed.node.unclean ? describeFencedFailure(status, failed) : undefined;
+    if (failure === undefined) continue;
+    const earlier = fenced.filter(({ resource }) => resource === failure.resource);
+    const isKnown = listRecordsAt(status, failure).some(record =>
+      earlier.some(({ result }) => result === record.transitionMagic),
+    );
+    if (!isKnown && !isBraked(earlier, failure.node)) fenced.push(failure);
+  }
+  return fenced;
+}
+
+export const listSparedFailures = (status: ClusterStatus): HealingNotes['spared'] =>
+  status.failures.flatMap(({ resource: id, node, record }) => {
+    const resource = status.resourceById.get(id);
+    if (
+      resource === undefined ||
+      mayFenceFor(status, resource, node, record) ||
+      findOnFail(status, resource, node, record) !== 'fence'
+    )
+      return [];
+    return { resource: getPlaceId(resource), node: node.name, result: record.transitionMagic };
+  });
+
+function describeFencedFailure(
+  status: ClusterStatus,
+  { resource: id, node, record }: FailedOperation,
+): FencedFailure | undefined {
+  const resource = status.resourceById.get(id);
+  if (resource === undefined || !healsItself(resource) || !isFault(record) || isFailedProbe(record))
+    return undefined;
+  if (findOnFail(status, resource, node, record) !== 'fence' || !mayFenceFor(status, resource, node, record))
+    return undefined;
+  const hasFailed = (operation: string): boolean =>
+    (record.operation === operation && !isProbe(record)) ||
+    [...node.attributes.keys()].some(name =>
+      name.startsWith(`fail-count-${getPlaceId(resource)}#${operation}_`),
+    );
+  // An instance of a clone that had started returns with its node, as in Pacemaker. Several can lose their storage at once.
+  const isStartedInstance = getTopResource(resource).kind === 'clone' && !hasFailed('start');
+  return {
+    ...{ resource: getPlaceId(resource), node: node.name, operation: record.operation ?? '' },
+    ...{ result: record.transitionMagic, time: status.now, definition: digestDefinition(resource) },
+    ...{ isCounted: !isStartedInstance, hasRunSince: isStartedInstance && hasFailed('monitor') },
+  };
+}
+
+/** A good start on its own node ends a failure, and so do a new definition and the removal of the node. */
+function followFailure(status: ClusterStatus, failure: FencedFailure): FencedFailure | undefined {
+  const instances = [...status.resourceById.values()].filter(
+    resource => getPlaceId(resource) === failure.resource,
+  );
+  if (
+    !status.nodeByName.has(failure.node) ||
+    !instances.some(resource => listFencedFailures(status, resource).includes(failure))
+  )
+    return undefined;
+  const goodNodes = instances
+    .filter(isWorking)
+    .flatMap(resource => resource.activeOn.filter(node => hasPassedMonitor(status, resource, node)));
+  if (goodNodes.some(({ name }) => name === failure.node)) return undefined;
+  return goodNodes.length > 0 && !failure.hasRunSince ? { ...failure, hasRunSince: true } : failure;
+}
+
+/** Many agents report a successful start of a service that ends at once. */
+const hasPassedMonitor = (status: ClusterStatus, resource: ResourceStatus, node: NodeStatus): boolean =>
+  findMonitorInterval(resource) === undefined ||
+  listRecords(status, resource, node).some(
+    record => record.interval > 0 && !isPending(record) && !isFailure(record),
+  );

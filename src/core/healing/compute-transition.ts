@@ -1,0 +1,18 @@
+/** The answer to the effect `compute-transition`, for the host and the simulator. */
+import { earliest } from '../base/time.ts';
+import type { ComputedTransition } from '../daemons/contract.ts';
+import { assessWeaknesses } from '../health/weaknesses.ts';
+import { describeDecisions } from '../report/simulation/decisions.ts';
+import type { Healing } from './heal.ts';
+
+export function describeTransition({ plan, notes, clearings, deadline }: Healing): ComputedTransition {
+  const { graph, problems, status } = plan;
+  const recheckAt = earliest(graph.recheckAt, deadline);
+  return {
+    graph: recheckAt === undefined ? graph : { ...graph, recheckAt },
+    problems,
+    decisions: describeDecisions(plan),
+    assessment: assessWeaknesses(status),
+    healing: { notes, clearings },
+  };
+}

@@ -1,0 +1,115 @@
+/**
+ * `self-heal`, as a pure function of the CIB and the time. docs/internals/healing.md has the protocol. Invariants:
+ *
+ * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, and keeps those that caused a fencing.
+ * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing.
+ * 3. Before a retry, each resource that it would start has had a new probe on each node.
+ * 4. Without a resource that has `self-heal`, the schedule is that of the CIB.
+ */
+
+import { earliest, type Instant, instant } from '../base/time.ts';
+import {
+  formatPlace,
+  type HealingNotes,
+  type HealingStep,
+  isAttempting,
+  type Retry,
+  readHealingNotes,
+  withFencedFailures,
+} from '../cib/healing-notes.ts';
+import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
+import type { GraphAction } from '../transition/graph.ts';
+import type { XmlElement } from '../xml/element.ts';
+import { advanceAttempts, awaitsAttempt, listCandidates, WAVE_MS } from './attempts.ts';
+import { followFencedFailures, listSparedFailures } from './brake.ts';
+import { clearOldFailures } from './old-failures.ts';
+import { followOutages, MAX_PAUSE_MS } from './pauses.ts';
+import { keepFoundCopies, requestProbes } from './probes.ts';
+import { clearFencedCounts, clearOnPaper } from './rehearse.ts';
+import { findFamily, listExecutedActions } from './services.ts';
+
+export interface Healing extends HealingStep {
+  /** The schedule to execute, and the CIB that it was computed from. */
+  readonly plan: Schedule;
+  readonly cib: XmlElement;
+  /** When this function must run again without an event. */
+  readonly deadline: Instant | undefined;
+}
+
+/** A service that restarts again and again delays the healing of others by this much. */
+const MAX_DEFERRAL_MS = 5000;
+/** The mark of a procedure ends without a transition. */
+const PROCEDURE_CHECK_MS = 10_000;
+
+export function heal(input: ScheduleInput): Healing {
+  let cib = requestProbes(input.cib);
+  let plan = schedule({ ...input, cib });
+  const edit = (edited: XmlElement): void => {
+    if (edited !== cib)
+      plan = schedule({ ...input, cib: edited, previousHistories: plan.status.nodeHistories });
+    cib = edited;
+  };
+  edit(withFencedFailures(cib, followFencedFailures(plan.status)));
+  const found = keepFoundCopies(plan);
+  edit(clearOnPaper(cib, found));
+  // The retries stay until the CIB of the cluster has these clearings.
+  if (found.length > 0)
+    return { plan, cib, notes: readHealingNotes(cib), clearings: found, deadline: undefined };
+  return { plan, cib, ...takeStep(plan, readHealingNotes(cib)) };
+}
+
+function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | 'cib'> {
+  const { now } = plan.status;
+  const followed = followOutages(plan, notes.retries);
+  const candidates = listCandidates(plan, followed);
+  const waitingSince = Math.min(notes.deferredAt || now, now);
+  const isDeferred =
+    candidates.length > 0 && now < waitingSince + MAX_DEFERRAL_MS && hasOtherWork(plan, followed);
+  const { changed, clearings } = advanceAttempts(plan, isDeferred ? [] : candidates);
+  const retries = followed.map(retry => changed.find(({ id }) => id === retry.id) ?? retry);
+  const mayRehearse =
+    candidates.length === 0 && plan.graph.synapses.every(({ actions }) => actions.every(isIdleAction));
+  const old = clearOldFailures(plan, notes, { mayRehearse });
+  const fenced = clearFencedCounts(notes.fenced, clearings).filter(
+    failure => !old.clearings.some(place => formatPlace(place) === formatPlace(failure)),
+  );
+  const times = [
+    ...retries.flatMap(retry => listTimes(retry, now)),
+    old.due ?? 0,
+    isDeferred ? waitingSince + MAX_DEFERRAL_MS : 0,
+  ];
+  return {
+    notes: {
+      retries,
+      kept: old.kept,
+      spared: listSparedFailures(plan.status),
+      deferredAt: isDeferred ? waitingSince : 0,
+      fenced,
+    },
+    clearings: [...clearings, ...old.clearings],
+    deadline: earliest(...times.filter(time => time > now).map(instant)),
+  };
+}
+
+const isIdleAction = ({ kind, operation }: GraphAction): boolean =>
+  kind === 'pseudo_event' || operation === 'monitor';
+
+/** A rehearsal would delay these actions. Those of a family with a running action wait anyway. */
+function hasOtherWork(plan: Schedule, retries: readonly Retry[]): boolean {
+  const { status } = plan;
+  const running = [...status.resourceById.values()].filter(
+    ({ pendingAction, pendingNode }) => pendingAction !== undefined && pendingNode?.online,
+  );
+  const patient = new Set(
+    [...retries.filter(isAttempting), ...running].map(({ id }) => findFamily(status, id)),
+  );
+  return listExecutedActions(plan).some(
+    action => !isIdleAction(action) && !patient.has(findFamily(status, action.resource?.id ?? '')),
+  );
+}
+
+function listTimes(retry: Retry, now: number): readonly number[] {
+  if (isAttempting(retry)) return [retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS, retry.due];
+  if (retry.hold === 'procedure') return [now + PROCEDURE_CHECK_MS];
+  return awaitsAttempt(retry) || retry.state === 'recovered' ? [retry.due] : [];
+}

@@ -1,0 +1,101 @@
+/**
+ * The probes before a retry: somebody may have started the service by hand. The failures stay meanwhile, so nothing starts, and the
+ * status keeps the cause.
+ */
+
+import type { Place } from '../cib/healing-notes.ts';
+import { type Clearing, formatPlace, type Retry, readHealingNotes } from '../cib/healing-notes.ts';
+import { findNodeState } from '../cib/node-state.ts';
+import { lastRecordId } from '../operation-history/format-record.ts';
+import { findHistoryElement } from '../operation-history/node-history.ts';
+import { isDiscovery, OperationRecord } from '../operation-history/operation-record.ts';
+import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { getPlaceId } from '../status/fenced-failures.ts';
+import { isProbe } from '../transition/active-transition.ts';
+import { child, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
+import { listClearings } from './choices.ts';
+import { rehearseClearing, toPlace } from './rehearse.ts';
+import { findLastRecord, isWorking, listExecutedActions, listFailedServices } from './services.ts';
+
+const NO_CALL = -2;
+
+/** Each resource that the attempt would start is probed on all nodes on which it does not run. */
+export function listPlaces(status: ClusterStatus, started: readonly Place[]): Retry['places'] {
+  return [...new Set(started.map(({ resource }) => resource))].flatMap(resource =>
+    status.nodes
+      .filter(({ activeResources }) => !activeResources.some(part => getPlaceId(part) === resource))
+      .map(({ name: node }) => ({
+        resource,
+        node,
+        call: findLastRecord(status, { resource, node })?.call ?? NO_CALL,
+      })),
+  );
+}
+
+function readLastRecord(cib: XmlElement, { resource, node }: Place): OperationRecord | undefined {
+  const histories = findHistoryElement(findNodeState(cib, node));
+  const history = histories && child(histories, 'lrm_resource', resource);
+  const last = history && child(history, 'lrm_rsc_op', lastRecordId(resource));
+  return last && new OperationRecord(last);
+}
+
+export const listOutstanding = (cib: XmlElement, { places }: Retry): Retry['places'] =>
+  places.filter(place => readLastRecord(cib, place)?.call === place.call);
+
+/**
+ * The scheduler's input, in which the outstanding probes are due. Until the last one, a copy that was found counts as not probed
+ * either: a database would be stopped because its file system has not been found yet.
+ */
+export function requestProbes(cib: XmlElement): XmlElement {
+  let input = cib;
+  const edit = ({ resource, node }: Place, change: (history: XmlElement) => XmlElement | undefined): void => {
+    input = editNodeElements(input, node, {
+      history: history => (idOf(history) === resource ? change(history) : history),
+    });
+  };
+  for (const retry of readHealingNotes(cib).retries.filter(({ state }) => state === 'probing')) {
+    const outstanding = listOutstanding(cib, retry);
+    for (const place of outstanding.length === 0 ? [] : retry.places) {
+      const last = readLastRecord(cib, place);
+      if (outstanding.includes(place)) edit(place, history => withAttribute(history, 'needs-probe', 'true'));
+      else if (last !== undefined && isDiscovery(last)) edit(place, () => undefined);
+    }
+  }
+  return input;
+}
+
+/** There is none on a node that is offline or has `resource-discovery=never`, or of the connection to a stopped container. */
+export function dropImpossibleProbes(plan: Schedule, retry: Retry): Retry {
+  const { cib, nodeByName } = plan.status;
+  const planned = new Set(listExecutedActions(plan).filter(isProbe).map(toPlace).map(formatPlace));
+  const isJoining = ({ node }: Place): boolean => nodeByName.get(node)?.pending === true;
+  const impossible = listOutstanding(cib, retry).filter(
+    place => !planned.has(formatPlace(place)) && !isJoining(place),
+  );
+  return {
+    ...retry,
+    places: retry.places.map(place => (impossible.includes(place) ? { ...place, call: NO_CALL } : place)),
+  };
+}
+
+/** A copy that a probe has found stays, so the failures that bar its node are cleared. That must not interrupt another one. */
+export function keepFoundCopies(plan: Schedule): readonly Clearing[] {
+  const { status } = plan;
+  const retried = new Set(readHealingNotes(status.cib).retries.map(({ id }) => id));
+  const isFound = (part: ResourceStatus, { name: node }: NodeStatus): boolean => {
+    const last = findLastRecord(status, { resource: getPlaceId(part), node });
+    return isWorking(part) && last !== undefined && isDiscovery(last);
+  };
+  const clearings = listFailedServices(plan).flatMap(service => {
+    if (!retried.has(service.id)) return [];
+    const found = service.failures.flatMap(({ instances, host, isBarring, isFatal }) =>
+      instances.flatMap(part =>
+        part.activeOn.filter(node => (isFatal || (isBarring && node === host)) && isFound(part, node)),
+      ),
+    );
+    return [...new Set(found)].flatMap(({ name }) => listClearings(status, service, name));
+  });
+  return clearings.length > 0 && rehearseClearing(plan, clearings).interrupted.length === 0 ? clearings : [];
+}

@@ -1,0 +1,167 @@
+/** The failures of the resources with `self-heal`. A *service* is a top-level resource with all its parts; it is retried as a whole. */
+
+import { memoize } from '../base/memoize.ts';
+import type { Place } from '../cib/healing-notes.ts';
+import { sectionOf } from '../cib/sections.ts';
+import { isStoppedOnPurpose } from '../health/expectations.ts';
+import { OCF } from '../model/operation-status.ts';
+import { MINUS_INFINITY } from '../model/score.ts';
+import { lastRecordId } from '../operation-history/format-record.ts';
+import { findResourceHistory } from '../operation-history/node-history.ts';
+import {
+  isDiscovery,
+  isFailure,
+  isLastFailure,
+  type OperationRecord,
+} from '../operation-history/operation-record.ts';
+import { getExecutedGraph } from '../rehearsal/executed-graph.ts';
+import { getParts, isImplicitConnection } from '../report/status/resource-properties.ts';
+import { thresholdReached } from '../scheduler/constraints/node-criteria.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { getPlaceId, healsItself } from '../status/fenced-failures.ts';
+import { getFailCount, hasFailures } from '../status/history/fail-counts.ts';
+import { getActionAttribute } from '../transition/active-transition.ts';
+import { listActions } from '../transition/continuation.ts';
+import { Families } from '../transition/families.ts';
+import type { GraphAction } from '../transition/graph.ts';
+import type { XmlElement } from '../xml/element.ts';
+
+export interface Service {
+  readonly id: string;
+  readonly top: ResourceStatus;
+  readonly primitives: readonly ResourceStatus[];
+  /** On the nodes that are online. */
+  readonly failures: readonly Failure[];
+}
+
+export interface Failure extends Place {
+  /** Of an anonymous clone, all instances. */
+  readonly instances: readonly [ResourceStatus, ...ResourceStatus[]];
+  readonly host: NodeStatus;
+  /** Absent if only the fail count is left. */
+  readonly record: OperationRecord | undefined;
+  /** In milliseconds since 1970. */
+  readonly time: number;
+  /** It keeps the resource from its node. */
+  readonly isBarring: boolean;
+  /** It keeps the resource from all nodes. */
+  readonly isFatal: boolean;
+}
+
+/** With the connection of a guest, whose failures count for its machine. */
+export function listPrimitives(resource: ResourceStatus): readonly ResourceStatus[] {
+  if (resource.kind !== 'primitive') return [...new Set(getParts(resource).flatMap(listPrimitives))];
+  return [resource, ...resource.launched.filter(isImplicitConnection)];
+}
+
+export const isWorking = ({ activeOn, flags, pendingAction = 'monitor' }: ResourceStatus): boolean =>
+  activeOn.some(({ online, unclean }) => online && !unclean) && !flags.failed && pendingAction === 'monitor';
+
+/** Grows with each start and each promotion. */
+export function countCopies({ resourceById }: ClusterStatus, id: string): number {
+  const top = resourceById.get(id);
+  const working = (top === undefined ? [] : listPrimitives(top)).filter(isWorking);
+  return working.length + working.filter(({ role }) => role === 'Promoted').length;
+}
+
+export const listRecordsAt = (
+  { nodeHistories }: ClusterStatus,
+  { resource, node }: Place,
+): readonly OperationRecord[] => findResourceHistory(nodeHistories.get(node), resource)?.records ?? [];
+
+export const findLastRecord = (status: ClusterStatus, place: Place): OperationRecord | undefined =>
+  listRecordsAt(status, place).find(({ id }) => id === lastRecordId(place.resource));
+
+export const isFault = (record: OperationRecord): boolean => isFailure(record) && !isDiscovery(record);
+
+/** As a probe does where the software is missing. To clear that failure would change nothing. */
+export function endsWithFault(status: ClusterStatus, place: Place): boolean {
+  const last = findLastRecord(status, place);
+  return last !== undefined && isFault(last);
+}
+
+export const listFailedServices = memoize((plan: Schedule): readonly Service[] => {
+  const { status } = plan;
+  // Most nodes have no failure. The list of the status omits some in an asymmetric cluster.
+  const failedOn = new Set(status.failures.map(({ node }) => node));
+  const hosts = status.nodes.filter(
+    node => node.online && (hasFailures(node) || failedOn.has(node) || !status.options.symmetric),
+  );
+  if (hosts.length === 0) return [];
+  return status.resources.flatMap(top => {
+    if (isImplicitConnection(top)) return [];
+    const primitives = listPrimitives(top);
+    const failures = [...Map.groupBy(primitives.filter(healsItself), getPlaceId).values()].flatMap(
+      ([first, ...others]) =>
+        hosts.flatMap(host => (first && readFailure(plan, [first, ...others], host)) ?? []),
+    );
+    return failures.length === 0 ? [] : { id: top.id, top, primitives, failures };
+  });
+});
+
+function readFailure(
+  { status, cluster }: Schedule,
+  instances: Failure['instances'],
+  host: NodeStatus,
+): Failure | undefined {
+  const [first] = instances;
+  const place = { resource: getPlaceId(first), node: host.name };
+  const record = listRecordsAt(status, place).find(other => isLastFailure(other) && isFault(other));
+  const { count, lastFailure } = getFailCount(first, host, { now: cluster.now, effective: true });
+  if (record === undefined && count === 0) return undefined;
+  const hasReachedThreshold = (part: ResourceStatus | undefined): boolean => {
+    const [resource, node] = [part && cluster.resourceByStatus.get(part), cluster.nodeByName.get(host.name)];
+    return resource !== undefined && node !== undefined && thresholdReached(resource, node);
+  };
+  const isBanned = instances.every(({ allowedNodes }) => allowedNodes.get(host.id)?.score === MINUS_INFINITY);
+  return {
+    ...{ ...place, instances, host, record },
+    time: Math.max(lastFailure, record?.lastChange ?? 0) * 1000,
+    isBarring:
+      isBanned || host.failStandby || hasReachedThreshold(first) || hasReachedThreshold(first.launcher),
+    isFatal: isBanned && record?.exitStatus === OCF.notConfigured,
+  };
+}
+
+export const isActiveAt = ({ instances, host }: Failure): boolean =>
+  instances.some(({ activeOn }) => activeOn.includes(host));
+
+/** The failures that keep a part of the service from running. */
+export const listObstacles = memoize(({ failures }: Service): readonly Failure[] =>
+  failures.filter(failure => {
+    const { instances, host, isBarring, isFatal } = failure;
+    const wanted = instances.filter(instance => !isStoppedOnPurpose(instance));
+    if (isActiveAt(failure))
+      return wanted.some(({ activeOn, flags }) => flags.blocked && flags.failed && activeOn.includes(host));
+    const isUsable = !host.shutdown && (!host.standby || host.failStandby || host.pending);
+    return (isFatal || (isBarring && isUsable)) && wanted.some(({ activeOn }) => activeOn.length === 0);
+  }),
+);
+
+export const findLastFailure = ({ failures }: Service): number =>
+  Math.max(0, ...failures.map(({ time }) => time));
+
+const readFamilies = memoize((configuration: XmlElement) => new Families([configuration]));
+
+export const findFamily = ({ cib }: ClusterStatus, resource: string): string =>
+  readFamilies(sectionOf(cib, 'configuration') ?? cib).of(resource);
+
+export const listExecutedActions = ({ graph }: Schedule): readonly GraphAction[] =>
+  listActions(getExecutedGraph(graph).synapses).filter(({ kind }) => kind !== 'pseudo_event');
+
+/** The families with a planned or a running action. A monitor with a `start-delay` can wait for hours. */
+export const listBusyFamilies = memoize((plan: Schedule): ReadonlySet<string> => {
+  const planned = listExecutedActions(plan)
+    .filter(
+      action => action.operation !== 'monitor' || !Number(getActionAttribute(action, 'CRM_meta_start_delay')),
+    )
+    .flatMap(({ resource }) => resource?.id ?? []);
+  const running = [...plan.status.resourceById.values()].flatMap(({ id, pendingAction = 'monitor' }) =>
+    pendingAction === 'monitor' ? [] : id,
+  );
+  return new Set([...planned, ...running].map(id => findFamily(plan.status, id)));
+});
+
+export const isBusy = (plan: Schedule, id: string): boolean =>
+  listBusyFamilies(plan).has(findFamily(plan.status, id));

@@ -1,0 +1,76 @@
+/** The services that `self-heal` works on or has given up, and those that it would help. */
+
+import { formatList } from '../base/text.ts';
+import { instant } from '../base/time.ts';
+import { readHealingNotes } from '../cib/healing-notes.ts';
+import { formatIsoTime } from '../report/status/operation-text.ts';
+import { getDisplayId } from '../report/status/resource-properties.ts';
+import {
+  formatAdvice,
+  formatCause,
+  formatFencedFailure,
+  formatOutlook,
+  listOutages,
+  needsCleanup,
+} from '../report/status/retries.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import { findOnFail } from '../status/history/apply-record.ts';
+import { getFailCount } from '../status/history/fail-counts.ts';
+import { isStoppedOnPurpose } from './expectations.ts';
+import type { Finding } from './problems.ts';
+
+export function findRetries(status: ClusterStatus): readonly Finding[] {
+  return listOutages(status).map((retry): Finding => {
+    const { id, state, attempts, due, at, hold = null } = retry;
+    const isWaiting = state === 'waiting';
+    const verb = isWaiting ? 'retry' : needsCleanup(retry) && 'cleanup';
+    return {
+      kind: hold === null ? 'retry' : 'no-retry',
+      severity: 'attention',
+      subject: id,
+      text: `${id} ${formatOutlook(retry, status.timeZone(status.now))}`,
+      details: `${formatCause(status, retry)} ${formatAdvice(retry)}`.trim(),
+      command: verb ? `crm resource ${verb} ${id}` : '',
+      since: formatIsoTime(instant(retry.since)),
+      retry: { attempts, next: isWaiting ? formatIsoTime(instant(Math.max(due, at))) : null, hold },
+    };
+  });
+}
+
+/** The operation history of the rebooted node no longer has these failures. */
+export const findFencedFailures = ({ cib, nodeByName }: ClusterStatus): readonly Finding[] =>
+  readHealingNotes(cib)
+    .fenced.filter(({ isCounted, node }) => isCounted && nodeByName.get(node)?.unclean === false)
+    .map(failure => ({
+      kind: 'fenced-failure',
+      severity: 'attention',
+      subject: failure.resource,
+      text: formatFencedFailure(failure),
+      details: 'That failure still counts there.',
+      command: `crm resource cleanup ${failure.resource} ${failure.node}`,
+      since: formatIsoTime(instant(failure.time)),
+    }));
+
+/** For a resource that a failure keeps down. An administrator who has set `self-heal=false` has decided. */
+export function recommendHealing(status: ClusterStatus): readonly Finding[] {
+  const now = Math.floor(status.now / 1000);
+  const ids = status.failures.flatMap(({ resource: id, node, record }) => {
+    const resource = status.resourceById.get(id);
+    if (resource === undefined || resource.meta.has('self-heal') || resource.failureTimeout > 0) return [];
+    if (resource.activeOn.length > 0 || !resource.flags.managed || isStoppedOnPurpose(resource)) return [];
+    const { count } = getFailCount(resource, node, { now, effective: true });
+    const isBarred = resource.migrationThreshold > 0 && count >= resource.migrationThreshold;
+    return isBarred && findOnFail(status, resource, node, record) === 'restart' ? getDisplayId(resource) : [];
+  });
+  if (ids.length === 0 || !status.hasOwnStatus) return [];
+  const command = 'crm configure rsc_defaults self-heal=true';
+  return [
+    {
+      kind: 'healing-disabled',
+      severity: 'note',
+      text: `The failures of ${formatList([...new Set(ids)])} stay until a cleanup`,
+      details: `After "${command}", the cluster tries again by itself.`,
+      command,
+    },
+  ];
+}

@@ -1,0 +1,101 @@
+/** What an administrator sees of `self-heal`, and what endless attempts cost. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isAttempting } from '../core/cib/healing-notes.ts';
+import { listRecordedIncidents } from '../core/events/incidents.ts';
+import { describeIncident } from '../core/events/story.ts';
+import { createOverview } from '../core/health/overview.ts';
+import { answerLines, describeAnswer } from '../core/report/explanation/answer.ts';
+import { explain } from '../core/scheduler/explain/explain.ts';
+import { schedule } from '../core/scheduler/schedule.ts';
+import { HealingCluster } from '../testing/healing-cluster.ts';
+import { ALERT, collectAlerts } from '../testing/incident-alerts.ts';
+
+const WEB = 'primitive web ocf:heartbeat:Dummy op monitor interval=10s\nlocation home web 50: n1\n';
+const findProblem = (cluster, kind) =>
+  createOverview(cluster.status).problems.find(problem => problem.kind === kind);
+
+function explainWeb({ status: { cib, now } }) {
+  const [explanation] = explain(schedule({ cib, now }), { about: 'resource', resource: 'web' });
+  return answerLines(describeAnswer(explanation), { scores: false }).join('\n');
+}
+
+test('two hours of attempts are one incident with one alert at each end, and add no event', () => {
+  const cluster = new HealingCluster(`${WEB}${ALERT}alert plain /usr/bin/mail to ops`);
+  const runAndListAlerts = collectAlerts(cluster);
+  const listStates = alerts =>
+    alerts.flatMap(alert => (alert.CRM_alert_kind === 'incident' ? alert.CRM_alert_incident_state : []));
+  const repair = cluster.bringDown('web');
+  assert.deepEqual(listStates(runAndListAlerts(8000)), ['open']);
+  const { length } = cluster.readEvents('n2');
+  assert.deepEqual(runAndListAlerts(3_600_000), []);
+  assert.equal(cluster.record(3_600_000, /^start/).length, 12);
+  assert.deepEqual(cluster.readEvents('n2').slice(length), []);
+  cluster.change('property batch-limit=30');
+  repair();
+  assert.deepEqual(listStates(runAndListAlerts(400_000)), ['resolved']);
+  const { causes, actions, isComplete } = describeIncident(
+    listRecordedIncidents(cluster.readEvents('n2')).at(-2),
+  );
+  assert.match(causes[0], /^monitor of web on n1 failed/);
+  assert.equal(actions.at(-1).text, 'after 28 attempts, web recovered by itself');
+  assert.ok(isComplete);
+});
+
+test('the health and the explanation have the cause, the attempts and the next one', () => {
+  const cluster = new HealingCluster(WEB);
+  cluster.bringDown('web');
+  cluster.run(35_000);
+  const { text, details, command, retry } = findProblem(cluster, 'retry');
+  assert.equal(text, `web is tried again at ${retry.next.slice(11, 19)} (2 attempts so far)`);
+  assert.equal(
+    details,
+    `The start of web on n2 returned 'error'. To prevent an attempt, run "crm resource maintenance web on".`,
+  );
+  assert.equal(command, 'crm resource retry web');
+  assert.match(explainWeb(cluster), /^web is not running and waits for its next attempt\n/);
+  assert.ok(explainWeb(cluster).includes(text));
+  const announced = (Date.parse(retry.next) - cluster.status.now) / 1000;
+  assert.ok(Math.abs(cluster.time(60_000, /^start/)[0].seconds - announced) < 2);
+});
+
+test('the health and the explanation name the brake, and both fencings', () => {
+  const cluster = new HealingCluster(WEB);
+  cluster.bringDown('web', { actions: ['start', 'stop'] });
+  cluster.run(60_000);
+  assert.partialDeepStrictEqual(findProblem(cluster, 'no-retry'), {
+    text: 'web is not tried again, because its failures have caused two fencings',
+    command: 'crm resource cleanup web',
+    retry: { next: null, hold: 'braked' },
+  });
+  for (const node of cluster.fenced)
+    assert.match(explainWeb(cluster), new RegExp(`${node} was fenced after a failed stop of web`));
+});
+
+test('the health recommends the switch only for a service that is down and has no setting', () => {
+  const cluster = new HealingCluster(WEB);
+  cluster.send({ kind: 'cib', operation: 'delete', xpath: "//nvpair[@name='self-heal']" });
+  cluster.bringDown('web', { nodes: ['n1'] });
+  assert.equal(findProblem(cluster, 'healing-disabled'), undefined);
+  cluster.bringDown('web');
+  assert.equal(findProblem(cluster, 'healing-disabled').command, 'crm configure rsc_defaults self-heal=true');
+  cluster.change('rsc_defaults self-heal=false');
+  assert.equal(findProblem(cluster, 'healing-disabled'), undefined);
+});
+
+test('attempts that hang in all slots of all nodes do not delay a recovery', () => {
+  const cluster = new HealingCluster(`${WEB}property node-action-limit=2`);
+  const timeRecovery = () => {
+    cluster.send({ kind: 'controller', operation: 'fail', resource: 'web', node: 'n1' });
+    return cluster.time(4000, /^start web/)[0]?.seconds;
+  };
+  const alone = timeRecovery();
+  const endQuickFailures = cluster.inject({ service: /bad\d+/ });
+  cluster.change(Array.from({ length: 20 }, (_, i) => `primitive bad${i} ocf:heartbeat:Dummy`).join('\n'));
+  cluster.run(60_000, () => cluster.notes.retries.length === 20);
+  endQuickFailures();
+  cluster.inject({ service: /bad\d+/, hangShare: 1 });
+  const times = Array.from({ length: 11 }, timeRecovery);
+  assert.equal(cluster.notes.retries.filter(isAttempting).length, 10);
+  assert.ok(Math.max(...times) < alone + 1, `${times} s, and ${alone} s alone`);
+});
