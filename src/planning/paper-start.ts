@@ -1,10 +1,11 @@
 /** Starts a configuration that has no status on paper, so that failures can be simulated without a cluster. */
 
+import { simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { lacksPrimary } from '../core/health/expectations.ts';
 import { indexResources, listPrimitiveIds } from '../core/health/ties.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
-import { type NodeLoss, simulateAssumptions, simulateNodeLosses } from '../core/rehearsal/node-loss.ts';
+import { type NodeLoss, simulateAssumptions } from '../core/rehearsal/node-loss.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
 import { isConnectionTest, readConnectionTest } from '../core/scheduler/explain/connectivity.ts';

@@ -2,14 +2,10 @@
 
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
+import { simulateNodeLoss, simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
-import {
-  type Assumptions,
-  simulateAssumptions,
-  simulateNodeLoss,
-  simulateNodeLosses,
-} from '../core/rehearsal/node-loss.ts';
+import { type Assumptions, simulateAssumptions } from '../core/rehearsal/node-loss.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import type { Durations } from '../core/rehearsal/timeline.ts';
 import { type Answer, describeAnswer } from '../core/report/explanation/answer.ts';

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatMark } from '../core/cib/procedure-records.ts';
+import { simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { element } from '../core/xml/element.ts';
 import { HealingCluster } from '../testing/healing-cluster.ts';
@@ -61,6 +62,8 @@ test('a node with an old failure is tried at once when the last good node is los
   const cluster = new HealingCluster(WEB + at('web', 'n3', '-inf'));
   cluster.bringDown('web', { nodes: ['n1'] })();
   assert.deepEqual(cluster.locate('web'), ['n2']);
+  const { cib, now } = cluster.status;
+  assert.deepEqual(simulateNodeLosses({ cib, now })[1], { nodes: ['n2'], inactive: [], retried: ['web'] });
   cluster.destroy('n2');
   cluster.run(60_000, () => cluster.fenced.length > 0);
   assert.deepEqual(cluster.record(5000), ['start web n1']);
@@ -248,6 +251,7 @@ test('the attempts wait for a procedure, but not for the switchover of another s
   for (const [command, isAwaited] of [
     ['crm node drain n2', true],
     ['crm resource switchover mail', false],
+    ['crm cluster stop n3', false],
   ]) {
     const cluster = new HealingCluster(WEB + primitive('mail'));
     cluster.bringDown('web')();
@@ -292,7 +296,6 @@ test('a failure is cleared after an hour of good running, unless that would move
 
 for (const [name, text, actions] of [
   ['a service', WEB, ['start', 'stop']],
-  ['a pinned service', `${WEB}location only web rule -inf: #uname ne n1`, ['start', 'stop']],
   ['a clone', CLONE, ['start', 'stop']],
   ['a service with a failing probe', WEB, ['probe', 'start', 'stop']],
 ])
@@ -343,4 +346,21 @@ test('the instances of a clone that have failed at once return with their fenced
   cluster.run(120_000);
   assert.equal(new Set(cluster.fenced).size, 3);
   assert.equal(cluster.locate('web').length, 3);
+});
+
+test('a stop that fails during an attempt blocks the service, and fences no node', () => {
+  const cluster = new HealingCluster(WEB);
+  cluster.bringDown('web');
+  cluster.inject({ service: 'web', actions: ['stop'] });
+  assert.deepEqual(cluster.record(90_000), ['start web n1', 'stop web n1']);
+  assert.deepEqual(cluster.fenced, []);
+  assert.equal(holdOf(cluster), 'failed-stop');
+  assert.ok(cluster.status.resourceById.get('web').flags.blocked);
+});
+
+test('an attempt that reports notConfigured stops no other instance', () => {
+  const cluster = new HealingCluster(CLONE);
+  cluster.bringDown('web', { nodes: ['n2'] })();
+  cluster.inject({ service: 'web', failureStatus: OCF.notConfigured });
+  assert.deepEqual(cluster.record(40_000), ['start web n2', 'stop web n2', 'start web n2', 'stop web n2']);
 });

@@ -85,8 +85,8 @@ export interface HealingNotes {
   readonly retries: readonly Retry[];
   /** Old failures whose deletion would move something, with the time of the next rehearsal. */
   readonly kept: readonly (Place & { readonly due: number })[];
-  /** The failures for which the brake has prevented a fencing. Its release must not bring that fencing back. */
-  readonly spared: readonly (Place & { readonly result: string })[];
+  /** The failures that fence no node and stop no other instance, also after the end of their attempt or the release of the brake. */
+  readonly confined: readonly (Place & { readonly result: string })[];
   /** Since when a rehearsal waits for other work of the cluster; 0 if none does. */
   readonly deferredAt: number;
   readonly fenced: readonly FencedFailure[];
@@ -164,9 +164,9 @@ const readRetries = memoize(
   (xml: XmlElement): Omit<HealingNotes, 'fenced'> => ({
     retries: childrenNamed(xml, 'retry').map(readRetry),
     kept: childrenNamed(xml, 'kept').map(kept => ({ ...readPlace(kept), due: readNumber(kept, 'due') })),
-    spared: childrenNamed(xml, 'spared').map(spared => ({
-      ...readPlace(spared),
-      result: readText(spared, 'result'),
+    confined: childrenNamed(xml, 'confined').map(confined => ({
+      ...readPlace(confined),
+      result: readText(confined, 'result'),
     })),
     deferredAt: readNumber(xml, 'deferred-at'),
   }),
@@ -222,13 +222,13 @@ export const readHealingNotes = (cib: XmlElement | undefined): HealingNotes => (
 export const formatHealingNotes = ({
   retries,
   kept,
-  spared,
+  confined,
   deferredAt,
   fenced,
 }: HealingNotes): readonly XmlElement[] => [
   element(RETRIES, { 'deferred-at': deferredAt }, [
     ...retries.map(formatRetry),
-    ...spared.map(place => formatEntry('spared', place, { result: place.result })),
+    ...confined.map(place => formatEntry('confined', place, { result: place.result })),
     ...kept.map(place => formatEntry('kept', place, { due: place.due })),
   ]),
   element(FENCED_FAILURES, {}, fenced.map(formatFenced)),
@@ -262,6 +262,11 @@ export function findAttempt(cib: XmlElement | undefined, place: Place): Retry | 
   const xml = findNotesElement(cib, RETRIES);
   return xml && indexAttempts(xml).get(formatPlace(place));
 }
+
+export const isResultOfAttempt = (cib: XmlElement, place: Place, call: number): boolean =>
+  findAttempt(cib, place)?.places.some(
+    other => formatPlace(other) === formatPlace(place) && other.call < call,
+  ) === true;
 
 /** Ends the pause of a resource. The attempt has the usual rehearsal and probes. */
 export const createRetryRequest = (id: string): CibCall => ({

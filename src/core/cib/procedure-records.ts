@@ -115,6 +115,13 @@ function describeRoll(set: XmlElement): ProcedureRecord {
     : abandon(ROLL_COMMAND, advice);
 }
 
-/** The one resource that a procedure concerns. All but a switchover can concern each. */
-export const findProcedureResource = ({ command }: ProcedureRecord): string | undefined =>
-  /^crm resource switchover (\S+)/.exec(command)?.[1];
+/** A switchover concerns the relatives of its resource. The start or stop of a node leaves the resources to the cluster. */
+export function concernsResource(
+  { command }: ProcedureRecord,
+  isRelative: (resource: string) => boolean,
+): boolean {
+  const resource = /^crm resource switchover (\S+)/.exec(command)?.[1];
+  return resource === undefined
+    ? !/^crm cluster (?:start|stop|restart)\b/.test(command)
+    : isRelative(resource);
+}

@@ -106,8 +106,22 @@ interface Progress {
   readonly clearings: readonly Clearing[];
 }
 
-export const hasGained = ({ status }: Schedule, { end }: Rehearsal, id: string): boolean =>
+const hasGained = ({ status }: Schedule, { end }: Rehearsal, id: string): boolean =>
   countCopies(end, id) > countCopies(status, id);
+
+/** The status after the first attempt that the DC would make for a service, if there is one. */
+export function rehearseOutage(plan: Schedule, id: string): ClusterStatus | undefined {
+  const service = listFailedServices(plan).find(other => other.id === id);
+  if (service === undefined) return undefined;
+  for (const node of listChoices(plan.status, service, '')) {
+    const clearings = listAttemptClearings(plan, service, node).filter(
+      place => !endsWithFault(plan.status, place),
+    );
+    const rehearsal = clearings.length === 0 ? undefined : rehearseRetry(plan, clearings);
+    if (rehearsal?.interrupted.length === 0 && hasGained(plan, rehearsal, id)) return rehearsal.end;
+  }
+  return undefined;
+}
 
 export function advanceAttempts(plan: Schedule, candidates: readonly Candidate[]): Progress {
   const [first] = candidates;

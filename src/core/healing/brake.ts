@@ -7,6 +7,7 @@ import {
   readHealingNotes,
 } from '../cib/healing-notes.ts';
 import { findMonitorInterval } from '../health/recommendations.ts';
+import { OCF } from '../model/operation-status.ts';
 import { isFailure, isPending, isProbe } from '../operation-history/operation-record.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
@@ -40,14 +41,11 @@ export function followFencedFailures(status: ClusterStatus): readonly FencedFail
   return fenced;
 }
 
-export const listSparedFailures = (status: ClusterStatus): HealingNotes['spared'] =>
+export const listConfinedFailures = (status: ClusterStatus): HealingNotes['confined'] =>
   status.failures.flatMap(({ resource: id, node, record }) => {
     const resource = status.resourceById.get(id);
-    if (
-      resource === undefined ||
-      mayFenceFor(status, resource, node, record) ||
-      findOnFail(status, resource, node, record) !== 'fence'
-    )
+    if (resource === undefined || mayFenceFor(status, resource, node, record)) return [];
+    if (record.exitStatus !== OCF.notConfigured && findOnFail(status, resource, node, record) !== 'fence')
       return [];
     return { resource: getPlaceId(resource), node: node.name, result: record.transitionMagic };
   });

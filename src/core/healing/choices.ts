@@ -12,8 +12,6 @@ export const ALL_NODES = '*';
 const mayBeCleared = (status: ClusterStatus, failure: Failure): boolean =>
   !expiresByItself(failure) && !isBrakedAt(status, failure) && (failure.isFatal || !failure.host.maintenance);
 
-const hasInstances = ({ top }: Service): boolean => top.kind === 'clone' || top.kind === 'bundle';
-
 export function listClearings(status: ClusterStatus, service: Service, node: string): readonly Clearing[] {
   return service.failures.flatMap((failure): readonly Clearing[] => {
     const place = { resource: failure.resource, node: failure.node };
@@ -39,8 +37,6 @@ export function listAttemptClearings(plan: Schedule, service: Service, node: str
 export function listChoices(status: ClusterStatus, service: Service, last: string): readonly string[] {
   const obstacles = listObstacles(service).filter(failure => mayBeCleared(status, failure));
   const isFatal = obstacles.some(failure => failure.isFatal);
-  // The fatal failure of a later instance would stop those that have returned.
-  if (isFatal && hasInstances(service)) return [ALL_NODES];
   const next = status.nodes.findIndex(({ name }) => name === last) + 1;
   const nodes = [...status.nodes.slice(next), ...status.nodes.slice(0, next)].filter(
     node =>

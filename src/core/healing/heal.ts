@@ -21,7 +21,7 @@ import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedu
 import type { GraphAction } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
 import { advanceAttempts, awaitsAttempt, listCandidates, WAVE_MS } from './attempts.ts';
-import { followFencedFailures, listSparedFailures } from './brake.ts';
+import { followFencedFailures, listConfinedFailures } from './brake.ts';
 import { clearOldFailures } from './old-failures.ts';
 import { followOutages, MAX_PAUSE_MS } from './pauses.ts';
 import { keepFoundCopies, requestProbes } from './probes.ts';
@@ -82,7 +82,7 @@ function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | '
     notes: {
       retries,
       kept: old.kept,
-      spared: listSparedFailures(plan.status),
+      confined: listConfinedFailures(plan.status),
       deferredAt: isDeferred ? waitingSince : 0,
       fenced,
     },

@@ -2,7 +2,7 @@
 
 import { formatList } from '../base/text.ts';
 import { type Hold, OUTDATED_PEERS, type Retry } from '../cib/healing-notes.ts';
-import { findProcedureResource, listProcedures } from '../cib/procedure-records.ts';
+import { concernsResource, listProcedures } from '../cib/procedure-records.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isBraked, listFencedFailures } from '../status/fenced-failures.ts';
@@ -65,7 +65,7 @@ function judgeCluster(status: ClusterStatus, { id }: Service): Verdict | undefin
   const procedure = listProcedures(cib, now).find(
     record =>
       record.state === 'running' &&
-      findFamily(status, findProcedureResource(record) ?? id) === findFamily(status, id),
+      concernsResource(record, other => findFamily(status, other) === findFamily(status, id)),
   );
   return procedure && hold('procedure', procedure.command);
 }

@@ -19,7 +19,7 @@ import { getParts, isImplicitConnection } from '../report/status/resource-proper
 import { thresholdReached } from '../scheduler/constraints/node-criteria.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { getPlaceId, healsItself } from '../status/fenced-failures.ts';
+import { getPlaceId, healsItself, isConfined } from '../status/fenced-failures.ts';
 import { getFailCount, hasFailures } from '../status/history/fail-counts.ts';
 import { getActionAttribute } from '../transition/active-transition.ts';
 import { listActions } from '../transition/continuation.ts';
@@ -120,7 +120,7 @@ function readFailure(
     time: Math.max(lastFailure, record?.lastChange ?? 0) * 1000,
     isBarring:
       isBanned || host.failStandby || hasReachedThreshold(first) || hasReachedThreshold(first.launcher),
-    isFatal: isBanned && record?.exitStatus === OCF.notConfigured,
+    isFatal: isBanned && record?.exitStatus === OCF.notConfigured && !isConfined(status, first, host, record),
   };
 }
 

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runScenario } from '../../testing/scheduler-scenario.ts';
 import { instant } from '../base/time.ts';
+import { simulateNodeLosses } from '../healing/node-losses.ts';
 import { UTC } from '../model/calendar.ts';
 import { parseXml } from '../xml/parse.ts';
-import { type Assumptions, simulateAssumptions, simulateNodeLosses } from './node-loss.ts';
+import { type Assumptions, simulateAssumptions } from './node-loss.ts';
 
 const TIME = { now: instant(1_700_000_000_000), timeZone: UTC };
 

@@ -1,18 +1,14 @@
 /** Simulates the loss of nodes and tickets, and nodes in standby. */
 
-import { memoize } from '../base/memoize.ts';
-import { listInactive } from '../health/problems.ts';
 import { listRows } from '../health/rows.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { NO_INJECTIONS } from '../injection/inject.ts';
 import { OCF } from '../model/operation-status.ts';
 import { applyEdit } from '../scheduler/explain/edit.ts';
-import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
+import type { ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import type { XmlElement } from '../xml/element.ts';
-import { findFencingObstacle } from './impossible-fencing.ts';
-import { groupNodes } from './node-groups.ts';
 import { type SettledCluster, settle } from './settle.ts';
 import { injectChanges } from './simulate.ts';
 
@@ -128,38 +124,6 @@ export interface NodeLoss {
   readonly inactive: readonly string[];
   /** Sentences on missing quorum and impossible fencing; absent if there is neither. */
   readonly obstacles?: readonly string[];
-}
-
-/** Simulates the failure of each online cluster node and remote node, or of each pair of them at the same time. */
-export function simulateNodeLosses(
-  input: ScheduleInput,
-  lost: 'node' | 'pair' = 'node',
-): readonly NodeLoss[] {
-  const status = readClusterStatus(input);
-  const nodes = status.nodes.filter(({ kind, online }) => kind !== 'guest' && online).map(({ name }) => name);
-  return groupNodes(nodes, lost).map(group => simulateNodeLoss(input, status, group));
-}
-
-/** `present` is the status of the input. The simulation ends as soon as all resources run. */
-export function simulateNodeLoss(
-  input: ScheduleInput,
-  present: ClusterStatus,
-  nodes: readonly string[],
-): NodeLoss {
-  const findInactive = memoize((status: ClusterStatus) => listInactive(listRows(status), nodes));
-  const cib = applyAssumptions(present, { lostNodes: nodes });
-  const { status, transitions } = settle(
-    { ...input, cib, previousHistories: present.nodeHistories },
-    { isSufficient: status => findInactive(status).length === 0 },
-  );
-  const obstacles = listObstacles(transitions[0]);
-  return { nodes, inactive: findInactive(status), ...(obstacles.length > 0 && { obstacles }) };
-}
-
-function listObstacles({ status, cluster }: Schedule): readonly string[] {
-  if (!status.nodes.some(({ kind, online }) => kind === 'cluster' && online)) return [];
-  const { noQuorumPolicy } = status.options;
-  if (!status.quorate && noQuorumPolicy !== 'ignore')
-    return [`the other nodes have no quorum (no-quorum-policy=${noQuorumPolicy})`];
-  return cluster.nodes.filter(({ unclean }) => unclean).flatMap(node => findFencingObstacle(node) || []);
+  /** Services that depend on an attempt of `self-heal` on a node where they have failed; absent if there is none. */
+  readonly retried?: readonly string[];
 }

@@ -8,7 +8,7 @@
  */
 
 import { fingerprintOf, md5Of } from '../cib/digest.ts';
-import { type FencedFailure, readHealingNotes } from '../cib/healing-notes.ts';
+import { type FencedFailure, isResultOfAttempt, readHealingNotes } from '../cib/healing-notes.ts';
 import { isTrue } from '../model/boolean.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
@@ -66,10 +66,20 @@ export function mayFenceFor(
   record: OperationRecord,
 ): boolean {
   const failures = listFencedFailures(status, resource);
-  const isOfRecord = ({ result }: { readonly result: string }): boolean => result === record.transitionMagic;
-  if (healsItself(resource) && readHealingNotes(status.cib).spared.some(isOfRecord)) return false;
-  return !isBraked(failures, node.name) || failures.some(isOfRecord);
+  if (isConfined(status, resource, node, record)) return false;
+  return !isBraked(failures, node.name) || failures.some(({ result }) => result === record.transitionMagic);
 }
+
+/** The failure of a retry must not interrupt what runs. So it fences no node, and stops no other instance of its clone. */
+export const isConfined = (
+  { cib }: ClusterStatus,
+  resource: ResourceStatus,
+  node: NodeStatus,
+  record: OperationRecord,
+): boolean =>
+  healsItself(resource) &&
+  (isResultOfAttempt(cib, { resource: getPlaceId(resource), node: node.name }, record.call) ||
+    readHealingNotes(cib).confined.some(({ result }) => result === record.transitionMagic));
 
 /** Runs after the operation histories: a running resource is never banned from its node. */
 export function applyFencedFailures(draft: Draft): void {

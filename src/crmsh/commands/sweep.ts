@@ -1,7 +1,8 @@
 /** `sweep`: the inactive resources after the loss of each node, or of each pair of nodes. */
 
 import { formatList } from '../../core/base/text.ts';
-import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
+import { simulateNodeLosses } from '../../core/healing/node-losses.ts';
+import { formatLastResort } from '../../core/report/status/retries.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { assumeStarted, hasNodeStates, simulateServiceLosses } from '../../planning/paper-start.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -13,11 +14,12 @@ export function sweepNodes(session: Session, cib: XmlElement, lost: 'node' | 'pa
   const losses = hasNodeStates(cib)
     ? simulateNodeLosses(input, lost)
     : simulateServiceLosses(assumeStarted(input), lost);
-  for (const { nodes, inactive, obstacles = [] } of losses) {
+  for (const { nodes, inactive, obstacles = [], retried = [] } of losses) {
     session.writeLine(
       `without ${nodes.join(' and ')}: ${inactive.length === 0 ? 'all run' : `${inactive.join(', ')} down`}`,
     );
     for (const obstacle of obstacles) session.writeLine(`  * ${obstacle}`);
+    for (const id of retried) session.writeLine(`  * ${formatLastResort(id)}`);
   }
   if (losses.length === 0)
     return session.error(

@@ -3,6 +3,7 @@ import type { Overview } from '../../core/health/overview.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import type { NodeLoss } from '../../core/rehearsal/node-loss.ts';
 import type { AnswerReason } from '../../core/report/explanation/answer.ts';
+import { formatLastResort } from '../../core/report/status/retries.ts';
 import { formatNames } from '../../planning/names.ts';
 import { State } from './controls.tsx';
 import { StateSymbol } from './symbols.tsx';
@@ -35,7 +36,7 @@ export const listLosableNodes = ({ nodes }: Overview): readonly string[] =>
 
 export function LossCell({ loss }: { readonly loss: NodeLoss | undefined }): ReactNode {
   if (loss === undefined) return <td aria-busy="true">…</td>;
-  const { inactive, obstacles = [] } = loss;
+  const { inactive, obstacles = [], retried = [] } = loss;
   return (
     <td title={inactive.join(', ')}>
       {inactive.length === 0 ? (
@@ -43,7 +44,7 @@ export function LossCell({ loss }: { readonly loss: NodeLoss | undefined }): Rea
       ) : (
         <State name="failed">{formatNames(inactive)} down</State>
       )}
-      {obstacles.map(text => (
+      {[...obstacles, ...retried.map(formatLastResort)].map(text => (
         <div key={text} className="hint">
           {text}
         </div>

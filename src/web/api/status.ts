@@ -71,6 +71,9 @@ const ROUTES = [
         nodes: NAMES,
         inactive: NAMES,
         obstacles: NAMES.optional().describe('Missing quorum and impossible fencing'),
+        retried: NAMES.optional().describe(
+          'Services that depend on an attempt on a node where they have failed',
+        ),
       }),
     ),
     handle: (caller, { failures }) =>

@@ -98,3 +98,6 @@ export function retryOutline(status: ClusterStatus, view: View): readonly Outlin
   ];
   return lines.length === 0 ? [] : [section('Self-Healing', lines)];
 }
+
+export const formatLastResort = (id: string): string =>
+  `${id} depends on an attempt on a node where it has failed`;
