@@ -81,7 +81,7 @@ export class PacemakerExecd {
     const remotePort = readRemotePort(process.env, log);
     const performers: Performers<ExecutorEffect> = {
       reply: ({ reply }) => this.#listener.reply(reply),
-      spawn: effect => this.#spawn(effect),
+      spawn: effect => void this.#agents.spawn(effect, create => this.#parts.runAgent(effect, create)),
       watch: service => this.#services.watch(service),
       unwatch: ({ resource }) => this.#services.unwatch(resource),
       'kill-service': ({ effect, ...service }) =>
@@ -140,11 +140,6 @@ export class PacemakerExecd {
     this.#services = new ServiceWatch({ ...services, parts: this.#parts, hint: passHint ?? post });
     this.#agents = agents(event => this.#parts.passEvent(event, post));
     this.#alerts = alerts(event => this.#loop.post(event));
-  }
-
-  #spawn(effect: Extract<ExecutorEffect, { readonly kind: 'spawn' }>): void {
-    const awaitsRestart = this.#services.awaitsRestart(effect.resource);
-    void this.#agents.spawn({ ...effect, awaitsRestart }, create => this.#parts.runAgent(effect, create));
   }
 
   /**

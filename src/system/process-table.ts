@@ -76,7 +76,7 @@ export function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
   }
 }
 
-/** A container can have its own executor or package manager, which the host also lists. */
+/** A container can have its own executor, which the host also lists. */
 export function isInOwnNamespace({ pid }: Pick<ProcessEntry, 'pid'>): boolean {
   const countIds = (id: number) =>
     /^NSpid:.*/m.exec(readProcessFile(id, 'status') ?? '')?.[0].split('\t').length;

@@ -4,12 +4,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs, { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { tmpdir } from 'node:os';
+import { release, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Service } from '../core/daemons/contract.ts';
 import { trackOperation } from '../core/daemons/executor/options.ts';
+import { subscribeToExit } from '../host/watch/exit-reports.ts';
 import { signalProcess } from '../host/watch/process-handle.ts';
 import { ServiceParts } from '../host/watch/service-parts.ts';
 import { ServiceWatch } from '../host/watch/service-watch.ts';
@@ -19,6 +20,20 @@ export async function until(holds: () => unknown): Promise<void> {
   for (const end = performance.now() + 30_000; !holds(); await wait(10))
     assert.ok(performance.now() < end, `timeout: ${holds}`);
 }
+
+export function hasExitReports(): boolean {
+  const report = subscribeToExit(process.pid);
+  report?.close();
+  return report !== undefined;
+}
+
+/** The options of a test that needs the proof of a crash. */
+export const NEEDS_EXIT_STATUS = {
+  skip:
+    release().localeCompare('6.15', 'en', { numeric: true }) < 0 &&
+    !hasExitReports() &&
+    'needs Linux 6.15, or root outside a container',
+};
 
 export const service = (resource: string, parameters = {}, type = 'Test'): Service => ({
   resource,

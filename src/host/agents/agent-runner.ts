@@ -26,10 +26,7 @@ import { createSecretFilter } from './secret-filter.ts';
 import { Systemd } from './systemd.ts';
 import { toUnitName } from './systemd-unit.ts';
 
-type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }> & {
-  /** For the monitor of a systemd unit: see `systemd-restart.ts`. */
-  readonly awaitsRestart?: boolean;
-};
+type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 export type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' | 'recorded' }>;
 /** Calls `create`, which creates the process of the agent before it returns. */
 type AroundCreation = (create: () => void) => void;
@@ -299,7 +296,7 @@ export class AgentRunner {
 
   /** The end of the action does not end the unit's processes, so only its result waits for the record. */
   #startUnitAction(call: Call, unit: string): void {
-    const { effect, action, awaitsRestart = false } = call;
+    const { effect, action } = call;
     const end = new AbortController();
     let recording: Promise<void> | undefined;
     const killAfterRecord = () => {
@@ -307,7 +304,7 @@ export class AgentRunner {
       end.abort();
     };
     this.#running.set(effect, { kill: () => end.abort(), killAfterRecord });
-    void this.#systemd.run({ agent: unit, action, awaitsRestart }, end.signal).then(async result => {
+    void this.#systemd.run({ agent: unit, action }, end.signal).then(async result => {
       this.#running.delete(effect);
       if (!end.signal.aborted) this.#recorder.recordEnd(call);
       await recording;

@@ -173,32 +173,6 @@ test('a stop whose job waits because of the override reloads systemd', { skip },
   assert.deepEqual(changes.slice(2), ['StopUnit', 'Reload']);
 });
 
-test('with early-monitor, a monitor waits for the start that follows a stop, but not after a crash', {
-  skip,
-}, async context => {
-  const { systemd, unit } = await startFake(context);
-  const monitor = () =>
-    systemd.run({ agent: 'web', action: 'status', awaitsRestart: true }, AbortSignal.timeout(30_000));
-  const setTimes = (processEnd, unitEnd) => {
-    unit.properties = {
-      ExecMainExitTimestampMonotonic: new Variant('u', processEnd),
-      ActiveExitTimestampMonotonic: new Variant('u', unitEnd),
-      RemainAfterExit: new Variant('b', false),
-    };
-  };
-  setTimes(20, 10);
-  const result = monitor();
-  assert.ok(await isPending(result));
-  unit.state = 'active';
-  assert.equal((await result).status, 0);
-  unit.state = 'inactive';
-  setTimes(10, 20);
-  // It would succeed if it were still waiting then.
-  const restart = setTimeout(() => Object.assign(unit, { state: 'active' }), 2500);
-  assert.equal((await monitor()).status, 3);
-  clearTimeout(restart);
-});
-
 test('the recovery of an ended unit needs no reload, unless its files have changed', {
   skip,
 }, async context => {

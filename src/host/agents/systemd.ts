@@ -14,7 +14,6 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { readJournal } from './systemd-journal.ts';
-import { waitForRestart } from './systemd-restart.ts';
 import {
   hasOverride,
   isRunning,
@@ -71,11 +70,7 @@ export class Systemd {
 
   /** Never rejects. Resolves at once when `signal` aborts; systemd then continues a job that it has begun. */
   async run(
-    {
-      agent,
-      action,
-      awaitsRestart = false,
-    }: { readonly agent: string; readonly action: string; readonly awaitsRestart?: boolean },
+    { agent, action }: { readonly agent: string; readonly action: string },
     signal: AbortSignal,
   ): Promise<SystemdResult> {
     if (action === 'meta-data') return this.#readMetadata(agent);
@@ -84,7 +79,6 @@ export class Systemd {
     const run = new UnitAction(connection, {
       name: toUnitName(agent),
       overrideFolder: this.#overrideFolder,
-      awaitsRestart,
       signal,
     });
     try {
@@ -128,8 +122,6 @@ function reportImpossibleUnit(action: string, reason: string): SystemdResult {
 interface UnitActionOptions {
   readonly name: string;
   readonly overrideFolder: string;
-  /** For a monitor: see `systemd-restart.ts`. */
-  readonly awaitsRestart: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -172,11 +164,7 @@ class UnitAction {
   }
 
   async #monitor(first: UnitState): Promise<SystemdResult> {
-    let state = await this.#waitUntil(first, current => isRunning(current) || isSettled(current));
-    if (this.#options.awaitsRestart && !isRunning(state)) {
-      this.#delay = `${this.#unit.name} was stopped, and has not started again`;
-      state = (await waitForRestart(this.#unit)) ?? state;
-    }
+    const state = await this.#waitUntil(first, current => isRunning(current) || isSettled(current));
     if (isRunning(state)) return toResult(STATUS.running);
     if (await this.#unit.hasSurvivingProcesses(state))
       return toResult(STATUS.unknown, this.#describeSurvivors());

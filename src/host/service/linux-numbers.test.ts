@@ -11,7 +11,7 @@ const TARGETS = {
   ppc64: ['powerpc64le', '-D__powerpc__', '-D__powerpc64__', '-D_CALL_ELF=2'],
 };
 const HEADERS =
-  'fcntl grp linux/capability linux/rtnetlink net/if poll pwd signal spawn stddef sys/epoll sys/mman sys/prctl sys/reboot sys/resource sys/socket sys/syscall sys/un sys/wait syslog time';
+  'fcntl grp linux/capability linux/cn_proc linux/connector linux/filter linux/rtnetlink net/if poll pwd signal spawn stddef sys/epoll sys/mman sys/prctl sys/reboot sys/resource sys/socket sys/syscall sys/un sys/wait syslog time';
 
 /** The assumptions of native calls about structures, and the numbers outside the table. */
 const LAYOUTS = [
@@ -21,6 +21,9 @@ const LAYOUTS = [
   'sizeof(sigset_t) == 128 && sizeof(posix_spawnattr_t) <= 512 && sizeof(posix_spawn_file_actions_t) <= 512',
   'offsetof(struct sockaddr_un, sun_path) == 2 && sizeof(struct __user_cap_data_struct) == 12',
   'sizeof(struct sockaddr_nl) == 12 && offsetof(struct sockaddr_nl, nl_groups) == 8',
+  'sizeof(struct nlmsghdr) == 16 && sizeof(struct cn_msg) == 20 && offsetof(struct cn_msg, len) == 16 && PROC_EVENT_EXIT == 0x80000000',
+  'offsetof(struct proc_event, event_data.exit.process_tgid) == 20 && offsetof(struct proc_event, event_data.exit.exit_code) == 24',
+  'sizeof(struct sock_fprog) == 16 && sizeof(struct sock_filter) == 8 && CLD_EXITED == 1',
   'sizeof(struct epoll_event) <= 16 && offsetof(struct epoll_event, events) == 0',
   'POLLIN == 1 && POLLOUT == 4 && POLLHUP == 16 && WEXITSTATUS(0x300) == 3 && WTERMSIG(0x89) == 9',
   'LOG_DAEMON == 3 << 3 && LOG_LOCAL0 == 16 << 3 && LOG_CRIT == 2 && LOG_DEBUG == 7',

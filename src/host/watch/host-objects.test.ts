@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
-import { ServiceHost, service, until } from '../../testing/service-host.ts';
+import { NEEDS_EXIT_STATUS, ServiceHost, service, until } from '../../testing/service-host.ts';
 import { listNamedThings, selectNamed } from './host-objects.ts';
 
 const UNSHARE = ['--user', '--map-root-user', '--net', '--mount'];
@@ -15,9 +15,9 @@ const ADDRESS = 'address 10.9.9.9 on front';
 const address = service('web', { ip: '10.9.9.9' }, 'IPaddr2');
 const isInside = process.argv.includes('--in-namespaces');
 
-function testInside(title, body) {
+function testInside(title, body, options = {}) {
   if (!isInside) return;
-  test(title, async context => {
+  test(title, options, async context => {
     const host = new ServiceHost(context);
     await host.run(`ip link del front; ${ADD_LINK}; ip link set port up; ${IFUP}`);
     await body(host);
@@ -63,18 +63,26 @@ testInside('after a complete stop, an address that somebody else adds is no part
   assert.deepEqual(await host.act('stop', custom), []);
 });
 
-testInside('a crash during the loss of a link is a hint when the link is back', async host => {
-  const server = service('web', { nic: 'front' });
-  await host.act('start', server, 'sleep 100 & echo $! >web; until grep -q sleep /proc/$!/comm; do :; done');
-  const [main] = await host.find('web');
-  host.watches.watch(server);
-  await expectNoHint(
-    host,
-    'ip link set port down; while ip link show front | grep -q "state UP"; do sleep 0.05; done',
-  );
-  await expectNoHint(host, `kill -9 ${main.pid}`);
-  await expectHint(host, 'ip link set port up', `the process ${main.pid} (sleep) has ended`);
-});
+testInside(
+  'a crash during the loss of a link is a hint when the link is back',
+  async host => {
+    const server = service('web', { nic: 'front' });
+    await host.act(
+      'start',
+      server,
+      'sleep 100 & echo $! >web; until grep -q sleep /proc/$!/comm; do :; done',
+    );
+    const [main] = await host.find('web');
+    host.watches.watch(server);
+    await expectNoHint(
+      host,
+      'ip link set port down; while ip link show front | grep -q "state UP"; do sleep 0.05; done',
+    );
+    await expectNoHint(host, `kill -9 ${main.pid}`);
+    await expectHint(host, 'ip link set port up', `the process ${main.pid} (sleep) has ended`);
+  },
+  NEEDS_EXIT_STATUS,
+);
 
 testInside('a mount is a part, and its loss is a hint', async host => {
   const directory = `${host.folder}/my data`;

@@ -4,11 +4,15 @@ import { awaitFile, ServiceHost, until } from '../../testing/service-host.ts';
 import { watchProcess } from './process-handle.ts';
 
 for (const [command, expected] of [
-  ['exit 0', 'clean'],
-  ['exit 1', 'crash'],
+  ['exit 0', 'unknown'],
+  ['exit 1', 'unknown'],
+  ['exit 255', 'unknown'],
   ['kill -9 $$', 'crash'],
-  ['kill $$', 'unknown'],
-  ['exit 143', 'unknown'],
+  ['ulimit -c 0; kill -SEGV $$', 'crash'],
+  ['exit 137', 'crash'],
+  ['kill $$', 'stop'],
+  ['exit 130', 'stop'],
+  ['exit 143', 'stop'],
 ])
   test(`the end of a process by "${command}" is ${expected}`, async context => {
     const host = new ServiceHost(context);

@@ -8,14 +8,15 @@ import { TICKS_PER_SECOND } from '../agents/process-tree.ts';
 import { libc } from '../service/libc.ts';
 import { linuxNumbers } from '../service/linux-numbers.ts';
 import { watchDescriptor } from './descriptor-watch.ts';
+import { subscribeToExit } from './exit-reports.ts';
+import { judgeEnd, type ProcessEnd } from './process-end.ts';
 
 export type ProcessIdentity = Pick<ProcessEntry, 'pid' | 'startTime'>;
 
-/** `unknown`: by SIGTERM, or the kernel no longer has the exit status. */
-export type ProcessEnd = 'clean' | 'crash' | 'unknown';
-
 const MAX_END_MS = 5000;
 const END_POLL_MS = 10;
+/** The process connector reports an end a moment after the descriptor. */
+const REPORT_DELAY_MS = 50;
 /** From `linux/pidfd.h` of Linux 6.15, the same on all known processors. */
 const PIDFD_INFO = { request: 0xc040ff0b, bytes: 64, exitFlag: 8, exitOffset: 60 };
 
@@ -68,20 +69,16 @@ export async function waitForKilled(
 }
 
 /** `/proc` has the status until the parent has read it. After that the descriptor has it, since Linux 6.15. */
-function readEnd({ pid, startTime }: ProcessIdentity, descriptor: number): ProcessEnd {
+function readStatus({ pid, startTime }: ProcessIdentity, descriptor: number): number | undefined {
   const zombie = readProcess(pid);
   const info = Buffer.alloc(PIDFD_INFO.bytes);
   info.writeUInt8(PIDFD_INFO.exitFlag);
-  let status = zombie?.startTime === startTime ? zombie.waitStatus : undefined;
   if (
     libc().ioctl(descriptor, PIDFD_INFO.request, 'void *', info) === 0 &&
     info.readUInt8() & PIDFD_INFO.exitFlag
   )
-    status = info.readInt32LE(PIDFD_INFO.exitOffset);
-  const { SIGTERM } = constants.signals;
-  // A shell and Java turn the signal into an exit status.
-  if (status === undefined || status === SIGTERM || status >> 8 === 128 + SIGTERM) return 'unknown';
-  return status === 0 ? 'clean' : 'crash';
+    return info.readInt32LE(PIDFD_INFO.exitOffset);
+  return zombie?.startTime === startTime ? zombie.waitStatus : undefined;
 }
 
 /** Calls `ended` once, never during this call. Returns the function that ends the watch. */
@@ -93,10 +90,21 @@ export function watchProcess(process: ProcessIdentity, ended: (end: ProcessEnd) 
     return () => clearImmediate(immediate);
   }
   if (descriptor === undefined) return () => undefined;
+  const report = subscribeToExit(process.pid);
+  let timer: NodeJS.Timeout | undefined;
+  const finish = (status: number | undefined): void => {
+    report?.close();
+    ended(judgeEnd(status));
+  };
   const close = watchDescriptor(descriptor, () => {
-    const end = readEnd(process, descriptor);
+    const status = readStatus(process, descriptor) ?? report?.readStatus();
     close();
-    ended(end);
+    if (status !== undefined || report === undefined) finish(status);
+    else timer = setTimeout(() => finish(report.readStatus()), REPORT_DELAY_MS).unref();
   });
-  return close;
+  return () => {
+    close();
+    clearTimeout(timer);
+    report?.close();
+  };
 }

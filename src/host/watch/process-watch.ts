@@ -1,6 +1,6 @@
 /**
  * Reports that a service has crashed and has no process left. While one is left, it can be a supervisor that brings the
- * service back. A service that has exited with the status 0 was stopped by somebody, who may be about to start it again.
+ * service back. Only the end of a main process proves a crash: a script that stops a service may kill its workers and helpers.
  *
  * At rest this only holds descriptors: the processes are searched after the first two monitors, after the end of a process,
  * and after the two monitors that follow it. A daemon can write its pid file late.
@@ -11,29 +11,23 @@ import type { ProcessEntry } from '../../system/process-table.ts';
 import { isInOtherUnit, selectRoots } from './membership.ts';
 import { findByCommandLine, readPidFiles } from './pid-files.ts';
 import type { MarkedProcess } from './process-census.ts';
-import {
-  describeProcess,
-  isRunning,
-  type ProcessEnd,
-  readUptimeTicks,
-  watchProcess,
-} from './process-handle.ts';
+import type { ProcessEnd } from './process-end.ts';
+import { describeProcess, isRunning, readUptimeTicks, watchProcess } from './process-handle.ts';
 import type { ServiceProcesses } from './service-processes.ts';
 
 const SEARCHES = 2;
 const MAX_PROCESSES = 16;
-/** The time for a script to start the service again. */
-const SETTLE_MS: Readonly<Record<ProcessEnd, number>> = { crash: 100, unknown: 1000, clean: 100 };
+/** Processes that are killed together have ended after this time. */
+const SETTLE_MS = 100;
 /** Workers that end within this time after a crash do so because of it. */
-const AFTERMATH_TICKS = 500;
+const AFTERMATH_TICKS = 1000;
 /** The executor can notice an end this late. */
 const NOTICE_TICKS = 50;
 /** A new process with such a name is no sign of a restart. */
 const COMMON_PROGRAM = /^(?:(?:ba|da)?sh|sleep|su|runuser|node|MainThread)$/;
 
-interface End {
+interface Crash {
   readonly entry: ProcessEntry;
-  readonly kind: ProcessEnd;
   readonly ticks: number;
 }
 
@@ -52,7 +46,9 @@ export class ProcessWatch {
   /** Also processes that are not proven members: a guess is good enough to hold a hint back. */
   #watched: readonly ProcessEntry[] = [];
   #hasOtherUnit = false;
-  #end: End | undefined;
+  /** The ids in the pid files; without one, those of the processes without a parent in the service. As a monitor has left them. */
+  #mainIds: readonly number[] = [];
+  #crash: Crash | undefined;
   #searchesLeft = SEARCHES;
   #lastSearch = 0;
 
@@ -76,28 +72,31 @@ export class ProcessWatch {
 
   async #search(): Promise<void> {
     const { service, processes, signal, ended } = this.#options;
-    const [search, end] = [++this.#lastSearch, this.#end];
-    if (end !== undefined) await wait(SETTLE_MS[end.kind], undefined, { ref: false });
+    const [search, crash, isAfterEnd] = [++this.#lastSearch, this.#crash, this.isChanging];
+    if (isAfterEnd) await wait(SETTLE_MS, undefined, { ref: false });
     if (signal.aborted || search !== this.#lastSearch) return;
     const named = await readPidFiles(service);
     const all = await processes.census.search();
     const select = (guesses: readonly ProcessEntry[]) => processes.select(all, service.resource, guesses);
-    let main = [
+    let left = [
       ...selectRoots(select([...this.#watched, ...named])),
       ...named,
       ...this.#watched.filter(isRunning),
     ];
-    if (main.length === 0)
-      main = [...(end === undefined ? await findByCommandLine(all, service) : findSuccessors(all, end))];
+    if (left.length === 0)
+      left = [...(crash === undefined ? await findByCommandLine(all, service) : findSuccessors(all, crash))];
     if (signal.aborted || search !== this.#lastSearch) return;
-    this.#watch([...main, ...listSupervisors(all, named)]);
-    // That unit can have `Restart=`.
-    if (main.length > 0) this.#hasOtherUnit = main.some(isInOtherUnit);
-    if (main.length > 0 || end === undefined) return;
-    this.#end = undefined;
-    if (end.kind === 'clean' || this.#hasOtherUnit) return;
+    this.#watch([...named, ...left, ...listSupervisors(all, named)]);
+    if (left.length > 0) {
+      if (!isAfterEnd) this.#mainIds = (named.length > 0 ? named : left).map(({ pid }) => pid);
+      // That unit can have `Restart=`.
+      this.#hasOtherUnit = left.some(isInOtherUnit);
+      return;
+    }
+    this.#crash = undefined;
+    if (crash === undefined || this.#hasOtherUnit) return;
     this.isChanging = false;
-    ended(`the process ${describeProcess(end.entry)} has ended`);
+    ended(`the process ${describeProcess(crash.entry)} has ended`);
   }
 
   #watch(entries: readonly ProcessEntry[]): void {
@@ -113,9 +112,11 @@ export class ProcessWatch {
 
   #handleEnd(entry: ProcessEntry, kind: ProcessEnd): void {
     this.#handles.delete(entry.pid);
-    const [ticks, first] = [readUptimeTicks(), this.#end];
-    const isRecent = first !== undefined && ticks - first.ticks < AFTERMATH_TICKS;
-    if (!isRecent || (first.kind !== 'crash' && kind !== 'clean')) this.#end = { entry, kind, ticks };
+    const [ticks, isMain] = [readUptimeTicks(), this.#mainIds.includes(entry.pid)];
+    if (isMain && kind === 'stop') [this.#crash, this.#mainIds] = [undefined, []];
+    else if (isMain && kind === 'crash') this.#crash = { entry, ticks };
+    else if (this.#crash !== undefined && ticks - this.#crash.ticks > AFTERMATH_TICKS)
+      this.#crash = undefined;
     this.isChanging = true;
     this.#searchesLeft = SEARCHES;
     this.#search().catch(this.#options.failed);
@@ -123,7 +124,7 @@ export class ProcessWatch {
 }
 
 /** The same program, started by hand. */
-const findSuccessors = (all: readonly MarkedProcess[], { entry, ticks }: End): readonly ProcessEntry[] =>
+const findSuccessors = (all: readonly MarkedProcess[], { entry, ticks }: Crash): readonly ProcessEntry[] =>
   selectRoots(all.filter(({ name }) => name === entry.name && !COMMON_PROGRAM.test(name))).filter(
     ({ mark, startTime }) => mark === undefined && Number(startTime) >= ticks - NOTICE_TICKS,
   );

@@ -5,10 +5,20 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { replaceInFs, ServiceHost, until } from '../../testing/service-host.ts';
 import { Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
+import { Unit } from '../agents/systemd-unit.ts';
+import { hasUnitCrashed } from './process-end.ts';
 import { isRunning, signalProcess } from './process-handle.ts';
 
 const web = { resource: 'web', agent: { standard: 'systemd', type: 'web.service' }, parameters: {} };
 const listIds = texts => texts.map(text => Number(/\d+/.exec(text)));
+
+const KILLED = {
+  Result: 'signal',
+  ExecMainCode: 2,
+  ExecMainStatus: 9,
+  ExecMainExitTimestampMonotonic: 10,
+  ActiveExitTimestampMonotonic: 20,
+};
 
 /** The unit has a main process, and a further one. */
 async function startUnit(context, KillMode = 'control-group') {
@@ -18,10 +28,10 @@ async function startUnit(context, KillMode = 'control-group') {
   host.replaceExecutor();
   await host.run('sleep 100 & echo $! >main; sleep 100 & echo $! >further');
   const [main, further] = await host.find('main', 'further');
-  const unit = { state: 'active', error: undefined };
-  const properties = { KillMode, Id: 'real.service', MainPID: main.pid };
+  const unit = { state: 'active', error: undefined, job: 0 };
+  const properties = { KillMode, Id: 'real.service', MainPID: main.pid, ...KILLED };
   const answers = {
-    ListUnitsByNames: () => [['', '', '', unit.state, '', '', '/unit', 0]],
+    ListUnitsByNames: () => [['', '', '', unit.state, '', '', '/unit', unit.job, '', '/job']],
     Get: name => ({ value: properties[name] ?? 0 }),
     GetUnitProcesses: () => [main, further].filter(isRunning).map(({ pid }) => ['', pid]),
     KillUnit: whom => {
@@ -33,7 +43,7 @@ async function startUnit(context, KillMode = 'control-group') {
     if (unit.error !== undefined) throw unit.error;
     return [answers[member](body[1])];
   });
-  return { host, unit, main, further };
+  return { host, unit, properties, main, further };
 }
 
 test('a kill ends all processes of a unit', async context => {
@@ -59,7 +69,7 @@ test('an unloaded unit has no process, and after any other error a stop does not
   assert.deepEqual(await host.parts.kill(web), { processes: [], problem: 'denied' });
 });
 
-test('each failure of a watched unit is a hint, and its restart is none', async context => {
+test('each crash of a watched unit is a hint, and its stop or restart is none', async context => {
   const { host, unit } = await startUnit(context);
   const folder = Object.assign(new EventEmitter(), { close: () => folder.removeAllListeners() });
   replaceInFs(context, 'watch', (_path, _options, listener) => folder.on('change', listener));
@@ -74,11 +84,35 @@ test('each failure of a watched unit is a hint, and its restart is none', async 
     await until(() => folder.listenerCount('change') > 0);
     host.watches.unwatch('other');
     assert.deepEqual(await change('active'), [], round);
+    assert.deepEqual(await change('inactive'), [], round);
     assert.deepEqual(await change('failed'), ['web.service is failed'], round);
-    assert.ok(!host.watches.awaitsRestart('web'));
-    host.watches.watch(web);
-    assert.ok(host.watches.awaitsRestart('web'));
     host.watches.unwatch('web');
     assert.equal(folder.listenerCount('change'), 0);
   }
+});
+
+test('a failed unit has crashed only if nobody has requested its end', async context => {
+  const { host, unit, properties } = await startUnit(context);
+  const connection = new SystemdConnection(`unix:path=${host.folder}/bus`);
+  const judge = () => hasUnitCrashed(new Unit(connection, 'web.service', context.signal));
+  const exit = (status: number) => ({ Result: 'exit-code', ExecMainCode: 1, ExecMainStatus: status });
+  const afterStopJob = { ExecMainExitTimestampMonotonic: 30 };
+  unit.state = 'failed';
+  for (const [end, change, isCrash] of [
+    ['a stop job with an error', { ...exit(1), ...afterStopJob }, false],
+    ['a stop job that needs SIGKILL', { Result: 'timeout', ...afterStopJob }, false],
+    ['a failed ExecStop= long after the exit', { ...exit(1), RemainAfterExit: true }, false],
+    ['a failed ExecStop= after a clean exit', exit(0), false],
+    ['a failed ExecStop= after SIGTERM', { Result: 'exit-code', ExecMainStatus: 15 }, false],
+    ['SIGTERM to Java', exit(143), false],
+    ['an error', exit(1), true],
+    ['the watchdog', { Result: 'watchdog', ...afterStopJob }, true],
+    ['a lack of memory', { Result: 'oom-kill', ...afterStopJob }, true],
+    ['SIGKILL', {}, true],
+  ] as const) {
+    Object.assign(properties, KILLED, { RemainAfterExit: false }, change);
+    assert.equal(await judge(), isCrash, end);
+  }
+  unit.job = 7;
+  assert.equal(await judge(), false, 'a start job waits');
 });

@@ -8,8 +8,8 @@ import type { Kill } from '../../core/daemons/executor/repetitions.ts';
 import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
 import { rejectOnAbort } from '../agents/systemd.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
-import { waitForRestart } from '../agents/systemd-restart.ts';
-import { isRunning, Unit } from '../agents/systemd-unit.ts';
+import { Unit } from '../agents/systemd-unit.ts';
+import { hasUnitCrashed } from './process-end.ts';
 import { waitForKilled } from './process-handle.ts';
 
 const UNIT_FOLDER = '/run/systemd/units';
@@ -26,7 +26,7 @@ export class ServiceUnits {
     this.#connection = address === undefined ? undefined : new SystemdConnection(address);
   }
 
-  /** Calls `ended` whenever the unit has ended and is not being restarted, until `signal` aborts. */
+  /** Calls `ended` whenever the unit has crashed and is not being restarted, until `signal` aborts. */
   async watch(name: string, ended: (reason: string) => void, signal: AbortSignal): Promise<void> {
     const connection = this.#connection;
     if (connection === undefined) return;
@@ -44,8 +44,8 @@ export class ServiceUnits {
       isChecking = true;
       while (hasChanged) {
         hasChanged = false;
-        const reason = await connection.use(() => findEnd(unit)).catch(() => undefined);
-        if (reason !== undefined && !signal.aborted) ended(reason);
+        const hasCrashed = await connection.use(() => hasUnitCrashed(unit)).catch(() => false);
+        if (hasCrashed && !hasChanged && !signal.aborted) ended(`${name} is failed`);
       }
       isChecking = false;
     };
@@ -90,11 +90,6 @@ const listUnitProcesses = (unit: Unit): Promise<readonly number[]> =>
     if (error instanceof Refusal && ['NoSuchUnit', 'InvalidArgs'].includes(error.code)) return [];
     throw error;
   });
-
-async function findEnd(unit: Unit): Promise<string | undefined> {
-  const state = await waitForRestart(unit);
-  return state === undefined || isRunning(state) ? undefined : `${unit.name} is ${state.activeState}`;
-}
 
 /** With `KillMode=process`, the other processes of a unit are meant to stay: they can be containers of other resources. */
 async function killUnit(

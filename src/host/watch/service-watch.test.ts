@@ -1,12 +1,19 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { release } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readProcessFile } from '../../system/process-table.ts';
-import { awaitFile, daemon, moveToUnit, ServiceHost, service, until } from '../../testing/service-host.ts';
+import {
+  awaitFile,
+  daemon,
+  moveToUnit,
+  NEEDS_EXIT_STATUS,
+  ServiceHost,
+  service,
+  until,
+} from '../../testing/service-host.ts';
 import { signalProcess } from './process-handle.ts';
 
 const isWatched = ({ pid }) =>
@@ -17,23 +24,27 @@ const isWatched = ({ pid }) =>
 /** It waits for its server, as `mysqld_safe` does. */
 const SUPERVISOR = `setsid -f sh -c 'echo $$ >safe; sleep 100 & echo $! >first.pid; wait'; ${awaitFile('first.pid')}`;
 
-test('a crash is a hint when no process is left, also for a later executor', async context => {
-  const host = new ServiceHost(context);
-  await host.act('start', service('web'), daemon('web'));
-  const [main, worker] = await host.find('web', 'web-worker');
-  host.replaceExecutor();
-  host.watches.watch(service('web'));
-  await until(() => isWatched(main));
-  assert.ok(!isWatched(worker));
-  signalProcess(main, 'SIGKILL');
-  await until(() => isWatched(worker));
-  assert.deepEqual(host.hints, []);
-  signalProcess(worker, 'SIGKILL');
-  await until(() => host.hints.length > 0);
-  assert.match(host.hints.join(), /^the process \d+ \(\w+\) has ended$/);
-});
+test(
+  'a crash is a hint when no process is left, also for a later executor',
+  NEEDS_EXIT_STATUS,
+  async context => {
+    const host = new ServiceHost(context);
+    await host.act('start', service('web'), daemon('web'));
+    const [main, worker] = await host.find('web', 'web-worker');
+    host.replaceExecutor();
+    host.watches.watch(service('web'));
+    await until(() => isWatched(main));
+    assert.ok(!isWatched(worker));
+    signalProcess(main, 'SIGKILL');
+    await until(() => isWatched(worker));
+    assert.deepEqual(host.hints, []);
+    signalProcess(worker, 'SIGKILL');
+    await until(() => host.hints.length > 0);
+    assert.match(host.hints.join(), /^the process \d+ \(\w+\) has ended$/);
+  },
+);
 
-test('the end of the process in a pid file is a hint', async context => {
+test('the end of the process in a pid file is a hint', NEEDS_EXIT_STATUS, async context => {
   const host = new ServiceHost(context);
   await host.run('sleep 100 & echo $! >web.pid');
   const [main] = await host.find('web.pid');
@@ -44,23 +55,27 @@ test('the end of the process in a pid file is a hint', async context => {
 });
 
 for (const origin of ['the agent', 'an administrator'])
-  test(`a crash is no hint under a supervisor that ${origin} has started`, async context => {
-    const host = new ServiceHost(context);
-    const web = service('web', { pid: join(host.folder, 'first.pid') });
-    await (origin === 'the agent' ? host.act('start', web, SUPERVISOR) : host.run(SUPERVISOR));
-    const [supervisor, first] = await host.find('safe', 'first.pid');
-    host.watches.watch(web);
-    await until(() => isWatched(first));
-    // It is slow to react.
-    signalProcess(supervisor, 'SIGSTOP');
-    signalProcess(first, 'SIGKILL');
-    await wait(600);
-    assert.deepEqual(host.hints, []);
-    signalProcess(supervisor, 'SIGKILL');
-    await until(() => host.hints.length > 0);
-  });
+  test(
+    `a crash is no hint under a supervisor that ${origin} has started`,
+    NEEDS_EXIT_STATUS,
+    async context => {
+      const host = new ServiceHost(context);
+      const web = service('web', { pid: join(host.folder, 'first.pid') });
+      await (origin === 'the agent' ? host.act('start', web, SUPERVISOR) : host.run(SUPERVISOR));
+      const [supervisor, first] = await host.find('safe', 'first.pid');
+      host.watches.watch(web);
+      await until(() => isWatched(first));
+      // It is slow to react.
+      signalProcess(supervisor, 'SIGSTOP');
+      signalProcess(first, 'SIGKILL');
+      await wait(600);
+      assert.deepEqual(host.hints, []);
+      signalProcess(supervisor, 'SIGKILL');
+      await until(() => host.hints.length > 0);
+    },
+  );
 
-test('a restart by hand is no hint, and the new process is watched', async context => {
+test('a restart by hand is no hint, and the new process is watched', NEEDS_EXIT_STATUS, async context => {
   const host = new ServiceHost(context);
   const program = `./web-${process.pid}`;
   await host.act(
@@ -71,7 +86,9 @@ test('a restart by hand is no hint, and the new process is watched', async conte
   const [old] = await host.find('old');
   host.watches.watch(service('web'));
   await until(() => isWatched(old));
-  await host.run(`kill ${old.pid}; ${program} 100 & echo $! >new`);
+  await host.run(
+    `${program} 100 & echo $! >new; until read name </proc/$!/comm; [ $name != bash ]; do :; done; kill -9 ${old.pid}`,
+  );
   const [successor] = await host.find('new');
   await until(() => isWatched(successor));
   assert.deepEqual(host.hints, []);
@@ -79,20 +96,42 @@ test('a restart by hand is no hint, and the new process is watched', async conte
   assert.ok(!isWatched(successor));
 });
 
-const hasExitStatuses = release().localeCompare('6.15', 'en', { numeric: true }) >= 0;
+for (const [end, handler] of [
+  ['SIGTERM', '-'],
+  ['a clean exit', '"exit 0"'],
+  ['an exit with an error after SIGTERM', '"exit 1"'],
+])
+  test(`${end} is no hint, even if the worker is killed afterwards`, async context => {
+    const host = new ServiceHost(context);
+    const server = `trap ${handler} TERM; sleep 100 & echo $! >worker; echo $$ >web; wait`;
+    await host.act('start', service('web'), `setsid -f sh -c '${server}'; ${awaitFile('web')}`);
+    const [main, worker] = await host.find('web', 'worker');
+    host.watches.watch(service('web'));
+    await until(() => isWatched(main));
+    await host.run(`kill ${main.pid}`);
+    await until(() => isWatched(worker));
+    signalProcess(worker, 'SIGKILL');
+    await wait(600);
+    assert.deepEqual(host.hints, []);
+  });
 
-test('a clean exit is no hint', { skip: !hasExitStatuses && 'needs Linux 6.15' }, async context => {
-  const host = new ServiceHost(context);
-  await host.act('start', service('web'), 'mkfifo quit; cat quit & echo $! >web');
-  const [main] = await host.find('web');
-  host.watches.watch(service('web'));
-  await until(() => isWatched(main));
-  await host.run(': >quit');
-  await wait(1300);
-  assert.deepEqual(host.hints, []);
-});
+for (const [end, hasPidFile] of [
+  ['kill $(cat web)', false],
+  [': >quit', true],
+] as const)
+  test(`a killed helper is no hint if the daemon then ends by "${end}"`, async context => {
+    const host = new ServiceHost(context);
+    const web = service('web', hasPidFile ? { pid: join(host.folder, 'web') } : {});
+    await host.act('start', web, 'mkfifo quit; cat quit & echo $! >web; sleep 100 & echo $! >helper');
+    const [main, helper] = await host.find('web', 'helper');
+    host.watches.watch(web);
+    await until(() => isWatched(main) && isWatched(helper));
+    await host.run(`kill -9 ${helper.pid}; ${end}`);
+    await wait(600);
+    assert.deepEqual(host.hints, []);
+  });
 
-test('a crash is a hint although a helper has just exited cleanly', async context => {
+test('a crash is a hint although a helper has just exited cleanly', NEEDS_EXIT_STATUS, async context => {
   const host = new ServiceHost(context);
   await host.act(
     'start',

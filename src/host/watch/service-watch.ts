@@ -2,7 +2,7 @@
  * Performs the executor's effects `watch` and `unwatch`. Agents are wrong while the host is changing: a monitor fails, and
  * the stop succeeds without stopping anything. So a hint needs a settled state. Invariants:
  *
- * 1. Nothing is left that could bring the service back: see `process-watch.ts` and `systemd-restart.ts`.
+ * 1. A crash is proven, and nothing is left that could bring the service back: see `process-end.ts` and `process-watch.ts`.
  * 2. Each link that the service uses is up, and has the host's own address. Until then, every hint waits.
  * 3. An address or a mount has been gone for `SETTLE_MS`, with rule 2 true all the time: `ifdown` removes the addresses first.
  */
@@ -30,8 +30,6 @@ interface Watch {
   processes?: ProcessWatch;
   /** The host at the last monitor that has found the service active. */
   healthy: Host;
-  /** Since that monitor. */
-  hasHint: boolean;
   /** The reason of a hint that waits for a link. */
   heldBack?: string | undefined;
   timer?: NodeJS.Timeout | undefined;
@@ -55,14 +53,8 @@ export class ServiceWatch {
     const watch = this.#watches.get(service.resource) ?? this.#add(service);
     // The monitor may have looked before a change that has had no hint yet.
     if (findLoss(watch, this.#host) === undefined) watch.healthy = this.#host;
-    watch.hasHint = false;
     watch.heldBack = undefined;
     watch.processes?.renew();
-  }
-
-  /** Whether a monitor should wait for the restart of a stopped unit. A hint has waited for it already. */
-  awaitsRestart(resource: string): boolean {
-    return this.#watches.get(resource)?.hasHint === false;
   }
 
   unwatch(resource: string): void {
@@ -80,7 +72,7 @@ export class ServiceWatch {
     if (this.#watches.size === 0) this.#watchHost();
     const { findUnit, parts } = this.#options;
     const names = listNamedThings(service.parameters);
-    const watch: Watch = { service, names, end: new AbortController(), healthy: this.#host, hasHint: false };
+    const watch: Watch = { service, names, end: new AbortController(), healthy: this.#host };
     this.#watches.set(service.resource, watch);
     const { signal } = watch.end;
     const failed = (error: unknown) => signal.aborted || this.#warn(service.resource, error);
@@ -131,7 +123,7 @@ export class ServiceWatch {
   }
 
   #hint(watch: Watch, reason: string): void {
-    Object.assign(watch, { hasHint: true, heldBack: undefined, healthy: this.#host });
+    Object.assign(watch, { heldBack: undefined, healthy: this.#host });
     this.#options.hint({ kind: 'hint', resource: watch.service.resource, reason });
   }
 
