@@ -75,6 +75,8 @@ export class ServiceHost {
   readonly folder = mkdtempSync(join(tmpdir(), 'service-host-'));
   /** The reasons of all hints. */
   readonly hints: string[] = [];
+  /** The lines of the log about signals of `verify-stop`. */
+  readonly signals: string[] = [];
   parts!: ServiceParts;
   watches!: ServiceWatch;
   readonly #processes: ProcessEntry[] = [];
@@ -92,7 +94,10 @@ export class ServiceHost {
   replaceExecutor(): void {
     const options = {
       findUnit: ({ standard, type }: Service['agent']) => (standard === 'systemd' ? type : undefined),
-      log: (level: string, text: string) => assert.equal(level, 'info', text),
+      log: (level: string, text: string) => {
+        assert.match(text, /^stop of /);
+        if (level !== 'info') this.signals.push(text);
+      },
     };
     this.parts = new ServiceParts({ ...options, stateFolder: this.folder });
     this.watches = new ServiceWatch({
@@ -110,7 +115,12 @@ export class ServiceHost {
   }
 
   /** As an agent with `verify-stop`. Returns the parts of the service. */
-  async act(action: string, subject: Service, script = ':'): Promise<readonly string[] | undefined> {
+  async act(
+    action: string,
+    subject: Service & { readonly timeLeftMs?: number; readonly repeatsStop?: true },
+    script = ':',
+    status = 0,
+  ): Promise<readonly string[] | undefined> {
     const effect = ++this.#effect;
     // Times of processes have hundredths of a second.
     await wait(30);
@@ -124,7 +134,7 @@ export class ServiceHost {
     } as const;
     await this.parts.runAgent(agent, () => this.run(script));
     return new Promise(resolve =>
-      this.parts.passEvent({ kind: 'exited', effect, status: 0, stdout: '', stderr: '' }, event =>
+      this.parts.passEvent({ kind: 'exited', effect, status, stdout: '', stderr: '' }, event =>
         resolve(event.kind === 'exited' ? event.parts : undefined),
       ),
     );

@@ -301,8 +301,10 @@ export type ExecutorEffect =
       readonly stopsService?: true;
       /** The event `exited` has the parts of the service that exist after the agent. */
       readonly listsParts?: true;
-      /** For a stop. While it has left processes that have not settled, `exited` can wait for a part of this time. */
+      /** For a verified stop. Within this time, the world waits for the processes that are left, or ends them, before `exited`. */
       readonly timeLeftMs?: number;
+      /** An earlier run of this verified stop has reported success, and has left a part. */
+      readonly repeatsStop?: true;
     }
   /** Follows each monitor that has found the service active. The world posts the event `hint`, until `unwatch`. */
   | ({ readonly kind: 'watch' } & Service)

@@ -108,13 +108,59 @@ testInside(
   'an address is no part of an instance of a unique clone, nor of IPaddr2 for another link or address',
   async host => {
     await host.run(ADD);
-    const stop = parameters => host.act('stop', service('web', parameters, 'IPaddr2'));
+    const stop = parameters =>
+      host.act('stop', service(Object.values(parameters).join('_').replace(':', '_'), parameters, 'IPaddr2'));
     assert.deepEqual(await stop({ ip: '10.9.9.9', nic: 'front:0' }), [ADDRESS]);
     assert.deepEqual(await stop({ ip: '10.9.9.9', nic: 'port' }), []);
     assert.deepEqual(await stop({ ip: '10.9.9.8', peer: '10.9.9.9' }), []);
     assert.deepEqual(await host.act('stop', { ...address, resource: 'web:0' }), []);
   },
 );
+
+for (const [link, addCopy] of [
+  ['without a network', 'ip address add 10.9.9.9/32 dev port'],
+  ['in the same network', 'ip address add 10.9.9.2/24 dev port; ip address add 10.9.9.9/24 dev port'],
+]) {
+  testInside(
+    `the same address on a second link ${link} is no part, also after a failed start`,
+    async host => {
+      await host.run(addCopy);
+      await host.act('start', address, ':', 1);
+      assert.deepEqual(await host.act('stop', address), []);
+      assert.deepEqual(await host.act('start', address, ADD), [ADDRESS]);
+      host.replaceExecutor();
+      assert.deepEqual(await host.act('stop', address), [ADDRESS]);
+      assert.deepEqual(await host.act('stop', address, DELETE), []);
+      assert.deepEqual(await host.act('stop', address), []);
+    },
+  );
+
+  for (const isRecorded of [true, false])
+    testInside(
+      `nor is it on a link ${link} after a start ${isRecorded ? 'that was earlier' : 'by hand'}`,
+      async host => {
+        await (isRecorded ? host.act('start', address, ADD) : host.run(ADD));
+        await host.run(addCopy);
+        assert.deepEqual(await host.act('stop', address, DELETE), []);
+        assert.deepEqual(await host.act('stop', address), []);
+      },
+    );
+}
+
+testInside('IPaddr2 owns the address that its start has taken over', async host => {
+  await host.run(ADD);
+  await host.act('start', address);
+  assert.deepEqual(await host.act('stop', address), [ADDRESS]);
+});
+
+testInside('a mount from before the start is no part', async host => {
+  const files = service('web', { directory: `${host.folder}/data` }, 'Filesystem');
+  await host.run('mkdir data; mount -t tmpfs none data');
+  await host.act('start', files, 'mount -t tmpfs none data');
+  const parts = await host.act('stop', files, 'umount data');
+  await host.run('umount data');
+  assert.deepEqual(parts, []);
+});
 
 testInside('a later executor finds the address that any agent has added', async host => {
   const custom = service('web', { vip: '2001:DB8:0::9/64' });

@@ -71,9 +71,13 @@ function decodeAddress(pointer: unknown): Buffer | undefined {
 const formatAddress = (bytes: Buffer): string =>
   bytes.length === 4 ? bytes.join('.') : normalizeName(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
 
-export const isInNetwork = ({ bytes }: HostObject, of: HostObject): boolean =>
+const isInNetwork = ({ bytes }: HostObject, of: HostObject): boolean =>
   bytes?.length === of.bytes?.length &&
   of.mask?.every((bits, i) => (((bytes?.[i] ?? 0) ^ (of.bytes?.[i] ?? 0)) & bits) === 0) === true;
+
+/** The other addresses of its link whose network contains the address. */
+export const listPeers = (all: readonly HostObject[], address: HostObject): readonly HostObject[] =>
+  all.filter(peer => peer.link === address.link && peer.name !== address.name && isInNetwork(address, peer));
 
 export function readMounts(): readonly HostObject[] {
   const decode = (text = '') =>
@@ -117,12 +121,21 @@ export function listNamedObjects(service: Service): readonly HostObject[] {
   );
 }
 
-/** Whether the agent is the usual one for this address or mount. That needs no record, so it holds after any start. */
-export function isManagedBy({ agent, parameters }: Service, { name, link }: HostObject): boolean {
-  const { ip, ipv6addr, nic, directory } = parameters;
-  if (link === undefined) return agent.type === 'Filesystem' && name === normalizeName(directory ?? '');
-  if (!/^(?:IPaddr2?|IPv6addr)$/.test(agent.type) || name !== normalizeName(ip ?? ipv6addr ?? ''))
-    return false;
-  // The servers behind a load balancer keep its address on `lo`.
-  return nic ? link === nic.replace(/:.*/, '') : link !== 'lo';
+export const isAddressAgent = ({ agent }: Service): boolean => /^(?:IPaddr2?|IPv6addr)$/.test(agent.type);
+
+/** The service is an address or a mount. A process that its agent leaves, such as `rpc.statd`, is no part of it. */
+export const isObjectAgent = (service: Service): boolean =>
+  isAddressAgent(service) || service.agent.type === 'Filesystem';
+
+/** Those that the usual agent would have added for these parameters. */
+export function listManagedObjects(service: Service): readonly HostObject[] {
+  if (!isObjectAgent(service)) return [];
+  const { ip, ipv6addr, nic, directory } = service.parameters;
+  const name = normalizeName(ip ?? ipv6addr ?? directory ?? '');
+  const named = listNamedObjects(service).filter(object => object.name === name);
+  if (!isAddressAgent(service)) return named;
+  if (nic) return named.filter(({ link }) => link === nic.replace(/:.*/, ''));
+  // The agent chooses the link into that network. Servers behind a load balancer also have the address on `lo` or `dummy0`.
+  const { addresses } = readNetwork();
+  return named.filter(address => listPeers(addresses, address).length > 0);
 }

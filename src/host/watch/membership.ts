@@ -3,7 +3,8 @@
  * has the reasons.
  *
  * 1. A member has the mark of the resource, is in its record, is an orphaned fork of a recorded process, or descends from a member.
- * 2. A login session and a process with the mark of another resource are no members, nor are their descendants.
+ * 2. A login session, a process with the mark of another resource, and one from before the start are no members, nor are their
+ *    descendants.
  * 3. A member is shared if another resource has it in its record, or if it runs on a terminal that the start has not opened.
  *    So are its descendants, and its parent, such as the server of tmux.
  */
@@ -32,6 +33,7 @@ export function selectMembers(
   processes: readonly MarkedProcess[],
   mark: bigint,
   recorded: readonly RecordedProcess[],
+  foreign: readonly ProcessIdentity[] = [],
 ): readonly MarkedProcess[] {
   const isRecorded = (entry: MarkedProcess): boolean =>
     recorded.some(other => isSame(entry, other) || isOrphanedFork(processes, entry, other));
@@ -46,6 +48,7 @@ export function selectMembers(
   const ownLogins = [NO_LOGIN, readLogin(process.pid), oldest && readLogin(oldest.pid)];
   const isStranger = (entry: MarkedProcess): boolean =>
     (entry.mark ?? mark) !== mark ||
+    foreign.some(other => isSame(entry, other)) ||
     !ownLogins.includes(readLogin(entry.pid)) ||
     isSshSession(candidates, entry);
   const strangers = addDescendants(candidates, candidates.filter(isStranger));
@@ -69,6 +72,38 @@ export function omitShared(
 export function selectRoots<Entry extends ProcessEntry>(members: readonly Entry[]): readonly Entry[] {
   const pids = new Set(members.map(({ pid }) => pid));
   return members.filter(({ parent }) => !pids.has(parent));
+}
+
+/** The service itself: the members that a pid file has `named`, and their supervisors. Without one, all roots. */
+export function selectMain(
+  members: readonly ProcessEntry[],
+  named: readonly ProcessEntry[],
+): readonly ProcessEntry[] {
+  const line = selectAncestry(members, named);
+  return line.length > 0 ? line : selectRoots(members);
+}
+
+function selectAncestry(
+  members: readonly ProcessEntry[],
+  named: readonly ProcessEntry[],
+): readonly ProcessEntry[] {
+  const line = new Set(members.filter(entry => named.some(other => isSame(entry, other))));
+  for (const { parent } of line) for (const entry of members) if (entry.pid === parent) line.add(entry);
+  return [...line];
+}
+
+/**
+ * The members that an earlier run has left before the start. A start can also find its service running: then a pid file has
+ * `named` it, or the start has added no root.
+ */
+export function selectForeign(
+  members: readonly ProcessEntry[],
+  named: readonly ProcessEntry[],
+  startTicks: number,
+): readonly ProcessEntry[] {
+  const [roots, line] = [selectRoots(members), selectAncestry(members, named)];
+  const older = roots.filter(entry => Number(entry.startTime) < startTicks && !line.includes(entry));
+  return older.length === roots.length ? [] : [...addDescendants(members, older)];
 }
 
 const isSame = (left: ProcessIdentity, right: ProcessIdentity): boolean =>

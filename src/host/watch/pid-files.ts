@@ -2,16 +2,20 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { memoize } from '../../core/base/memoize.ts';
 import type { Service } from '../../core/daemons/contract.ts';
 import { BlockingQueue, diskOf, SharedReads, waitAtMost } from '../../system/blocking-queue.ts';
 import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
 import { readCommandLine } from '../agents/process-tree.ts';
-import { MAX_READ_MS, type MarkedProcess } from './process-census.ts';
+import { identify, MAX_READ_MS, type MarkedProcess } from './process-census.ts';
+import { isRunning } from './process-handle.ts';
 
 /** Of Debian, and of other distributions. */
 const MYSQL_DEFAULTS = ['/var/run/mysqld/mysqld.pid', '/var/run/mysql/mysqld.pid'];
 const MAX_BYTES = 32;
+const SETTLE_MS = 3000;
+const SETTLE_POLL_MS = 100;
 const PID_WORD = /(?<![a-z])pid|pid(?:_?file)?$/i;
 
 const reads = new BlockingQueue('', { threads: 4 });
@@ -36,6 +40,26 @@ export async function readPidFiles(service: Service): Promise<readonly ProcessEn
     listPidFiles(service).map(path => waitAtMost(read(path), MAX_READ_MS).catch(() => undefined)),
   );
   return pids.flatMap(pid => (pid && readProcess(pid)) || []).filter(({ state }) => state !== 'ended');
+}
+
+/**
+ * Between two runs of a stop. Without a pid file the agent stops nothing, and a server that has only just written it is
+ * not ready for a signal: MariaDB then hangs. Waits until the `main` processes have ended, or the pid file has been valid for a while.
+ */
+export async function waitUntilSettled(
+  service: Service,
+  main: readonly ProcessEntry[],
+  limitMs: number,
+): Promise<void> {
+  const [end, hasPidFile] = [performance.now() + limitMs, listPidFiles(service).length > 0];
+  let [named, since] = ['', performance.now()];
+  while (performance.now() < Math.min(end, since + SETTLE_MS)) {
+    await wait(SETTLE_POLL_MS);
+    if (!main.some(isRunning)) return;
+    const entries = await waitAtMost(readPidFiles(service), Math.max(0, end - performance.now()));
+    const current = (entries ?? []).map(identify).join();
+    if (current !== named || (hasPidFile && current === '')) [named, since] = [current, performance.now()];
+  }
 }
 
 /** A daemon from before the option was set often has its configuration file in its command line. */

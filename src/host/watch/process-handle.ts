@@ -44,7 +44,7 @@ function openProcess(pid: number): number | undefined {
 }
 
 /** Returns whether the process has got the signal. */
-export function signalProcess(process: ProcessIdentity, signal: 'SIGSTOP' | 'SIGKILL'): boolean {
+export function signalProcess(process: ProcessIdentity, signal: NodeJS.Signals): boolean {
   const descriptor = openProcess(process.pid);
   if (descriptor === undefined) return isRunning(process) && sendSignal(process.pid, signal);
   const isSent =
@@ -54,16 +54,18 @@ export function signalProcess(process: ProcessIdentity, signal: 'SIGSTOP' | 'SIG
   return isSent;
 }
 
+export async function waitForEnd(processes: readonly ProcessIdentity[], limitMs: number): Promise<void> {
+  const end = performance.now() + limitMs;
+  for (const entry of processes) while (performance.now() < end && isRunning(entry)) await wait(END_POLL_MS);
+}
+
 /** SIGKILL does not end a process that waits for a disk. */
 export async function waitForKilled(
   killed: readonly ProcessEntry[],
   limitMs: number = MAX_END_MS,
 ): Promise<Kill> {
-  let left = killed.filter(isRunning);
-  for (const end = performance.now() + limitMs; left.length > 0 && performance.now() < end; ) {
-    await wait(END_POLL_MS);
-    left = left.filter(isRunning);
-  }
+  await waitForEnd(killed, limitMs);
+  const left = killed.filter(isRunning);
   const problem = `${left.slice(0, 5).map(describeProcess).join(', ')} did not end`;
   return { processes: killed.map(describeProcess), ...(left.length > 0 && { problem }) };
 }

@@ -95,7 +95,6 @@ test('a stop is not repeated before the pid file has been valid for a while, and
   const db = service('web', { pid: join(host.folder, 'late') });
   await host.act('start', db, daemon('web'));
   const processes = await host.find('web', 'web-worker');
-  assert.equal((await host.act('stop', { ...db, timeLeftMs: 2200 })).length, 2);
   const stop = () => host.act('stop', { ...db, timeLeftMs: 600_000 });
   const recovery = stop();
   await host.run('sleep 1');
@@ -145,6 +144,7 @@ for (const hasPidFile of [false, true])
     await host.act('start', web, `${SERVER}; ${launch('own')}`);
     await host.act('start', service('db', hasPidFile ? { pid: join(host.folder, 'db') } : {}), launch('db'));
     const processes = await host.find('own', 'web', 'db');
+    assert.deepEqual(listIds(await host.act('stop', web)), [processes[0].pid]);
     const { spared, problem } = await host.parts.kill(web);
     assert.match(problem, /^its supervisor also runs/);
     assert.deepEqual(readStates(processes), ['ended', 'running', 'running']);

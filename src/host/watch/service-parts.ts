@@ -1,21 +1,24 @@
 /** The parts of a service are its processes, addresses and mounts. Records them at a start, and lists them after an agent. */
 import type { EffectId, ExecutorEffect, Service } from '../../core/daemons/contract.ts';
+import { REGULAR_STATUSES } from '../../core/daemons/executor/outcome.ts';
 import type { Kill } from '../../core/daemons/executor/repetitions.ts';
-import { describeRemains } from '../../core/daemons/executor/verify-stop.ts';
 import { KILL_TIMEOUT } from '../../core/model/executor-options.ts';
+import type { ProcessEntry } from '../../system/process-table.ts';
 import type { AgentEvent } from '../agents/agent-runner.ts';
 import type { Log } from '../log.ts';
-import { isManagedBy, listNamedObjects, selectNamed } from './host-objects.ts';
+import { isObjectAgent } from './host-objects.ts';
+import { waitUntilSettled } from './pid-files.ts';
 import { describeProcess, readUptimeTicks } from './process-handle.ts';
 import { withMark } from './process-mark.ts';
+import { ServiceObjects } from './service-objects.ts';
 import { ServiceProcesses, type Start } from './service-processes.ts';
 import { ServiceRecords } from './service-records.ts';
 import { ServiceUnits } from './service-units.ts';
+import { type Remains, VerifiedStop } from './verified-stop.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 
-/** With less of its timeout, a stop is repeated without waiting for its processes to settle. */
-const MIN_TIME_LEFT_MS = 2000;
+type RunningAgent = Spawn & { readonly stop: VerifiedStop | undefined };
 
 export interface ServicePartsOptions {
   /** `HA_RSCTMP` of the agents. */
@@ -29,25 +32,24 @@ export interface ServicePartsOptions {
 
 interface RunningStart extends Start {
   readonly neighbours: Service[];
-  /** The keys of the named addresses and mounts. */
-  readonly before: readonly string[];
 }
 
 export class ServiceParts {
   readonly processes: ServiceProcesses;
   readonly units = new ServiceUnits();
   readonly #options: ServicePartsOptions;
-  readonly #records: ServiceRecords;
-  readonly #agents = new Map<EffectId, Spawn & { readonly beganAt: number }>();
+  readonly #objects: ServiceObjects;
+  readonly #agents = new Map<EffectId, RunningAgent>();
   readonly #starts = new Map<EffectId, RunningStart>();
   #listings = 0;
 
   constructor(options: ServicePartsOptions) {
     this.#options = options;
-    this.#records = new ServiceRecords(options.recordFolder ?? options.stateFolder, message =>
+    const records = new ServiceRecords(options.recordFolder ?? options.stateFolder, message =>
       options.log('err', message),
     );
-    this.processes = new ServiceProcesses(options.stateFolder, this.#records);
+    this.processes = new ServiceProcesses(options.stateFolder, records);
+    this.#objects = new ServiceObjects(records);
   }
 
   /** Whether the result of an agent waits for the list of parts. */
@@ -58,9 +60,10 @@ export class ServiceParts {
   /** For each agent. `create` must create its process before it returns. */
   runAgent<Result>(agent: Spawn, create: () => Result): Result {
     if (agent.listsParts || agent.action === 'stop')
-      this.#agents.set(agent.effect, { ...agent, beganAt: performance.now() });
+      this.#agents.set(agent.effect, { ...agent, stop: this.#beginStop(agent) });
     try {
       if (agent.stopsService) this.processes.recordBeforeStop(agent.resource);
+      if (agent.stopsService) this.#objects.recordBeforeStop(agent);
       if (agent.startsService && agent.agent.standard !== 'systemd') this.#beginStart(agent);
     } catch (error) {
       this.#warn(agent, error);
@@ -71,11 +74,25 @@ export class ServiceParts {
   #beginStart(service: Spawn): void {
     const others = [...this.#starts.values()];
     for (const { neighbours } of others) neighbours.push(service);
-    this.#starts.set(service.effect, {
+    const start: RunningStart = {
       service,
+      isFirst: service.action === 'start',
       beganAt: readUptimeTicks(),
       neighbours: others.map(other => other.service),
-      before: listNamedObjects(service).map(({ key }) => key),
+    };
+    this.#objects.recordBeforeStart(service, start);
+    this.#starts.set(service.effect, start);
+  }
+
+  #beginStop(agent: Spawn): VerifiedStop | undefined {
+    if (agent.timeLeftMs === undefined || isObjectAgent(agent)) return undefined;
+    return new VerifiedStop({
+      timeLeftMs: agent.timeLeftMs,
+      isRepetition: agent.repeatsStop === true,
+      find: () => this.#countListing(this.#findRemains(agent)),
+      settle: (main, limitMs) => waitUntilSettled(agent, main, limitMs),
+      kill: async signal => (await this.kill(agent, signal)).processes,
+      log: (level, text) => this.#options.log(level, `stop of ${agent.resource} ${text}`),
     });
   }
 
@@ -90,31 +107,22 @@ export class ServiceParts {
     const [agent, start] = [this.#agents.get(event.effect), this.#starts.get(event.effect)];
     this.#agents.delete(event.effect);
     this.#starts.delete(event.effect);
-    const recording = start && this.#recordStart(start).catch(error => this.#warn(start.service, error));
+    agent?.stop?.endAgent();
+    const recording =
+      start && this.#recordStart(start, event).catch(error => this.#warn(start.service, error));
     if (agent === undefined || event.kind !== 'exited') return undefined;
-    const isStopped = agent.action === 'stop' && event.status === 0;
+    const isStopped =
+      agent.action === 'stop' && (event.status === 0 || (agent.repeatsStop && event.status !== undefined));
     if (!agent.listsParts || event.status === undefined) {
       if (isStopped) this.#recordStop(agent);
       return undefined;
     }
-    this.#listings += 1;
-    return Promise.resolve(recording)
-      .then(() => this.#list(agent, event.status))
-      .finally(() => {
-        this.#listings -= 1;
-      })
-      .then(async parts => {
-        const timeLeftMs = (agent.timeLeftMs ?? 0) - (performance.now() - agent.beganAt);
-        if (
-          !isStopped ||
-          this.#records.get(agent.resource).processes.length === 0 ||
-          timeLeftMs < MIN_TIME_LEFT_MS
-        )
-          return parts;
-        this.#options.log('info', `stop of ${agent.resource} waits: ${describeRemains(parts)}`);
-        await this.processes.waitUntilSettled(agent, timeLeftMs / 2);
-        return this.#list(agent, event.status);
-      })
+    const { status } = event;
+    const listing =
+      agent.stop !== undefined && isStopped
+        ? agent.stop.endRemains().then(processes => this.#describe(agent, processes))
+        : this.#countListing(Promise.resolve(recording).then(() => this.#list(agent, status)));
+    return listing
       .catch((error: Error) => [`parts that cannot be listed (${error.message})`])
       .then(parts => {
         if (isStopped && parts.length === 0) this.#recordStop(agent);
@@ -122,46 +130,51 @@ export class ServiceParts {
       });
   }
 
-  /** A server can name the address that another resource adds at the same time. */
-  async #recordStart(start: RunningStart): Promise<void> {
-    const { service, before, neighbours } = start;
-    const added = listNamedObjects(service).filter(({ key }) => !before.includes(key));
-    const own = added.filter(
-      object =>
-        isManagedBy(service, object) || neighbours.every(other => selectNamed([object], other).length === 0),
-    );
-    const objects = [...this.#records.get(service.resource).objects, ...own.map(({ key }) => key)];
-    this.#records.update(service.resource, { objects: [...new Set(objects)] });
+  #countListing<Value>(listing: Promise<Value>): Promise<Value> {
+    this.#listings += 1;
+    return listing.finally(() => {
+      this.#listings -= 1;
+    });
+  }
+
+  async #recordStart(start: Start, end: AgentEvent): Promise<void> {
+    this.#objects.recordStart(start.service, start.neighbours);
+    if (end.kind === 'exited' && end.status === 0) this.#objects.recordSuccess(start.service);
     await this.processes.recordStart(start);
   }
 
-  #recordStop({ resource }: Service): void {
-    this.processes.recordStop(resource);
-    this.#records.update(resource, { objects: [] });
+  #recordStop(service: Service): void {
+    this.processes.recordStop(service.resource);
+    this.#objects.recordStop(service);
   }
 
-  async #list(agent: Spawn, status: number | undefined): Promise<readonly string[]> {
-    const { resource, action } = agent;
+  async #findRemains({ agent, resource }: Service): Promise<Remains> {
+    const unit = this.#options.findUnit(agent);
+    if (unit === undefined) return this.processes.findRemains(resource);
+    const processes = await this.units.listProcesses(unit);
+    return { main: processes, own: processes };
+  }
+
+  async #list(agent: Spawn, status: number): Promise<readonly string[]> {
+    if (isObjectAgent(agent)) return this.#objects.list(agent);
+    if (agent.action === 'stop') return this.#describe(agent, (await this.#findRemains(agent)).own);
     const unit = this.#options.findUnit(agent.agent);
-    if (unit !== undefined && action !== 'stop' && status === 0) return [`unit ${unit}`];
-    const listOwn = () =>
-      action === 'stop' ? this.processes.list(resource) : this.processes.listMain(resource);
-    const processes = await (unit === undefined ? listOwn() : this.units.listProcesses(unit));
-    return [...this.#listObjects(agent), ...processes.map(entry => `process ${describeProcess(entry)}`)];
+    if (unit !== undefined)
+      return status === 0 ? [`unit ${unit}`] : this.#describe(agent, await this.units.listProcesses(unit));
+    const roots = await this.processes.listRoots(agent.resource);
+    if (roots.length > 0 && REGULAR_STATUSES.includes(status)) await this.processes.renewMain(agent);
+    return this.#describe(agent, roots);
   }
 
-  /** The keys of the service's own addresses and mounts that exist. */
-  #listObjects(service: Service): readonly string[] {
-    const { objects } = this.#records.get(service.resource);
-    const own = listNamedObjects(service).filter(
-      object => objects.includes(object.key) || isManagedBy(service, object),
-    );
-    return [...new Set(own.map(({ key }) => key))];
+  #describe(service: Service, processes: readonly ProcessEntry[]): readonly string[] {
+    return [...this.#objects.list(service), ...processes.map(entry => `process ${describeProcess(entry)}`)];
   }
 
   /** Never rejects. */
-  kill({ agent, resource }: Service): Promise<Kill> {
-    const signal = AbortSignal.timeout(KILL_TIMEOUT / 2);
+  kill(
+    { agent, resource }: Service,
+    signal: AbortSignal = AbortSignal.timeout(KILL_TIMEOUT / 2),
+  ): Promise<Kill> {
     const unit = this.#options.findUnit(agent);
     const killing =
       unit === undefined ? this.processes.kill(resource, signal) : this.units.kill(unit, signal);

@@ -7,13 +7,19 @@
  * 3. Each search renews the record, so that a member is still found when its parent has ended.
  * 4. A signal goes to a process, not to its id.
  */
-import { setTimeout as wait } from 'node:timers/promises';
 import type { Service } from '../../core/daemons/contract.ts';
 import type { Kill } from '../../core/daemons/executor/repetitions.ts';
-import { waitAtMost } from '../../system/blocking-queue.ts';
 import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
-import { isInOtherUnit, omitShared, type RecordedProcess, selectMembers, selectRoots } from './membership.ts';
-import { listPidFiles, readPidFiles } from './pid-files.ts';
+import {
+  isInOtherUnit,
+  omitShared,
+  type RecordedProcess,
+  selectForeign,
+  selectMain,
+  selectMembers,
+  selectRoots,
+} from './membership.ts';
+import { readPidFiles } from './pid-files.ts';
 import { identify, type MarkedProcess, ProcessCensus } from './process-census.ts';
 import {
   describeProcess,
@@ -24,23 +30,27 @@ import {
 } from './process-handle.ts';
 import { computeMark } from './process-mark.ts';
 import type { ServiceRecords } from './service-records.ts';
+import type { Remains } from './verified-stop.ts';
 
 const MAX_FREEZE_ROUNDS = 20;
 const MAX_RECORDED = 200;
-const SETTLE_MS = 3000;
-const SETTLE_POLL_MS = 100;
 
 export interface Start {
   readonly service: Service;
+  /** The service was stopped before, unlike at a promotion or a reload. */
+  readonly isFirst: boolean;
   /** By `readUptimeTicks`. */
   readonly beganAt: number;
   /** The other services whose start has overlapped with this one. */
   readonly neighbours: readonly Service[];
 }
 
-function toRecorded({ pid, startTime, image }: RecordedProcess) {
-  return image === undefined ? { pid, startTime } : { pid, startTime, image };
-}
+const toRecords = (entries: readonly RecordedProcess[]) =>
+  entries
+    .slice(0, MAX_RECORDED)
+    .map(({ pid, startTime, image }) =>
+      image === undefined ? { pid, startTime } : { pid, startTime, image },
+    );
 
 export class ServiceProcesses {
   readonly census = new ProcessCensus();
@@ -59,14 +69,26 @@ export class ServiceProcesses {
   }
 
   /** At the end of the agent. */
-  async recordStart({ service, beganAt, neighbours }: Start): Promise<void> {
+  async recordStart({ service, isFirst, beganAt, neighbours }: Start): Promise<void> {
     const { resource } = service;
     const endedAt = readUptimeTicks();
     const isNew = ({ startTime }: ProcessEntry) =>
       Number(startTime) >= beganAt && Number(startTime) <= endedAt;
-    const named = (await readPidFiles(service)).filter(entry => isNew(entry) && !isInOtherUnit(entry));
+    const inPidFiles = await readPidFiles(service);
+    const named = inPidFiles.filter(entry => isNew(entry) && !isInOtherUnit(entry));
     const processes = await this.census.search();
+    if (isFirst) {
+      const known = [...this.#records.get(resource).processes, ...named];
+      const foreign = selectForeign(
+        selectMembers(processes, this.markOf(resource), known),
+        inPidFiles,
+        beganAt,
+      );
+      this.#records.update(resource, { main: [], foreign: toRecords(foreign) });
+    }
     const members = this.select(processes, resource, named);
+    if (!this.#hasMain(resource))
+      this.#records.update(resource, { main: toRecords(selectMain(members, inPidFiles)) });
     // A terminal that has opened during two starts can be that of either service.
     this.#record(resource, members, neighbours.length === 0 ? members.filter(isNew) : named);
     const { borrowed, objects } = this.#records.get(resource);
@@ -77,7 +99,7 @@ export class ServiceProcesses {
         .filter(other => !neighbours.some(neighbour => neighbour.resource === other));
       added.push(...this.#findLaunched(processes, lenders, isNew));
     }
-    this.#records.update(resource, { borrowed: [...borrowed.filter(isRunning), ...added].map(toRecorded) });
+    this.#records.update(resource, { borrowed: toRecords([...borrowed.filter(isRunning), ...added]) });
   }
 
   /** The new programs that a daemon of these resources has launched, as supervisord does for its clients. */
@@ -100,20 +122,18 @@ export class ServiceProcesses {
     resource: string,
     assumed: readonly RecordedProcess[] = [],
   ): readonly MarkedProcess[] {
-    return selectMembers(processes, this.markOf(resource), [
-      ...this.#records.get(resource).processes,
-      ...assumed,
-    ]);
+    const { processes: recorded, foreign } = this.#records.get(resource);
+    return selectMembers(processes, this.markOf(resource), [...recorded, ...assumed], foreign);
   }
 
-  async list(resource: string): Promise<readonly ProcessEntry[]> {
+  async list(resource: string): Promise<readonly MarkedProcess[]> {
     const members = this.select(await this.census.search(), resource);
     this.#record(resource, members);
     return members;
   }
 
   /** Without workers. Needs no search while the recorded processes are unchanged, so it can follow each monitor. */
-  async listMain(resource: string): Promise<readonly ProcessEntry[]> {
+  async listRoots(resource: string): Promise<readonly ProcessEntry[]> {
     const recorded = this.#records.get(resource).processes;
     const unchanged = recorded.flatMap(({ pid, startTime, image }) => {
       const entry = readProcess(pid);
@@ -123,20 +143,31 @@ export class ServiceProcesses {
     return selectRoots(isCurrent ? unchanged : await this.list(resource));
   }
 
-  /**
-   * Between two runs of a stop. Without a pid file the agent stops nothing, and a server that has only just written it is
-   * not ready for a signal: MariaDB then hangs. Waits until no process is left, or the pid file has been valid for a while.
-   */
-  async waitUntilSettled(service: Service, limitMs: number): Promise<void> {
-    const [end, hasPidFile] = [performance.now() + limitMs, listPidFiles(service).length > 0];
-    let [named, since] = ['', performance.now()];
-    while (performance.now() < Math.min(end, since + SETTLE_MS)) {
-      await wait(SETTLE_POLL_MS);
-      if ((await this.listMain(service.resource)).length === 0) return;
-      const entries = await waitAtMost(readPidFiles(service), Math.max(0, end - performance.now()));
-      const current = (entries ?? []).map(identify).join();
-      if (current !== named || (hasPidFile && current === '')) [named, since] = [current, performance.now()];
-    }
+  /** After a monitor that has found the service active. A daemon can replace itself, and can be older than the option. */
+  async renewMain(service: Service): Promise<void> {
+    const { resource } = service;
+    if (this.#hasMain(resource)) return;
+    const main = selectMain(await this.list(resource), await readPidFiles(service));
+    this.#records.update(resource, { main: toRecords(main) });
+  }
+
+  #hasMain(resource: string): boolean {
+    return this.#records.get(resource).main.some(isRunning);
+  }
+
+  /** Without a record of the main processes, each member may be one. */
+  async findRemains(resource: string): Promise<Remains> {
+    const members = await this.list(resource);
+    const recorded = new Set(this.#records.get(resource).main.map(identify));
+    return {
+      main: members.filter(entry => recorded.size === 0 || recorded.has(identify(entry))),
+      own: omitShared(members, this.#records.get(resource).processes, this.#listClaimed(resource)),
+    };
+  }
+
+  #listClaimed(resource: string): ReadonlySet<string> {
+    const others = this.#records.listOthers(resource).map(other => this.#records.get(other));
+    return new Set(others.flatMap(other => [...other.processes, ...other.borrowed]).map(identify));
   }
 
   /** The stop will end the parents by which some members are found. */
@@ -145,25 +176,25 @@ export class ServiceProcesses {
       this.#record(resource, this.select(this.census.list(), resource));
   }
 
-  /** After a stop that has succeeded. A helper that it has left stays a member. */
+  /** After a stop that has succeeded. A helper that it has left stays a member until the next start. */
   recordStop(resource: string): void {
     this.#searched.delete(resource);
-    const processes = this.#records.get(resource).processes.filter(isRunning);
-    this.#records.update(resource, { processes, borrowed: [] });
+    const { processes, foreign } = this.#records.get(resource);
+    const running = { processes: processes.filter(isRunning), foreign: foreign.filter(isRunning) };
+    this.#records.update(resource, { ...running, main: [], borrowed: [] });
   }
 
   /** The oldest of its forks stands for all. `started`: these count as the service's own, even on a terminal. */
   #record(resource: string, members: readonly ProcessEntry[], started: readonly ProcessEntry[] = []): void {
-    const before = this.#records.get(resource).processes;
+    const { processes: before, foreign } = this.#records.get(resource);
     const known = new Set([...before, ...started].map(identify));
     const own = members.filter(entry => entry.terminal === 0 || known.has(identify(entry)));
     const forks = Map.groupBy(own, ({ image, pid, terminal }) => `${image ?? pid} ${terminal}`);
     const oldest = [...forks.values()].flatMap(([first]) => first ?? []);
     // A search that has begun later may have ended earlier.
-    const missed = before.filter(entry => !members.some(({ pid }) => pid === entry.pid) && isRunning(entry));
-    this.#records.update(resource, {
-      processes: [...oldest, ...missed].slice(0, MAX_RECORDED).map(toRecorded),
-    });
+    const judged = new Set([...members, ...foreign].map(identify));
+    const missed = before.filter(entry => !judged.has(identify(entry)) && isRunning(entry));
+    this.#records.update(resource, { processes: toRecords([...oldest, ...missed]) });
     this.#searched.add(resource);
   }
 
@@ -171,8 +202,7 @@ export class ServiceProcesses {
   async kill(resource: string, signal: AbortSignal): Promise<Kill> {
     await this.census.search();
     signal.throwIfAborted();
-    const others = this.#records.listOthers(resource).map(other => this.#records.get(other));
-    const claimed = new Set(others.flatMap(other => [...other.processes, ...other.borrowed]).map(identify));
+    const claimed = this.#listClaimed(resource);
     const found = new Map<string, ProcessEntry>();
     let spared: readonly ProcessEntry[] = [];
     for (let round = 0; round < MAX_FREEZE_ROUNDS; round += 1) {

@@ -10,8 +10,14 @@ const SERVICE = record(
     processes: PROCESSES,
     /** Processes that a daemon of another resource seems to have started for this one. */
     borrowed: optional(PROCESSES),
+    /** The service itself: see `selectMain`. */
+    main: optional(PROCESSES),
+    /** Processes that an earlier run of the service had left before its start. */
+    foreign: optional(PROCESSES),
     /** The keys of addresses and mounts. */
     objects: optional(list(TEXT)),
+    /** The keys of those that a parameter names, but that the service has not added. */
+    foreignObjects: optional(list(TEXT)),
   },
   OPEN,
 );
@@ -38,8 +44,16 @@ export class ServiceRecords {
   }
 
   get(resource: string): Required<ServiceRecord> {
-    const { processes = [], borrowed = [], objects = [] } = this.#records.get(resource) ?? {};
-    return { processes, borrowed, objects };
+    const saved: Partial<ServiceRecord> = this.#records.get(resource) ?? {};
+    const {
+      processes = [],
+      borrowed = [],
+      main = [],
+      foreign = [],
+      objects = [],
+      foreignObjects = [],
+    } = saved;
+    return { processes, borrowed, main, foreign, objects, foreignObjects };
   }
 
   listOthers(resource: string): readonly string[] {

@@ -29,14 +29,13 @@ async function startUnit(context, KillMode = 'control-group') {
   await host.run('sleep 100 & echo $! >main; sleep 100 & echo $! >further');
   const [main, further] = await host.find('main', 'further');
   const unit = { state: 'active', error: undefined, job: 0 };
-  const properties = { KillMode, Id: 'real.service', MainPID: main.pid, ...KILLED };
+  const properties = { KillMode, Id: 'real.service', ExecMainPID: main.pid, ...KILLED };
   const answers = {
     ListUnitsByNames: () => [['', '', '', unit.state, '', '', '/unit', unit.job, '', '/job']],
     Get: name => ({ value: properties[name] ?? 0 }),
     GetUnitProcesses: () => [main, further].filter(isRunning).map(({ pid }) => ['', pid]),
-    KillUnit: whom => {
-      if (whom === 'control') throw new Refusal('NoSuchProcess', 'no control process');
-      for (const entry of whom === 'all' ? [main, further] : [main]) signalProcess(entry, 'SIGKILL');
+    KillUnit: () => {
+      for (const entry of [main, further]) signalProcess(entry, 'SIGKILL');
     },
   };
   context.mock.method(SystemdConnection.prototype, 'call', async ({ member, body }) => {
@@ -54,11 +53,18 @@ test('a kill ends all processes of a unit', async context => {
 });
 
 for (const mode of ['process', 'none'])
-  test(`with KillMode=${mode}, a kill ends only the main process, and the others are left after the stop`, async context => {
+  test(`with KillMode=${mode}, a kill ends only the main process, and a job is no part`, async context => {
     const { host, main, further } = await startUnit(context, mode);
     assert.deepEqual(listIds((await host.parts.kill(web)).processes), [main.pid]);
-    assert.deepEqual(listIds(await host.act('stop', web)), [further.pid]);
+    assert.deepEqual(await host.act('stop', { ...web, timeLeftMs: 60_000 }), []);
+    assert.deepEqual([main, further].map(isRunning), [false, true]);
   });
+
+test('a main process that the stop of its unit has left gets SIGTERM', async context => {
+  const { host, main, further } = await startUnit(context, 'none');
+  assert.deepEqual(await host.act('stop', { ...web, timeLeftMs: 60_000, repeatsStop: true }), []);
+  assert.deepEqual([main, further].map(isRunning), [false, true]);
+});
 
 test('an unloaded unit has no process, and after any other error a stop does not count', async context => {
   const { host, unit } = await startUnit(context);

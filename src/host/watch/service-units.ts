@@ -10,7 +10,7 @@ import { rejectOnAbort } from '../agents/systemd.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
 import { Unit } from '../agents/systemd-unit.ts';
 import { hasUnitCrashed } from './process-end.ts';
-import { waitForKilled } from './process-handle.ts';
+import { signalProcess, waitForKilled } from './process-handle.ts';
 
 const UNIT_FOLDER = '/run/systemd/units';
 const QUERY_TIMEOUT_MS = 5000;
@@ -74,13 +74,12 @@ export class ServiceUnits {
     return waitForKilled(await rejectOnAbort(killing, signal));
   }
 
-  /** All in the unit's control group, also those that `KillMode=` lets systemd leave. */
   async listProcesses(name: string): Promise<readonly ProcessEntry[]> {
     const connection = this.#connection;
     if (connection === undefined) return [];
     const signal = AbortSignal.timeout(QUERY_TIMEOUT_MS);
-    const listing = connection.use(() => listUnitProcesses(new Unit(connection, name, signal)));
-    return (await rejectOnAbort(listing, signal)).flatMap(pid => readProcess(pid) ?? []);
+    const listing = connection.use(() => findOwnProcesses(new Unit(connection, name, signal)));
+    return (await rejectOnAbort(listing, signal)).processes;
   }
 }
 
@@ -91,30 +90,40 @@ const listUnitProcesses = (unit: Unit): Promise<readonly number[]> =>
     throw error;
   });
 
-/** With `KillMode=process`, the other processes of a unit are meant to stay: they can be containers of other resources. */
+interface UnitProcesses {
+  readonly processes: readonly ProcessEntry[];
+  /** Whether these are all of the control group. */
+  readonly isWhole: boolean;
+}
+
+/** With `KillMode=process` or `none`, the other processes are meant to stay: jobs of cron, logins, or containers. */
+async function findOwnProcesses(unit: Unit): Promise<UnitProcesses> {
+  const processes = (await listUnitProcesses(unit)).flatMap(pid => readProcess(pid) ?? []);
+  const state = processes.length > 0 && unit.name.endsWith('.service') ? await unit.readState() : undefined;
+  const mode = state && (await unit.readProperty(state, 'Service.KillMode'));
+  if (state === undefined || (mode !== 'process' && mode !== 'none'))
+    return { processes, isWhole: processes.length > 0 };
+  // Unlike `MainPID`, this still names a main process that the stop has left.
+  const pids = [
+    await unit.readProperty(state, 'Service.ExecMainPID'),
+    await unit.readProperty(state, 'Service.ControlPID'),
+  ];
+  return { processes: processes.filter(({ pid }) => pids.includes(pid)), isWhole: false };
+}
+
 async function killUnit(
   systemd: SystemdConnection,
   name: string,
   signal: AbortSignal,
 ): Promise<readonly ProcessEntry[]> {
-  const unit = new Unit(systemd, name, signal);
-  const state = await unit.readState();
-  if (state === undefined) return [];
-  const mode = name.endsWith('.service') ? await unit.readProperty(state, 'Service.KillMode') : undefined;
-  const isWhole = mode !== 'process' && mode !== 'none';
-  const pids = isWhole
-    ? await listUnitProcesses(unit)
-    : [
-        await unit.readProperty(state, 'Service.MainPID'),
-        await unit.readProperty(state, 'Service.ControlPID'),
-      ];
-  const processes = pids.flatMap(pid => readProcess(Number(pid)) ?? []);
-  for (const whom of isWhole ? ['all'] : ['main', 'control']) {
-    const call = { member: 'KillUnit', signature: 'ssi', body: [name, whom, constants.signals.SIGKILL] };
+  const { processes, isWhole } = await findOwnProcesses(new Unit(systemd, name, signal));
+  signal.throwIfAborted();
+  if (isWhole) {
+    const call = { member: 'KillUnit', signature: 'ssi', body: [name, 'all', constants.signals.SIGKILL] };
     await systemd.call(call, signal).catch((error: unknown) => {
-      // The unit has no such process.
+      // The last process has just ended.
       if (!(error instanceof Refusal)) throw error;
     });
-  }
+  } else for (const entry of processes) signalProcess(entry, 'SIGKILL');
   return processes;
 }

@@ -10,7 +10,7 @@
 import { describeError } from '../../core/base/failure.ts';
 import type { ExecutorEvent, Service } from '../../core/daemons/contract.ts';
 import { watchMounts, watchNetwork } from './host-changes.ts';
-import { type HostObject, isInNetwork, isManagedBy, listNamedThings, type Network } from './host-objects.ts';
+import { type HostObject, isAddressAgent, listNamedThings, listPeers, type Network } from './host-objects.ts';
 import { ProcessWatch } from './process-watch.ts';
 import type { ServiceParts, ServicePartsOptions } from './service-parts.ts';
 
@@ -83,7 +83,7 @@ export class ServiceWatch {
     const unit = findUnit(service.agent);
     if (unit !== undefined) parts.units.watch(unit, ended, signal).catch(failed);
     // The only process of an address announces it, and ends soon.
-    else if (!this.#host.addresses.some(address => isManagedBy(service, address)))
+    else if (!isAddressAgent(service))
       watch.processes = new ProcessWatch({ service, processes: parts.processes, signal, ended, failed });
     return watch;
   }
@@ -144,10 +144,6 @@ function findLoss({ names, healthy }: Watch, host: Host): string | undefined {
 /** IPaddr2 finds its link by the route that the host's own address in that network brings. */
 function areLinksReady({ names, healthy }: Watch, { addresses, links }: Host): boolean {
   const used = healthy.addresses.filter(({ name }) => names.has(name));
-  const listPeers = (all: readonly HostObject[], address: HostObject) =>
-    all.filter(
-      peer => peer.link === address.link && peer.name !== address.name && isInNetwork(address, peer),
-    );
   return (
     [...healthy.links.keys()].every(
       link => links.get(link) || !(names.has(link) || used.some(address => address.link === link)),

@@ -73,6 +73,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   setRun(turn, { ...run, effect });
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
   const tracking = selectTracking(turn.state, action);
+  const isVerifiedStop = tracking.stopsService && tracking.listsParts;
   turn.effects.push({
     kind: 'spawn',
     effect,
@@ -81,7 +82,8 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     parameters: selectParameters(turn, run),
     resource: action.resource,
     ...tracking,
-    ...(tracking.stopsService && tracking.listsParts && { timeLeftMs: run.deadline - turn.env.now }),
+    ...(isVerifiedStop && { timeLeftMs: run.deadline - turn.env.now }),
+    ...(isVerifiedStop && run.remains !== undefined && { repeatsStop: true }),
   });
 }
 

@@ -30,11 +30,13 @@ function setUp(operation, options = {}, properties = {}) {
 test('a stop is repeated until nothing is left, before any other action, with half of its timeout', () => {
   const { bench, exit } = setUp('stop', {}, { timeout: 60_000 });
   assert.equal(bench.lastSpawn.stopsService, true);
+  assert.equal(bench.lastSpawn.repeatsStop, undefined);
   bench.request({ kind: 'execute', action: createAction(2, 'start') });
   exit(0, SERVER);
   bench.advanceTo(100);
   assert.equal(bench.lastSpawn.parameters.CRM_meta_timeout, '29950');
   assert.equal(bench.lastSpawn.timeLeftMs, 59_900);
+  assert.equal(bench.lastSpawn.repeatsStop, true);
   exit(0, []);
   assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', 'result 1 stop 0/0', 'spawn 3 web start']);
   assert.ok(bench.messages.includes(`notice stop of web is repeated: ${LEFT}`));
@@ -60,13 +62,13 @@ test('a failure of the first run counts at once', () => {
   assert.deepEqual(bench.takeLog(), ['result 1 stop 0/1']);
 });
 
-test('a repetition that fails is repeated, too', () => {
+test('a repetition that fails is repeated while a part is left, and fails no stop without one', () => {
   const { bench, exit } = setUp('stop');
   exit(0, SERVER);
   bench.advanceTo(100);
-  exit(1, []);
+  exit(1, SERVER);
   bench.advanceTo(300);
-  exit(0, []);
+  exit(1, []);
   assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', 'spawn 3 web stop', 'result 1 stop 0/0']);
 });
 

@@ -1,8 +1,9 @@
 /**
  * `verify-stop`: a stop counts only when the host has no part of the service left: no process, address or mount. Invariants:
  *
- * 1. A stop that the agent reports as done is repeated while a part is left. All its runs share one timeout.
- * 2. A failure of the first run counts at once. That of a repetition does not: it may have met the service in a change.
+ * 1. A stop that the agent reports as done is repeated while a part is left. All its runs share one timeout. The host
+ *    ends the processes that the agent does not end: see `host/watch/verified-stop.ts`.
+ * 2. A failure of the first run counts at once. After a repetition only the parts count: it may have met the service in a change.
  * 3. The result of an active service without any part has `NO_PARTS_REASON`, from which the health warns.
  * 4. A probe does not take the place of the stop: it fails if it misses the parts of a service that this node has started.
  */
@@ -22,7 +23,7 @@ const MIN_SHARE_MS = 10_000;
 
 /**
  * The timeout that the agent of a repetition sees. Many agents use SIGKILL just before it. A supervisor then starts the
- * service again, which needs time for another round.
+ * service again, and the host needs time to end both.
  */
 export const shareTimeout = (timeLeftMs: number): number =>
   Math.floor(Math.min(timeLeftMs, Math.max(timeLeftMs / 2, MIN_SHARE_MS)));
@@ -45,6 +46,10 @@ export function judgeParts(turn: Turn, run: ActionRun, inspected: InspectedRun):
     return parts.length === 0 ? addNoPartsReason(run, outcome) : judgeProbe(turn, run, outcome, parts);
   const hasSucceeded = outcome.exitStatus === OCF.ok;
   if (hasSucceeded ? parts.length === 0 : run.remains === undefined) return outcome;
+  if (parts.length === 0) {
+    logActionRun(turn, run, outcome, errorOutput);
+    return { status: EXECUTION.done, exitStatus: OCF.ok };
+  }
   if (!pauseStop(turn, run, parts))
     return hasSucceeded
       ? { ...outcome, exitStatus: OCF.unknownError, exitReason: describeRemains(parts) }

@@ -1,0 +1,64 @@
+/**
+ * Which addresses and mounts belong to a service. Invariants:
+ *
+ * 1. One that a parameter names is the service's own if it has appeared during a start, and not if it existed before.
+ * 2. Without such a record, as after a start by hand, only the usual agents have one, and only if there is no choice.
+ * 3. `IPaddr2` takes over an address that it finds on its link, and removes it at the stop.
+ */
+import type { Service } from '../../core/daemons/contract.ts';
+import { isAddressAgent, listManagedObjects, listNamedObjects, selectNamed } from './host-objects.ts';
+import type { ServiceRecords } from './service-records.ts';
+
+const listKeys = (objects: readonly { readonly key: string }[]): readonly string[] => [
+  ...new Set(objects.map(({ key }) => key)),
+];
+
+export class ServiceObjects {
+  readonly #records: ServiceRecords;
+
+  constructor(records: ServiceRecords) {
+    this.#records = records;
+  }
+
+  /** `isFirst`: see `Start`. */
+  recordBeforeStart(service: Service, { isFirst }: { readonly isFirst: boolean }): void {
+    const own = isFirst ? this.#records.get(service.resource).objects : this.list(service);
+    const foreignObjects = listKeys(listNamedObjects(service)).filter(key => !own.includes(key));
+    this.#records.update(service.resource, { foreignObjects });
+  }
+
+  /** A server can name the address that one of its `neighbours` adds at the same time. */
+  recordStart(service: Service, neighbours: readonly Service[]): void {
+    const { objects, foreignObjects } = this.#records.get(service.resource);
+    const undisputed = listNamedObjects(service).filter(object =>
+      neighbours.every(other => selectNamed([object], other).length === 0),
+    );
+    const added = listKeys([...undisputed, ...listManagedObjects(service)]).filter(
+      key => !foreignObjects.includes(key),
+    );
+    this.#records.update(service.resource, { objects: [...new Set([...objects, ...added])] });
+  }
+
+  /** After a start that has succeeded, the only copy of the address is the one that the agent serves. */
+  recordSuccess(service: Service): void {
+    const objects = isAddressAgent(service) ? listKeys(listNamedObjects(service)) : [];
+    if (objects.length === 1) this.#records.update(service.resource, { objects, foreignObjects: [] });
+  }
+
+  /** The stop will remove one of several candidates. That must not make the other one the service's own. */
+  recordBeforeStop(service: Service): void {
+    this.recordBeforeStart(service, { isFirst: false });
+  }
+
+  recordStop({ resource }: Service): void {
+    this.#records.update(resource, { objects: [] });
+  }
+
+  /** The keys of those that exist. */
+  list(service: Service): readonly string[] {
+    const { objects, foreignObjects } = this.#records.get(service.resource);
+    if (objects.length > 0) return listKeys(listNamedObjects(service)).filter(key => objects.includes(key));
+    const candidates = listKeys(listManagedObjects(service)).filter(key => !foreignObjects.includes(key));
+    return candidates.length === 1 ? candidates : [];
+  }
+}
