@@ -43,7 +43,7 @@ test('a daemon without the mark is killed by its pid file as it was after the st
   const processes = await host.find('web', 'web-worker', 'stranger', 'stranger-worker');
   await host.run('cp stranger web');
   host.replaceExecutor();
-  await host.parts.kill(named);
+  assert.equal((await host.parts.kill(named, context.signal)).problem, undefined);
   assert.deepEqual(readStates(processes), ['ended', 'ended', 'running', 'running']);
 });
 
