@@ -37,14 +37,14 @@ const CONFLICTS = listRivals('deb')
 
 const RELATIONS: Readonly<Record<Role, string>> = {
   cluster: `Depends: ${DEPENDENCIES.join(', ')}
-Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2
+Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2, logrotate
 Provides: ${formatProvided(listAliases('cluster', 'deb'))}
 Conflicts: ${CONFLICTS}
 Replaces: ${listAliases('cluster', 'deb').join(', ')}`,
   // Without systemd, because the image of a container has none. `Provides` is last: dpkg reads the fields in their order, and
   // refuses the package unless it has already decided to remove Debian's pacemaker.
   remote: `Depends: ${Object.values(REMOTE_LIBRARIES).join(', ')}, pacemaker-common
-Recommends: pacemaker-resource-agents, resource-agents
+Recommends: pacemaker-resource-agents, resource-agents, logrotate
 Conflicts: ${CONFLICTS}
 Replaces: ${listRivals('deb').join(', ')}
 Provides: ${formatProvided(listAliases('remote', 'deb'))}`,

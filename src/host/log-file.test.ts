@@ -18,6 +18,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { waitForDisks } from '../system/blocking-queue.ts';
 import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../testing/test-folder.ts';
 import { AgentLog } from './agents/agent-log.ts';
+import { openNodeLog } from './log.ts';
 import { openSystemLog } from './service/system-log.ts';
 
 const LIMIT = 16 * 1024 * 1024;
@@ -65,20 +66,32 @@ test("an administrator's link is followed, and a hard link is not", async contex
   assert.match(read(`${folder}/target`), /^.*info: soft\n$/);
 });
 
-test('a full pacemaker.log becomes pacemaker.log.1, also if two daemons notice it together', async context => {
+test('the log of a host is left to logrotate, and continues after copytruncate', async context => {
   const folder = createTestFolder(context);
-  for (const name of ['pacemaker.log', 'corosync.log']) {
-    writeFileSync(`${folder}/${name}`, '');
-    truncateSync(`${folder}/${name}`, LIMIT - 1);
-  }
-  const writers = [openLog(`${folder}/pacemaker.log`), openLog(`${folder}/corosync.log`)];
-  for (const text of ['last', 'first']) for (const write of writers) await write(text);
-  assert.deepEqual(readdirSync(folder), ['corosync.log', 'pacemaker.log', 'pacemaker.log.1']);
-  assert.match(read(`${folder}/pacemaker.log`), /^.*info: first\n$/);
+  const path = `${folder}/pacemaker.log`;
+  writeFileSync(path, '');
+  truncateSync(path, 100 * LIMIT);
+  const write = openLog(path);
+  await write('last');
+  assert.deepEqual(readdirSync(folder), ['pacemaker.log']);
+  assert.ok(statSync(path).size > 100 * LIMIT);
+  truncateSync(path);
+  await write('first');
+  assert.match(read(path), /^\w.*info: first\n$/);
+});
 
-  truncateSync(`${folder}/pacemaker.log`, 2 * LIMIT);
-  await Promise.all(['a', 'b'].map(text => openLog(`${folder}/pacemaker.log`)(text)));
-  assert.equal(statSync(`${folder}/pacemaker.log.1`).size, 2 * LIMIT);
+test('a full log in the folder of a node becomes NAME.1', async context => {
+  const folder = createTestFolder(context);
+  writeFileSync(`${folder}/test.log`, '');
+  truncateSync(`${folder}/test.log`, LIMIT - 1);
+  const log = openNodeLog({ folder, node: 'node1', daemon: 'test' });
+  logs.push(log);
+  for (const text of ['last', 'first']) {
+    log.write('info', text);
+    await waitForDisks();
+  }
+  assert.ok(read(`${folder}/test.log.1`).endsWith('info: last\n'));
+  assert.match(read(`${folder}/test.log`), /^.*info: first\n$/);
 });
 
 test('after logrotate has renamed the file, a new one has the configured mode', {

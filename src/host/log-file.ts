@@ -20,7 +20,8 @@ const APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_NONBLOCK;
 
 export interface LogFileOptions extends Pick<LineOutput, 'formatWarning'> {
   readonly path: string;
-  readonly isLimited: boolean;
+  /** Not for the log of a host: a second rotation would delete lines that the rule of logrotate keeps. */
+  readonly isLimited?: boolean;
   /** Of a new file. Default: by the umask. */
   readonly mode?: number;
   readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
@@ -85,7 +86,7 @@ export class LogFile {
       return this.#create();
     }
     if (isLimited && entry.size >= MAX_FILE_BYTES) {
-      await rotate(path, entry).catch(() => undefined);
+      await rename(path, `${path}.1`).catch(() => undefined);
       return this.#create();
     }
     if (isLimited) this.#size = entry.size;
@@ -113,10 +114,3 @@ export class LogFile {
 
 /** A hard link does not show which account has created it. */
 const isPlanted = (entry: Stats): boolean => (entry.isFile() ? entry.nlink > 1 : !hasTrustedOwner(entry));
-
-/** If another daemon has just done the same, its new file must not replace the full one. */
-async function rotate(path: string, full: Stats): Promise<void> {
-  const taken = `${path}+${Math.random()}`;
-  await rename(path, taken);
-  await rename(taken, (await lstat(taken)).ino === full.ino ? `${path}.1` : path);
-}

@@ -27,7 +27,7 @@ const CONSTANTS = {
   'alerts that wait': 'core/daemons/executor/alerts.ts MAX_WAITING',
   'entries of the fencing history': 'core/daemons/fencer/operation.ts MAX_HISTORY',
   'backups of the CIB': 'core/cib/files/store.ts MAX_BACKUPS',
-  'bytes of `pacemaker.log`': 'host/log-file.ts MAX_FILE_BYTES',
+  'bytes of a log of the demo': 'host/log-file.ts MAX_FILE_BYTES',
   'bytes that wait for a stalled log': 'system/line-writer.ts MAX_WAITING_BYTES',
   'bytes of a request to the HTTP API': 'web/api/route.ts MAX_BODY_BYTES',
   'event streams of `pacemaker-web`': 'web/events.ts MAX_STREAMS',

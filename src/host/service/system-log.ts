@@ -1,5 +1,4 @@
 import { hostname } from 'node:os';
-import { basename } from 'node:path';
 import { lookUp } from '../../core/base/table.ts';
 import type { LogLevel } from '../../core/daemons/contract.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
@@ -27,9 +26,7 @@ export function openSystemLog({ daemon, environment, owner }: SystemLogOptions):
     const source = { node: hostname(), daemon, pid: process.pid };
     const level = isDebugging(read('PCMK_debug'), daemon) ? 'debug' : 'info';
     const mode = Number.parseInt(read('PCMK_logfile_mode'), 8);
-    // A file with another name can be the log of another program, such as Corosync.
-    const isLimited = basename(path) === 'pacemaker.log';
-    outputs.push(openFileOutput(level, entry => formatLine(entry, source), { path, mode, owner, isLimited }));
+    outputs.push(openFileOutput(level, entry => formatLine(entry, source), { path, mode, owner }));
   }
   const facility = lookUp(FACILITIES, read('PCMK_logfacility'));
   if (facility !== undefined) {
