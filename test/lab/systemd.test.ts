@@ -199,20 +199,20 @@ describe('systemd', { skip: findObstacle() ?? false, timeout: 1_200_000 }, () =>
   test('agents get the limits and variables of the executor, and a restart applies changes', async () => {
     const agent = `#!/bin/sh
 case $1 in
-  start) echo "$(ulimit -Sn) $SITE" >/run/settings ;;
+  start) echo "$(ulimit -Sn) $SITE $(ulimit -Sc)" >/run/settings ;;
   stop) rm -f /run/settings ;;
   monitor) [ -e /run/settings ] || exit 7 ;;
 esac`;
     await hosts.writeFile('/usr/lib/ocf/resource.d/lab/Settings', agent);
     await run(`chmod +x /usr/lib/ocf/resource.d/lab/Settings
       cibadmin -o resources -C -X '<primitive id="settings" class="ocf" provider="lab" type="Settings"/>'`);
-    await until('grep -x "1024 " /run/settings');
+    await until('grep -x "1024  $(ulimit -Hc)" /run/settings');
     await hosts.writeFile(
       '/etc/systemd/system/pacemaker-execd.service.d/a.conf',
-      '[Service]\nLimitNOFILE=2000:4000\n',
+      '[Service]\nLimitNOFILE=2000:4000\nLimitCORE=0\n',
     );
     await run('echo SITE=new >>/etc/default/pacemaker; systemctl daemon-reload; systemctl restart pacemaker');
-    await until('grep -x "2000 new" /run/settings');
+    await until('grep -x "2000 new 0" /run/settings');
   });
 
   test('diagnostic signals end no process of pacemaker.service, nor the executor, and open no port', async () => {

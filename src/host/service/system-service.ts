@@ -8,6 +8,7 @@ import { hasTasksBesidesDisks, listStalls } from '../../system/blocking-queue.ts
 import { allowGroup } from '../corosync/access.ts';
 import type { Log } from '../log.ts';
 import type { LogFile } from '../log-file.ts';
+import { applyOwnCoreLimit, raiseCoreLimitOfAgents } from './core-files.ts';
 import { parseResetOptions, prepareHostReset } from './host-reset.ts';
 import { InitNotifier } from './init-notifier.ts';
 import { Keeper } from './keeper.ts';
@@ -29,6 +30,7 @@ export class SystemService {
   constructor(daemon: string, paths: NodePaths) {
     this.#paths = paths;
     ignoreSentTraps();
+    raiseCoreLimitOfAgents();
     // `crm report` of crmsh finds a running cluster by this name at the start of a command line.
     if (daemon === 'pacemakerd') process.title = 'pacemaker-controld (part of pacemakerd)';
     // The name that `ps`, `pidof` and `killall` compare. Node.js calls its main thread "MainThread".
@@ -92,6 +94,7 @@ export class SystemService {
     allowGroup(this.account.gid);
     this.#protectMemory();
     await dropPrivileges(this.account);
+    applyOwnCoreLimit();
     return resetHost;
   }
 
