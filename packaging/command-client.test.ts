@@ -104,6 +104,17 @@ test('a command for another CIB does not reach pacemakerd', { skip }, () =>
   ),
 );
 
+test('a command with a time limit does not depend on pacemakerd to end it', { skip }, () =>
+  withListener(
+    async () => ({ output: [], exitStatus: 7 }),
+    async () => {
+      for (const line of ['-Q -t 2', '-Qt2', '--timeout=2 -Q', '-Q --timeout 2'])
+        assert.equal((await runClient(line.split(' '))).output, `launcher: cibadmin ${line}\n`);
+      assert.equal((await runClient(['--delete', '-o', 'status'])).status, 7);
+    },
+  ),
+);
+
 async function runWithCutReply(reply: string): Promise<Run> {
   const server = createServer({ allowHalfOpen: true }, socket =>
     socket.resume().on('end', () => socket.end(reply)),

@@ -48,10 +48,21 @@ static void handle_timeout(int signal_number) {
   fail("Timer expired", EXIT_TIMEOUT);
 }
 
+static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
+
 static bool uses_other_cib(void) {
   for (const char *const *name = CIB_VARIABLES; *name; name++) {
     const char *value = getenv(*name);
     if (value && *value) return true;
+  }
+  return false;
+}
+
+/* A pacemakerd that hangs or restarts cannot keep the caller's --timeout. A false match only costs the start of Node.js. */
+static bool may_have_timeout(char **arguments) {
+  char letter = strcmp(command, "cibadmin") == 0 ? 't' : strcmp(command, "crm_resource") == 0 ? 'T' : 0;
+  for (char **word = arguments; letter && *word; word++) {
+    if (starts_with(*word, "--") ? starts_with(*word, "--t") : starts_with(*word, "-") && strchr(*word, letter)) return true;
   }
   return false;
 }
@@ -85,8 +96,6 @@ static bool send_request(int connection, int count, char **arguments) {
   }
   return shutdown(connection, SHUT_WR) == 0;
 }
-
-static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
 /* Walks over the parts of the reply. Returns the exit status of the command, or -1 if the reply ends before it. */
 static int read_parts(const char *part, const char *end, bool is_printing) {
@@ -137,7 +146,7 @@ int main(int argc, char **argv) {
   command = slash ? slash + 1 : program;
   signal(SIGALRM, handle_timeout);
   alarm(TIMEOUT_SECONDS);
-  int connection = uses_other_cib() ? -1 : connect_to_daemon();
+  int connection = uses_other_cib() || may_have_timeout(argv + 1) ? -1 : connect_to_daemon();
   int status = connection >= 0 && send_request(connection, argc - 1, argv + 1) ? print_reply(connection) : -1;
   if (status >= 0) return status;
   alarm(0);

@@ -2,13 +2,16 @@
  * A connection that outlasts a restart of `pacemakerd`. It sends a request again if the previous process has not read it, or
  * if it is repeatable. A connection with a subscription ends instead: its client has missed notifications.
  */
+import type { Duration } from '../core/base/time.ts';
 import type { ClientReply, Notification } from '../core/messages/client.ts';
 import { classifyRepetition, FAILED_REPETITION, UNKNOWN_OUTCOME } from '../core/messages/repeatable.ts';
 import type { Connection } from './connection.ts';
 import { SocketConnection, type SocketConnectionOptions } from './socket-connection.ts';
 import { UnixStream } from './unix-stream.ts';
 
-export const RESTART_TIMEOUT_MS = 60_000;
+const RESTART_TIMEOUT_MS = 60_000;
+/** After its deadline, a tool still reads what is pending, or withdraws its request. */
+const LAST_REPLY_MS = 1000;
 const POLL_MS = 50;
 const POLLS_PER_CHECK = 20;
 /** A daemon that listens, and closes so many connections in a row, refuses this client. */
@@ -20,11 +23,20 @@ const NOT_CONNECTED = {
   message: 'Transport endpoint is not connected',
 } as const;
 
-export interface LastingConnectionOptions extends SocketConnectionOptions {
+export interface TimeLimits {
+  /** Maximum time to wait for a reply. Default: no limit. */
+  readonly timeout?: Duration | undefined;
+  /** Maximum time to wait for the next `pacemakerd`. */
+  readonly restartTimeoutMs?: number | undefined;
+  /** The end of the caller's `--timeout`, by `performance.now`. It replaces both. */
+  readonly deadline?: number | undefined;
+}
+
+export interface LastingConnectionOptions extends SocketConnectionOptions, TimeLimits {
   readonly path: string;
   readonly isRestarting: () => Promise<boolean>;
-  /** For tests. */
-  readonly restartTimeoutMs?: number;
+  /** Called once in each wait for a restart that takes more than a moment. */
+  readonly reportWait?: () => void;
 }
 
 function pause(): Promise<void> {
@@ -59,7 +71,7 @@ export class LastingConnection implements Connection {
       if (this.#socket === undefined) await this.#reconnect(deadline ?? this.#findDeadline());
       if (this.#socket === undefined) break;
       this.#hasSubscription ||= request.kind === 'subscribe';
-      const outcome = await this.#socket.request(request);
+      const outcome = await this.#socket.request(request, this.#findReplyTimeout());
       if (typeof outcome !== 'string') {
         this.#losses = 0;
         reply = outcome;
@@ -84,7 +96,13 @@ export class LastingConnection implements Connection {
   };
 
   #findDeadline(): number {
-    return performance.now() + (this.#options.restartTimeoutMs ?? RESTART_TIMEOUT_MS);
+    const { deadline, restartTimeoutMs = RESTART_TIMEOUT_MS } = this.#options;
+    return deadline ?? performance.now() + restartTimeoutMs;
+  }
+
+  #findReplyTimeout(): number | undefined {
+    const { deadline, timeout } = this.#options;
+    return deadline === undefined ? timeout : Math.max(deadline - performance.now(), LAST_REPLY_MS);
   }
 
   /** Parallel requests share the new socket, and keep their order. A process that is ending can still listen for a moment. */
@@ -98,12 +116,13 @@ export class LastingConnection implements Connection {
 
   /** Returns the error code of a failure. */
   async #connect(deadline: number): Promise<string | undefined> {
-    for (let polls = 0; performance.now() < deadline; polls += 1) {
+    for (let polls = 0; polls === 0 || performance.now() < deadline; polls += 1) {
       const stream = await UnixStream.connect(this.#options.path);
       if (typeof stream !== 'string') return void this.#attach(stream);
       this.#losses = 0;
       if (this.#isClosed || (polls % POLLS_PER_CHECK === 0 && !(await this.#options.isRestarting())))
         return stream;
+      if (polls === POLLS_PER_CHECK) this.#options.reportWait?.();
       await pause();
     }
     return 'ETIMEDOUT';

@@ -1,23 +1,21 @@
 /** Opens the connection of a command-line tool: to the CIB file or the cluster that its environment selects. */
 import { openSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Duration } from '../core/base/time.ts';
 import type { User } from '../core/messages/client.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
 import { isRestarting } from '../system/restart-mark.ts';
 import type { Connection } from './connection.ts';
 import { FileConnection, readCibFile, type WriteContextLoader } from './file-connection.ts';
-import { LastingConnection, RESTART_TIMEOUT_MS } from './lasting-connection.ts';
+import { LastingConnection, type TimeLimits } from './lasting-connection.ts';
 import { findOtherUser, lookUpUser } from './other-user.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export interface OpenOptions {
+export interface OpenOptions extends TimeLimits {
   readonly environment: Environment;
   /** Name of the command-line tool. */
   readonly name: string;
   readonly user?: User;
-  readonly timeout?: Duration;
   /** For a client that shows the absence of `pacemakerd`, and connects again by itself. */
   readonly failsDuringRestart?: boolean;
   /** Needed for changes to a CIB file. In a cluster, `pacemakerd` validates changes. */
@@ -86,9 +84,15 @@ export async function connectToCluster(options: Omit<OpenOptions, 'loadWriteCont
       ...options,
       path: shortenSocketPath(pathsOf(folder).clientSocket),
       isRestarting: async () => options.failsDuringRestart !== true && isRestarting(folder),
+      // Only on a terminal, because agents parse both streams of a tool.
+      reportWait: () => {
+        if (process.stderr.isTTY)
+          process.stderr.write(`${options.name}: waiting for pacemakerd to restart\n`);
+      },
     });
     if (typeof opened !== 'string') return { ok: true, connection: opened, target: 'cluster' };
-    error = opened;
+    // Most subfolders belong to no node.
+    if (error !== 'ETIMEDOUT') error = opened;
   }
   return { ok: false, error, target: 'cluster', message: explainError(error, options.environment) };
 }
@@ -97,7 +101,7 @@ export async function connectToCluster(options: Omit<OpenOptions, 'loadWriteCont
 function explainError(error: string, environment: Environment): string {
   const folder = environment[NODE_FOLDER_VARIABLE];
   if (error === 'ETIMEDOUT')
-    return `pacemakerd has not restarted within ${RESTART_TIMEOUT_MS / 1000} s; its log has the reason`;
+    return 'pacemakerd has not restarted within the time limit; its log has the reason';
   if (error === 'EACCES') return 'only root and members of the group haclient can connect to pacemakerd';
   return folder === undefined
     ? `no cluster runs on this host; start it with "crm cluster start", or set ${NODE_FOLDER_VARIABLE} to the folder of a node`

@@ -1,5 +1,4 @@
 /** Connection to one process of `pacemakerd` through its client socket. `host/ipc/client-listener.ts` describes the protocol. */
-import type { Duration } from '../core/base/time.ts';
 import {
   type ClientReply,
   type ClientRequest,
@@ -10,6 +9,7 @@ import {
 import { decodeMessage, encodeMessage } from '../core/messages/json.ts';
 import { encodeVersioned } from '../core/messages/versioned.ts';
 import { findUnprintable } from '../core/xml/printable.ts';
+import { limitDelay } from '../system/timers.ts';
 import type { UnixStream } from './unix-stream.ts';
 
 export interface SocketConnectionOptions {
@@ -17,8 +17,6 @@ export interface SocketConnectionOptions {
   readonly name: string;
   /** The user of the requests. Only root, hacluster and the account of the daemon can name another user. */
   readonly user?: User;
-  /** Maximum time to wait for a reply. Default: no limit. */
-  readonly timeout?: Duration;
 }
 
 const TIMED_OUT: ClientReply = { ok: false, refusal: 'timeout', message: 'Timer expired' };
@@ -33,24 +31,22 @@ interface Handlers {
 
 export class SocketConnection {
   readonly #stream: UnixStream;
-  readonly #timeout: Duration | undefined;
   readonly #handlers: Handlers;
   readonly #pendingRequests = new Map<number, (outcome: Outcome) => void>();
   /** The requests that a `pacemakerd` has returned just before its end. */
   readonly #unreadRequests = new Set<number>();
   #lastRequest = 0;
 
-  constructor(stream: UnixStream, { name, user, timeout }: SocketConnectionOptions, handlers: Handlers) {
+  constructor(stream: UnixStream, { name, user }: SocketConnectionOptions, handlers: Handlers) {
     this.#handlers = handlers;
     this.#stream = stream;
-    this.#timeout = timeout;
     stream.open({ line: line => this.#handleLine(line), closed: () => this.#handleClose() });
     stream.send(
       encodeVersioned('client socket', { hello: name, for: user, sudoUser: process.env.SUDO_USER }),
     );
   }
 
-  request(request: ClientRequest): Promise<Outcome> {
+  request(request: ClientRequest, timeoutMs: number | undefined): Promise<Outcome> {
     if (this.#stream.isClosed) return Promise.resolve('unread');
     const number = this.#lastRequest + 1;
     const line = encodeMessage({ request: number, body: request });
@@ -60,9 +56,9 @@ export class SocketConnection {
     this.#lastRequest = number;
     return new Promise(resolve => {
       const timer =
-        this.#timeout === undefined
+        timeoutMs === undefined
           ? undefined
-          : setTimeout(() => this.#resolveRequest(number, TIMED_OUT), this.#timeout);
+          : setTimeout(() => this.#resolveRequest(number, TIMED_OUT), limitDelay(timeoutMs));
       this.#pendingRequests.set(number, reply => {
         clearTimeout(timer);
         resolve(reply);

@@ -15,7 +15,7 @@ import { formatXml } from '../core/xml/format.ts';
 import { formatElementPath } from '../core/xml/select.ts';
 import { systemTime } from '../system/clock.ts';
 import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
-import { ConnectionError, formatProblem, type Session, withCib } from './shared/session.ts';
+import { ConnectionError, formatProblem, type Session, withCib, withDeadline } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   type Invocation,
@@ -129,7 +129,13 @@ const definition = defineCommand({
       group: 'additional',
       help: 'Use the copy of the CIB on the local node',
     },
-    timeout: { short: 't', takes: 'value', valueName: 'SECONDS', group: 'additional', help: 'Ignored' },
+    timeout: {
+      short: 't',
+      takes: 'value',
+      valueName: 'SECONDS',
+      group: 'additional',
+      help: 'Maximum time to wait for pacemakerd; a change that times out may still be applied',
+    },
     user: {
       short: 'U',
       takes: 'value',
@@ -201,12 +207,15 @@ export const tool: Tool<typeof definition.options> = {
       case 'md5-sum':
       case 'md5-sum-versioned':
         return printDigest(report, values, command);
-      default:
-        return withCib('cibadmin', selectUser(invocation, values), session =>
+      default: {
+        // A slow program before the pipe must not use up the time.
+        const request = values.timeout === undefined ? undefined : createRequest(values, command);
+        return withCib('cibadmin', withDeadline(selectUser(invocation, values), values.timeout), session =>
           accessStyle === undefined
-            ? performRequest(session, report, values, command)
+            ? performRequest(session, report, values, request ?? createRequest(values, command))
             : printAccess(session, report, values, accessStyle),
         ).catch(addInitMessage);
+      }
     }
   },
 };
@@ -310,13 +319,13 @@ async function performRequest(
   session: Session,
   report: Report,
   values: Values,
-  operation: CibOperation,
+  given: CibRequest,
 ): Promise<ExitCode> {
   const { xpath } = values;
-  if (operation === 'query' && values['node-path'] && xpath !== undefined) {
+  if (given.operation === 'query' && values['node-path'] && xpath !== undefined) {
     return printPaths(report, await session.queryCib(), xpath);
   }
-  const request = await resolveAttributes(session, createRequest(values, operation));
+  const request = await resolveAttributes(session, given);
   if (request === undefined) return 'ok';
   const reply = await session.request(request);
   if (!reply.ok) return printRefusal(report, reply);

@@ -35,7 +35,7 @@ import { waitUntilSettled } from './resource/wait.ts';
 import { explainAction, explainResources } from './resource/why.ts';
 import { JSON_NOT_SUPPORTED } from './shared/explanation.ts';
 import { printOptionList } from './shared/print-option-list.ts';
-import { ConnectionError, withCib } from './shared/session.ts';
+import { ConnectionError, withCib, withDeadline } from './shared/session.ts';
 import { main, OperationError, operationError, type Tool, ToolError } from './shared/tool.ts';
 
 type Command = (context: CommandContext) => ExitCode | Promise<ExitCode>;
@@ -141,10 +141,11 @@ const performCommand: Tool<Options>['perform'] = ({ values, givenOptions, operan
     return performForAgent(hostContext, option, overrides);
   }
   if (isHostCommand(option)) return HOST_COMMANDS[option](hostContext);
-  return withCib('crm_resource', invocation, async session => {
+  const limited = withDeadline(invocation, values.timeout);
+  return withCib('crm_resource', limited, async session => {
     const cib = await session.queryCib();
     const status = readClusterStatus({ cib, ...hostTime() });
-    const context = { ...hostContext, session, cib, status };
+    const context = { ...hostContext, invocation: limited, session, cib, status };
     // A misspelled node must not look like a node without resources. An invalid resource is reported first.
     if (!CHECKS_RESOURCE_FIRST.has(option)) getSelectedNode(context);
     return commandWithOverrides === undefined

@@ -10,7 +10,7 @@ import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '
 import { hostTime } from '../system/clock.ts';
 import { limitDelay } from '../system/timers.ts';
 import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
-import { type Session, withCib, withCluster } from './shared/session.ts';
+import { type Session, withCib, withCluster, withDeadline } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   type Invocation,
@@ -69,7 +69,7 @@ const definition = defineCommand({
       takes: 'value',
       valueName: 'TIMESPEC',
       group: 'additional',
-      help: 'Maximum time to wait for the reply of another node, in seconds or with a unit (default: 30; with -S)',
+      help: 'Maximum time to wait for the reply, in seconds or with a unit (default with -S: 30)',
     },
     'ipc-name': {
       short: 'i',
@@ -85,7 +85,8 @@ type Values = OptionValues<typeof definition.options>;
 
 export const tool: Tool<typeof definition.options> = {
   definition,
-  perform: ({ values, givenOptions }, report, invocation) => {
+  perform: ({ values, givenOptions }, report, call) => {
+    const invocation = withDeadline(call, values.timeout);
     switch (findLastOption(givenOptions, ['status', 'pacemakerd', 'dc_lookup', 'nodes'])) {
       case 'nodes':
         return withCib('crmadmin', invocation, session => printNodes(session, report, values));

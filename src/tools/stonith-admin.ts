@@ -20,7 +20,7 @@ import { runAgent } from './resource/run-agent.ts';
 import type { OptionValues } from './shared/command-line.ts';
 import { readFenceAgentMetadata } from './shared/fence-agents.ts';
 import { listInstalledFenceAgents } from './shared/installed-agents.ts';
-import { type Session, withCluster } from './shared/session.ts';
+import { type Session, withCluster, withDeadline } from './shared/session.ts';
 import { type Invocation, main, operationError, type Report, type Tool, ToolError } from './shared/tool.ts';
 import { definition } from './stonith-admin-definition.ts';
 
@@ -88,19 +88,22 @@ const requestOutput = (
   context: CommandContext,
   request: RequestWithoutKind,
 ): Promise<XmlElement | undefined> =>
-  withFencer(context, session => session.requestOutput({ kind: 'fencer', ...request } as FencerRequest));
+  withFencer(context, session => session.requestOutput({ kind: 'fencer', ...request } as FencerRequest), {
+    runsAgents: 'timeout' in request,
+  });
 
 const withFencer = <T>(
   { values, invocation }: CommandContext,
   callback: (session: Session) => Promise<T>,
+  { runsAgents = false } = {},
 ): Promise<T> =>
   withCluster(
     values.tag === undefined ? 'stonith_admin' : `stonith_admin.${values.tag}`,
-    invocation,
+    // The fencer ends such a request, after the timeouts and delays of the devices.
+    runsAgents ? invocation : withDeadline(invocation, values.timeout),
     'fencer',
     callback,
-    // The fencer ends each request, after the timeouts and delays of the devices.
-    { hasTimeout: false },
+    { restartTimeoutMs: parseInterval(values.timeout ?? '0') || undefined },
   );
 
 function readTimeout({ values }: CommandContext): { readonly timeout?: Duration } {
@@ -316,7 +319,7 @@ async function fenceHost(
     delay: seconds(values.delay ?? 0),
     ...(tolerance === undefined ? {} : { tolerance }),
   } as const;
-  const reply = await withFencer(context, session => session.request(request));
+  const reply = await withFencer(context, session => session.request(request), { runsAgents: true });
   if (reply.ok) return 'ok';
   report.error(reply.message, { bare: true });
   const reason = reply.refusal === 'timeout' ? '' : reply.message;

@@ -2,7 +2,6 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ExitCode } from '../../core/model/exit-code.ts';
-import { parseInterval } from '../../core/model/interval.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import type { GraphAction } from '../../core/transition/graph.ts';
@@ -19,10 +18,8 @@ const DEFAULT_TIMEOUT_MS = 60 * 60 * 1000;
 const IDLE_CHECKS = 2;
 const DC_TIMEOUT_MS = 5000;
 
-export function getDeadline({ values }: CommandContext): number {
-  const timeout = values.timeout === undefined ? 0 : (parseInterval(values.timeout) ?? 0);
-  return performance.now() + (timeout === 0 ? DEFAULT_TIMEOUT_MS : timeout);
-}
+export const getDeadline = ({ invocation }: CommandContext): number =>
+  invocation.deadline ?? performance.now() + DEFAULT_TIMEOUT_MS;
 
 /** Waits until the cluster has no pending actions. */
 export const waitUntilSettled = (context: CommandContext): Promise<ExitCode> =>

@@ -1,6 +1,7 @@
 /** The connection of a tool to the CIB or to the daemons. Errors end the tool with Pacemaker's message and exit code. */
 import { hostname } from 'node:os';
 import type { Connection } from '../../client/connection.ts';
+import type { TimeLimits } from '../../client/lasting-connection.ts';
 import { connectToCluster, type OpenResult, openConnection } from '../../client/open.ts';
 import { refusalExitCode, refusalMessage } from '../../client/refusal.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -9,6 +10,7 @@ import { seconds } from '../../core/base/time.ts';
 import type { Problem } from '../../core/cib/call.ts';
 import type { CibRequest, ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
+import { parseInterval } from '../../core/model/interval.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { loadWriteContext } from '../../system/schema/schema-validator.ts';
 import { type Invocation, operationError, ToolError } from './tool.ts';
@@ -94,18 +96,25 @@ export function formatProblem({ element, tag, message }: Problem): string {
   return `  ${location}: ${message}`;
 }
 
+/** Limits all waits for `pacemakerd` to the value of `--timeout`, from now on. With 0 or an invalid value, the defaults apply. */
+export function withDeadline(invocation: Invocation, timeout: string | undefined): Invocation {
+  const duration = timeout === undefined ? undefined : parseInterval(timeout);
+  return duration ? { ...invocation, deadline: performance.now() + duration } : invocation;
+}
+
 /** Calls a function with a connection to the CIB: to the file that the environment selects, or to the cluster. */
 export async function withCib<T>(
   name: string,
   invocation: Invocation,
   use: (session: Session) => Promise<T>,
 ): Promise<T> {
-  const { environment, connection } = invocation;
+  const { environment, connection, deadline } = invocation;
   if (connection !== undefined) return use(new Session(connection, 'cluster', invocation));
   const opened = await openConnection({
     environment,
     name,
     timeout: REQUEST_TIMEOUT,
+    deadline,
     loadWriteContext: loadWriteContext,
   });
   return withSession(opened, 'CIB', invocation, use);
@@ -117,12 +126,16 @@ export async function withCluster<T>(
   invocation: Invocation,
   service: Service,
   use: (session: Session) => Promise<T>,
-  { hasTimeout = true }: { readonly hasTimeout?: boolean } = {},
+  limits: TimeLimits = { timeout: REQUEST_TIMEOUT },
 ): Promise<T> {
-  const { environment, connection } = invocation;
+  const { environment, connection, deadline } = invocation;
   if (connection !== undefined) return use(new Session(connection, 'cluster', invocation));
-  const limit = hasTimeout ? { timeout: REQUEST_TIMEOUT } : {};
-  return withSession(await connectToCluster({ environment, name, ...limit }), service, invocation, use);
+  return withSession(
+    await connectToCluster({ environment, name, deadline, ...limits }),
+    service,
+    invocation,
+    use,
+  );
 }
 
 async function withSession<T>(

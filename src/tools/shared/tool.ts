@@ -27,6 +27,8 @@ export interface Invocation {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Connection to the cluster, if the tool runs inside `pacemakerd`. */
   readonly connection?: Connection;
+  /** The end of `--timeout`, by `performance.now`: see `withDeadline`. */
+  readonly deadline?: number;
   readonly writeOutput: (text: string) => void;
   readonly writeError: (text: string) => void;
   /** The width of the terminal, if the standard error is one. */
