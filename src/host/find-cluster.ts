@@ -11,13 +11,15 @@ import type { Log } from './log.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 
 const RETRY_MS = 200;
+const NO_QUORUM_PROVIDER =
+  'Corosync has no quorum configured: add a section "quorum" with "provider: corosync_votequorum" to /etc/corosync/corosync.conf on all nodes, and restart Corosync';
 
-/** Resolves when Corosync or the hub of the local bus can be used. */
+/** Resolves when Corosync or the hub of the local bus can be used, or with the reason why no wait would help. */
 export async function findCluster(
   { localBus, paths }: NodeConfiguration,
   log: Log,
   requestCorosync: () => void,
-): Promise<Cluster> {
+): Promise<Cluster | string> {
   const boot = readBootId(paths.bootIdFile);
   if (localBus !== undefined)
     return { ...(await waitForLocalBus(localBus, (level, text) => log.write(level, text))), boot };
@@ -30,16 +32,19 @@ export async function findCluster(
     if (problem === undefined) log.write('notice', 'stopped Corosync');
     else log.write('err', `cannot stop Corosync, so this host keeps its vote (${problem})`);
   };
-  for (let attempt = 0; ; attempt += 1) {
+  let loggedReason: string | undefined;
+  for (;;) {
     try {
       const configuration = readCorosyncConfiguration();
+      if (!configuration.hasQuorumProvider) return NO_QUORUM_PROVIDER;
       const join: Cluster['join'] = handlers =>
         new CorosyncLayer({ configuration, boot, handlers, log, requestCorosync });
       const { self, clusterName } = configuration;
       return { node: self, name: clusterName, boot, infrastructure: 'corosync', join, endMembership };
     } catch (error) {
       const reason = describeError(error);
-      if (attempt === 0) log.write('notice', `waiting for Corosync: ${reason}`);
+      if (reason !== loggedReason) log.write('notice', `waiting for Corosync: ${reason}`);
+      loggedReason = reason;
       await sleep(RETRY_MS);
     }
   }

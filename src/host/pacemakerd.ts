@@ -40,6 +40,7 @@ import { SbdLink } from './sbd/sbd-link.ts';
 import { SbdStatus } from './sbd/sbd-status.ts';
 import { SchedulerThread } from './scheduler/scheduler-thread.ts';
 import { StatusStore } from './status-store.ts';
+import { describeWait, WaitReport } from './wait-report.ts';
 
 export interface PacemakerdOptions {
   readonly configuration: NodeConfiguration;
@@ -72,6 +73,7 @@ interface CibDisk {
 }
 
 const SEED_COUNT = 2 ** 32;
+const WAIT_CHECK_INTERVAL_MS = 1000;
 const CLOCK_CHECK_INTERVAL_MS = 1000;
 /** How long a hand-over waits until a new executor has the state of the replaced one. */
 const TAKEOVER_TIMEOUT_MS = 20_000;
@@ -93,6 +95,8 @@ export class Pacemakerd {
   #fencerService: { readonly close: () => void } | undefined;
   readonly #pendingStores: StoreCib[] = [];
   readonly #measureClockOffset = createClockOffsetMeter();
+  #waitTimer: NodeJS.Timeout | undefined;
+  #hasHadMembership = false;
   #isSbdOverdue = false;
   #isShuttingDown = false;
   #isStoring = false;
@@ -188,8 +192,12 @@ export class Pacemakerd {
 
   #joinCluster(): void {
     const { cluster } = this.#options;
+    this.#watchWaits();
     this.#clusterLayer = cluster.join({
-      membership: membership => this.#loop.post({ kind: 'membership', ...membership }),
+      membership: membership => {
+        this.#hasHadMembership = true;
+        this.#loop.post({ kind: 'membership', ...membership });
+      },
       deviceVote: isMissing => this.#loop.post({ kind: 'device-vote', isMissing }),
       ringChange: isPending => this.#loop.post({ kind: 'ring-change', isPending }),
       message: (from, payload) => this.#handleMessage(from, payload),
@@ -197,6 +205,17 @@ export class Pacemakerd {
         new Map(listClusterNodes(this.#loop.state.cib.cib).map(({ id, name }) => [id, name])),
       replaced: reason => this.#exit('restart', reason),
     });
+  }
+
+  #watchWaits(): void {
+    const report = new WaitReport(this.#options.log);
+    this.#waitTimer = setInterval(() => {
+      const { controller } = this.#loop.state;
+      report.update(describeWait(controller));
+      // Such a node has started no service, and no DC can answer its request.
+      if (controller.shutdown !== undefined && !this.#hasHadMembership && !this.#options.isRestart)
+        this.#exit('stopped', 'this node has not joined the cluster');
+    }, WAIT_CHECK_INTERVAL_MS).unref();
   }
 
   /** The supervisor notices a step of the clock at its next event, which an idle node may not have for a while. */
@@ -341,6 +360,7 @@ export class Pacemakerd {
     const isPlanned = outcome === 'stopped' || this.#handOverRequestedAt !== undefined;
     this.#options.log.write(isPlanned ? 'notice' : 'err', `exiting: ${reason}`);
     this.#loop.stop();
+    clearInterval(this.#waitTimer);
     // The attributes and the status of a node end when it leaves the cluster.
     if (outcome === 'stopped') for (const store of [this.#attributes, this.#status]) store.clear();
     const eventsSaved = this.#events.close();

@@ -3,6 +3,7 @@ import { type ExitCode, exitNumber } from '../core/model/exit-code.ts';
 import { formatBuildInfo } from '../core/model/version.ts';
 import { CibFolder, NewerFormatError } from '../host/disk/cib-folder.ts';
 import { findCluster } from '../host/find-cluster.ts';
+import type { Log } from '../host/log.ts';
 import { startLoopReports } from '../host/loop-report.ts';
 import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { Pacemakerd } from '../host/pacemakerd.ts';
@@ -69,6 +70,11 @@ async function stopRunning(folder: string | undefined): Promise<ExitCode> {
   }
 }
 
+function refuseStart(log: Log, reason: string): never {
+  log.write('crit', reason);
+  process.exit(exitNumber('config'));
+}
+
 /** Does not resolve: `exit` ends the process. */
 async function runPacemakerd(folder: string | undefined): Promise<never> {
   const configuration = readNodeConfiguration(folder);
@@ -79,6 +85,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
   loadSchemaFiles();
   const validator = new SchemaValidator();
   const cluster = await findCluster(configuration, log, () => keeper?.request('corosync'));
+  if (typeof cluster === 'string') return refuseStart(log, cluster);
   const isRestart = createRestartMark(configuration.paths);
   // The files and the sockets of the node belong to the previous pacemakerd until it has ended.
   if ((await system?.waitForPredecessor()) === false) process.exit(exitNumber('ok'));
@@ -109,8 +116,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
     await daemon.start();
   } catch (error) {
     if (!(error instanceof NewerFormatError)) throw error;
-    log.write('crit', error.message);
-    process.exit(exitNumber('config'));
+    refuseStart(log, error.message);
   }
   system?.ready();
   log.write('notice', 'ready');

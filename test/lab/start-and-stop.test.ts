@@ -1,5 +1,6 @@
-/** The health shows the commands that start and stop nodes, and has no trace of them afterwards. */
+/** The start and the stop of nodes: the marks of the commands in the health, and nodes that cannot join. */
 import assert from 'node:assert/strict';
+import { formatCorosyncConfiguration } from './cluster.ts';
 import { waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 
@@ -28,8 +29,48 @@ testOnHosts('the marks of start, stop and restart', 2, async hosts => {
     ]);
     await assertNoMark('node2');
   }
-  for (const line of ['stop --all && crm cluster start --all', 'restart --all', 'disable --all']) {
+  for (const line of [
+    'stop --all && crm cluster start --all',
+    'restart --all',
+    'stop node2 && crm cluster stop && crm cluster start --all',
+    'disable --all',
+  ]) {
     await hosts.execute('node1', `crm cluster ${line}`);
     for (const host of ['node1', 'node2']) await assertNoMark(host);
+  }
+});
+
+const CONFIGURATION = '/etc/corosync/corosync.conf';
+
+/** The cause, the command that creates it, and the text of the log. */
+const OBSTACLES = [
+  ['no quorum section', `sed -i '/^quorum/,/^}/d' ${CONFIGURATION}`, 'no quorum configured'],
+  ['no quorum provider', `sed -i /provider:/d ${CONFIGURATION}`, 'no quorum configured'],
+  [
+    'no executor',
+    'systemctl stop pacemaker-execd; systemctl mask --runtime pacemaker-execd',
+    'waiting for pacemaker-execd',
+  ],
+  ['an absent peer', 'systemctl unmask --runtime pacemaker-execd', 'connected to Corosync'],
+  [
+    'a firewall',
+    `sed -i '/transport:/d; /crypto_/d; s/^totem {/&\\ntransport: udpu/' ${CONFIGURATION}
+    nft 'add table inet wall; add chain inet wall in { type filter hook input priority 0; }; add rule inet wall in udp dport 5405 drop'`,
+    'waiting for',
+  ],
+] as const;
+
+testOnHosts('a node that cannot join logs the reason, and can be stopped', 1, async (hosts, context) => {
+  const run = (command: string): Promise<string> => hosts.execute('node1', command);
+  const log = '/var/log/pacemaker/pacemaker.log';
+  await run(`dpkg -i ${buildPresentPackage(hosts)}`);
+  for (const [cause, command, text] of OBSTACLES) {
+    await context.test(cause, async () => {
+      await hosts.writeFile(CONFIGURATION, formatCorosyncConfiguration(['node1', 'node2']));
+      await run(`rm -f ${log}; ${command}; systemctl --no-block start pacemaker`);
+      await waitUntil(`the log has "${text}"`, () => hosts.succeeds('node1', `grep '${text}' ${log}`));
+      await run(`timeout 60 systemctl stop pacemaker || ! cat ${log} >&2`);
+      await run('systemctl kill --signal=KILL corosync; systemctl stop corosync; systemctl reset-failed');
+    });
   }
 });

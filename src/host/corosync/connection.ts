@@ -8,6 +8,7 @@ import {
   cfg,
   cmap,
   cpg,
+  describeFailedCall,
   type NativeCallback,
   type ProcessAddress,
   quorum,
@@ -57,7 +58,7 @@ interface Pollable {
 }
 
 function check(call: string, status: number): void {
-  if (status !== CS_OK) throw new Error(`cannot connect to Corosync (${call}: ${status})`);
+  if (status !== CS_OK) throw new Error(describeFailedCall(call, status));
 }
 
 export class CorosyncConnection {

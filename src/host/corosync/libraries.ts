@@ -7,6 +7,17 @@ import koffi from 'koffi';
 /** Results of type `cs_error_t`. */
 export const CS_OK = 1;
 export const CS_ERR_TRY_AGAIN = 6;
+const CS_ERR_LIBRARY = 2;
+const CS_ERR_ACCESS = 11;
+
+const CAUSES: ReadonlyMap<number, string> = new Map([
+  [CS_ERR_LIBRARY, ': it does not run'],
+  [CS_ERR_TRY_AGAIN, ': it is forming a membership, which a firewall can prevent'],
+  [CS_ERR_ACCESS, ': it refuses this account, see /etc/corosync/uidgid.d'],
+]);
+
+export const describeFailedCall = (call: string, status: number): string =>
+  `cannot connect to Corosync (${call}: ${status})${CAUSES.get(status) ?? ''}`;
 
 export interface ProcessAddress {
   readonly nodeid: number;

@@ -10,7 +10,7 @@ import {
 import type { Node } from '../../core/cluster/process-frames.ts';
 import type { ConfiguredNode } from '../../core/cluster/votes.ts';
 import { nodeId, nodeName } from '../../core/model/names.ts';
-import { CS_OK, cmap } from './libraries.ts';
+import { CS_OK, cmap, describeFailedCall } from './libraries.ts';
 
 export interface CorosyncConfiguration {
   readonly self: Node;
@@ -20,6 +20,8 @@ export interface CorosyncConfiguration {
   /** Milliseconds until the other nodes have formed a ring without a node that has failed. */
   readonly detectionTime: number;
   readonly hasQuorumDevice: boolean;
+  /** Without one, Corosync never reports the quorum of a ring. */
+  readonly hasQuorumProvider: boolean;
 }
 
 /** Longest key in bytes, with the terminating zero. */
@@ -32,7 +34,7 @@ const CONSENSUS_FACTOR = 1.2;
 export function readCorosyncConfiguration(): CorosyncConfiguration {
   const handle = [0];
   const status = cmap().initialize(handle);
-  if (status !== CS_OK) throw new Error(`cannot connect to Corosync (cmap_initialize: ${status})`);
+  if (status !== CS_OK) throw new Error(describeFailedCall('cmap_initialize', status));
   try {
     const getNumber = (key: string) => readNumber(handle[0], key);
     const entries = new Map(
@@ -50,7 +52,8 @@ export function readCorosyncConfiguration(): CorosyncConfiguration {
     const consensus = getNumber('runtime.config.totem.consensus') ?? token * CONSENSUS_FACTOR;
     const clusterName = readText(handle[0], 'totem.cluster_name');
     const hasQuorumDevice = readText(handle[0], 'quorum.device.model') !== undefined;
-    return { self, clusterName, nodes, detectionTime: token + consensus, hasQuorumDevice };
+    const hasQuorumProvider = ownId !== undefined || readText(handle[0], 'quorum.provider') !== undefined;
+    return { self, clusterName, nodes, detectionTime: token + consensus, hasQuorumDevice, hasQuorumProvider };
   } finally {
     cmap().finalize(handle[0]);
   }
