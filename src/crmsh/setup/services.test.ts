@@ -75,3 +75,17 @@ test('a restart of the last node still asks, because its services would stay dow
   const { errors } = await createModelShell(stopNodes(new ModelCluster(2), 'node2')).crm('cluster restart');
   assert.match(errors, /no service would start until node2 has joined.*not confirmed/s);
 });
+
+test('a stop does not wait for the votes of a Corosync without a quorum provider', async () => {
+  const wrap =
+    (next: CommandRunner): CommandRunner =>
+    async command => {
+      const result = await next(command);
+      return { ...result, output: result.output.replace(/(?:Quorum|provider):.*/g, '') };
+    };
+  const { status, output, errors } = await createModelShell(new ModelCluster(1), { wrap }).crm(
+    'cluster stop',
+  );
+  assert.equal(status, 0, errors);
+  assert.doesNotMatch(output + errors, /waiting for/);
+});

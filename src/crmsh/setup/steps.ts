@@ -5,6 +5,7 @@
 
 import { type RunContext, type RunResult, runSteps } from '../../client/procedure-runner.ts';
 import { type Failure, failWithAny } from '../../core/base/failure.ts';
+import { findValue, parseDocument } from '../../core/corosync/document.ts';
 import {
   type ActionResult,
   act,
@@ -23,6 +24,7 @@ import { withMarkOnHosts } from './marks.ts';
 import {
   describeSilence,
   type Facts,
+  type HostState,
   hasQuorum,
   isActive,
   listIds,
@@ -116,13 +118,16 @@ export async function performAction(session: Session, action: Action): Promise<A
   return lines === undefined ? OK : { kind: results.some(isUnknownResult) ? 'unknown' : 'failed', lines };
 }
 
+const hasNoVotes = ({ configuration }: HostState): boolean =>
+  configuration !== '' && findValue(parseDocument(configuration).document, 'quorum.provider') === undefined;
+
 /** A missing answer must not count as a stopped node, or as a cluster without services. */
 function awaitAnswers(now: Situation, outsider: string | undefined): Next {
   const hosts = now.hosts.filter(({ name }) => name !== outsider);
   const isComplete =
     now.silentHosts.length === 0 &&
     (now.status !== undefined || !hosts.some(host => isActive(host, 'pacemaker'))) &&
-    now.hosts.every(host => host.votes !== undefined || !isActive(host, 'corosync'));
+    now.hosts.every(host => host.votes !== undefined || !isActive(host, 'corosync') || hasNoVotes(host));
   return isComplete ? undefined : waitAtMost(now, 'the state of the cluster', EFFECT_SECONDS * 1000);
 }
 
