@@ -65,6 +65,13 @@ function createNode(context: TestContext, ...behaviours: Behaviour[]) {
   return { paths, applied, executor, start, stop, stopListening: () => server.close(), open, connect };
 }
 
+test('a long wait for the restart is reported', async context => {
+  const node = createNode(context);
+  const options = { path: node.paths.clientSocket, name: 'test', isRestarting: async () => true };
+  const connection = await LastingConnection.open({ ...options, reportWait: () => void node.start() });
+  assert.deepEqual(await connection.request(QUERY), { ok: true });
+});
+
 test('a tool waits for a pacemakerd that restarts, before its first request and between two', async context => {
   const node = createNode(context);
   const [{ connection }] = await Promise.all([node.open(), sleep(80).then(node.start)]);

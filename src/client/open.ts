@@ -18,6 +18,7 @@ export interface OpenOptions extends TimeLimits {
   readonly user?: User;
   /** For a client that shows the absence of `pacemakerd`, and connects again by itself. */
   readonly failsDuringRestart?: boolean;
+  readonly reportWait?: () => void;
   /** Needed for changes to a CIB file. In a cluster, `pacemakerd` validates changes. */
   readonly loadWriteContext: WriteContextLoader;
 }
@@ -84,11 +85,6 @@ export async function connectToCluster(options: Omit<OpenOptions, 'loadWriteCont
       ...options,
       path: shortenSocketPath(pathsOf(folder).clientSocket),
       isRestarting: async () => options.failsDuringRestart !== true && isRestarting(folder),
-      // Only on a terminal, because agents parse both streams of a tool.
-      reportWait: () => {
-        if (process.stderr.isTTY)
-          process.stderr.write(`${options.name}: waiting for pacemakerd to restart\n`);
-      },
     });
     if (typeof opened !== 'string') return { ok: true, connection: opened, target: 'cluster' };
     // Most subfolders belong to no node.

@@ -20,7 +20,10 @@ const loadWriteContext: WriteContextLoader = async () =>
   (await import('../system/schema/schema-validator.ts')).loadWriteContext();
 
 async function connect(environment: Readonly<Record<string, string | undefined>>) {
-  const opened = await openConnection({ environment, name: 'crm', loadWriteContext });
+  const reportWait = (): void => {
+    if (process.stderr.isTTY) process.stderr.write('INFO: waiting for pacemakerd to restart\n');
+  };
+  const opened = await openConnection({ environment, name: 'crm', reportWait, loadWriteContext });
   if (opened.ok) return opened.connection;
   throw new Error(opened.message);
 }

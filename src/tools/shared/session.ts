@@ -115,6 +115,7 @@ export async function withCib<T>(
     name,
     timeout: REQUEST_TIMEOUT,
     deadline,
+    reportWait: () => reportWait(name, invocation),
     loadWriteContext: loadWriteContext,
   });
   return withSession(opened, 'CIB', invocation, use);
@@ -131,11 +132,22 @@ export async function withCluster<T>(
   const { environment, connection, deadline } = invocation;
   if (connection !== undefined) return use(new Session(connection, 'cluster', invocation));
   return withSession(
-    await connectToCluster({ environment, name, deadline, ...limits }),
+    await connectToCluster({
+      environment,
+      name,
+      deadline,
+      reportWait: () => reportWait(name, invocation),
+      ...limits,
+    }),
     service,
     invocation,
     use,
   );
+}
+
+/** Only on a terminal, because agents parse both streams of a tool. */
+function reportWait(name: string, { findErrorColumns, writeError }: Invocation): void {
+  if (findErrorColumns?.() !== undefined) writeError(`${name}: waiting for pacemakerd to restart\n`);
 }
 
 async function withSession<T>(
