@@ -1,12 +1,14 @@
 /** The CIB as it leaves the server: nothing in it depends on the value of a password. */
 
 import { memoize } from '../core/base/memoize.ts';
+import { FENCED_FAILURES } from '../core/cib/healing-notes.ts';
 import { hideValues, SECRECY } from '../core/crm-language/format/hidden-values.ts';
 import { HIDDEN_VALUE } from '../core/model/secrets.ts';
 import { OperationRecord } from '../core/operation-history/operation-record.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
 import { readParameters } from '../core/status/configuration/attribute-sets.ts';
 import { getOperationDefinition } from '../core/status/configuration/operation-definitions.ts';
+import { digestDefinition, findPlacedResource } from '../core/status/fenced-failures.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute, child, idOf, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
 
@@ -48,10 +50,14 @@ export function hideSecretsAndDigests(input: ClusterStatusInput): XmlElement {
   return cib;
 }
 
-const HISTORY_PATH = new Set(['cib', 'status', 'node_state', 'lrm', 'lrm_resources']);
+const HISTORY_PATH = new Set(['cib', 'status', 'node_state', 'lrm', 'lrm_resources', FENCED_FAILURES]);
 
 function replaceDigests(branch: XmlElement, status: ClusterStatus, parentNode: string): XmlElement {
   if (branch.name === 'lrm_resource') return replaceResourceDigests(branch, status, parentNode);
+  if (branch.name === 'fenced_failure') {
+    const resource = findPlacedResource(status, attribute(branch, 'resource') ?? '');
+    return withAttribute(branch, 'definition', resource && digestDefinition(resource));
+  }
   if (!HISTORY_PATH.has(branch.name)) return branch;
   const node = attribute(branch, 'uname') ?? parentNode;
   const children = branch.children.map(part => replaceDigests(part, status, node));
@@ -61,9 +67,7 @@ function replaceDigests(branch: XmlElement, status: ClusterStatus, parentNode: s
 }
 
 function replaceResourceDigests(history: XmlElement, status: ClusterStatus, nodeName: string): XmlElement {
-  const id = idOf(history) ?? '';
-  const resource =
-    status.resourceById.get(id) ?? status.resourceByHistoryId.get(id) ?? status.resourceById.get(`${id}:0`);
+  const resource = findPlacedResource(status, idOf(history) ?? '');
   const node = status.nodeByName.get(nodeName);
   if (resource === undefined || node === undefined) return history;
   const parameters = readParameters(status, resource, node);

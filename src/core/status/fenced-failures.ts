@@ -33,6 +33,13 @@ export function getServiceId({ id, parent, launcher, flags }: ResourceStatus): s
 export const getPlaceId = ({ id, flags }: ResourceStatus): string =>
   flags.unique ? id : stripInstanceNumber(id);
 
+/** The resource with such an id; of an anonymous clone, any instance. */
+export const findPlacedResource = (
+  { resourceById, resourceByHistoryId }: ClusterStatus,
+  id: string,
+): ResourceStatus | undefined =>
+  resourceById.get(id) ?? resourceByHistoryId.get(id) ?? resourceById.get(`${id}:0`);
+
 /** Meta-attributes do not count: a stop and a start by an administrator correct nothing. */
 export const digestDefinition = ({ agentKey, xml }: ResourceStatus): string =>
   md5Of(

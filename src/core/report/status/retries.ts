@@ -12,7 +12,7 @@ import { formatTimestamp } from '../../model/iso8601.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
 import type { ClusterStatus } from '../../status/cluster-status.ts';
-import { getServiceId } from '../../status/fenced-failures.ts';
+import { findPlacedResource, getServiceId } from '../../status/fenced-failures.ts';
 import { type Outline, section } from '../outline.ts';
 import { formatOutcome } from './operation-text.ts';
 import { isRequested, type View } from './view.ts';
@@ -65,7 +65,7 @@ export function formatAdvice(retry: Retry): string {
 /** The newest failure of the service as a sentence, or empty. */
 export function formatCause(status: ClusterStatus, { id }: Retry): string {
   const isPart = (resource: string): boolean => {
-    const part = status.resourceById.get(resource) ?? status.resourceById.get(`${resource}:0`);
+    const part = findPlacedResource(status, resource);
     return part !== undefined && getServiceId(part) === id;
   };
   const newest = status.failures
