@@ -92,6 +92,53 @@ test('after a signal no action begins, except those that give back', async () =>
   assert.deepEqual(result, { outcome: 'interrupted', lines: ['interrupted', 'given'] });
 });
 
+/** A procedure that takes a node and stops. `give` and `observe` replace those steps of its give-back. */
+async function runGiveBack({ give = (_world, _context) => OK, observe = _world => undefined }) {
+  const [context, world] = [createContext(), { isTaken: true, gives: 0, reads: 0 }];
+  const { lines } = await runSteps(context, {
+    ...STEPS,
+    observe: async ({ trouble }) => trouble && observe(Object.assign(world, { reads: world.reads + 1 })),
+    decide: (_, { attempts }) => (attempts.length === 0 ? act('take') : stop('bad patch')),
+    perform: async action => {
+      if (action === 'take') return OK;
+      world.gives += 1;
+      const result = give(world, context);
+      world.isTaken &&= result !== OK;
+      return result;
+    },
+    giveBack: () => (world.isTaken ? act('give') : done('given')),
+  });
+  return { lines, gives: world.gives };
+}
+
+const LOST = { kind: 'unknown', lines: ['lost'] };
+
+for (const [title, steps, gives, lines] of [
+  ['repeats a write that was lost', { give: ({ gives }) => (gives < 3 ? LOST : OK) }, 3, ['given']],
+  [
+    'does not repeat a write whose reply was lost',
+    { give: world => Object.assign(world, { isTaken: false }) && LOST },
+    1,
+    ['given'],
+  ],
+  [
+    'reads again',
+    { observe: ({ reads }) => reads === 1 && Promise.reject(new ObservationError('blind')) },
+    1,
+    ['given'],
+  ],
+  ['tries five times', { give: () => LOST }, 5, ['lost', 'advice']],
+  ['tries for a minute', { give: (_, context) => context.sleep(40_000) && LOST }, 3, ['lost', 'advice']],
+])
+  test(`a give-back ${title}`, async () =>
+    assert.deepEqual(await runGiveBack(steps), { lines: ['bad patch', ...lines], gives }));
+
+test('before the give-back, an action with an unknown result is not repeated', async context => {
+  const perform = context.mock.fn(async () => LOST);
+  await runSteps(createContext(), { ...STEPS, decide: () => act('reboot'), perform });
+  assert.equal(perform.mock.callCount(), 1);
+});
+
 test('a mark is renewed every ten seconds, and deleted at the end', async () => {
   const [context, requests] = [createContext(), []];
   const request = async ({ operation }) => ({ ok: requests.push(`${operation} at ${context.now}`) > 0 });

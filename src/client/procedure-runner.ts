@@ -4,6 +4,7 @@
  * 1. Each action follows from facts that were observed after the last action or wait. An unknown result is no success.
  * 2. After a stop, the procedure reverts its temporary changes, and describes the remaining ones.
  * 3. Only a decision ends it with success, never the result of an action.
+ * 4. One lost read or write does not end a give-back: it observes and decides again, within a limit.
  */
 import type { ActionResult, Attempt, Decision, Past } from '../planning/procedures/decision.ts';
 
@@ -30,6 +31,7 @@ export interface Steps<Facts, Action> {
   /**
    * Replaces `decide` after a failure or an interruption, if something may have changed. The lines of its `done` are the last
    * ones: the services that are down, the remaining changes, and the command that helps. No signal ends this phase.
+   * An action without success is no attempt here, unless it `mayFail`: it is repeated if the facts still call for it.
    */
   readonly giveBack?: Decide<Facts, Action>;
   /** The last line if `giveBack` is absent, or does not reach its end. */
@@ -52,6 +54,10 @@ const POLL_INTERVAL_MS = 250;
 const MAX_ATTEMPTS = 1000;
 /** A short time limit must not cut off the return of a service. */
 const MIN_GIVE_BACK_MS = 120_000;
+/** Together longer than a restart of `pacemakerd` with an election. */
+const RETRY_PAUSES_MS = [500, 2000, 8000, 20_000];
+/** From the first setback of a series. Each try can take a timeout of its own. */
+const MAX_RETRY_MS = 60_000;
 const AWAIT_WRITERS = { kind: 'wait', activity: 'the writes of other clients' } as const;
 
 /** `timeoutMs` limits the waits between two actions. */
@@ -81,7 +87,15 @@ const fail = (...lines: readonly string[]): RunResult => ({ outcome: 'failed', l
 interface Phase<Action> {
   readonly attempts: Attempt<Action>[];
   readonly timeoutMs: number;
+  /** Present in a give-back. */
   readonly trouble?: readonly string[];
+}
+
+/** The facts could not be read, or an action has had no success. */
+interface Setback<Action> {
+  readonly outcome: 'setback';
+  readonly lines: readonly string[];
+  readonly attempt?: Attempt<Action>;
 }
 
 async function runPhase<Facts, Action>(
@@ -90,24 +104,44 @@ async function runPhase<Facts, Action>(
   phase: Phase<Action>,
 ): Promise<RunResult> {
   let end: RunResult | undefined;
-  try {
-    while (end === undefined && phase.attempts.length < MAX_ATTEMPTS)
-      end = await takeStep(context, steps, phase);
-  } catch (error) {
-    if (!(error instanceof ObservationError)) throw error;
-    end = fail(error.message);
-  }
+  while (end === undefined && phase.attempts.length < MAX_ATTEMPTS)
+    end = await takeStep(context, steps, phase);
   // Ctrl-C also ends the program of a step, which then looks like a failure.
   if (end?.outcome !== 'done' && context.isInterrupted()) return INTERRUPTED;
   return end ?? fail(`the goal is not reached after ${MAX_ATTEMPTS} steps`);
 }
 
-/** Waits for the next action, and performs it. Returns a result if the phase ends. */
+/** Returns a result if the phase ends. The first phase ends at its first setback. */
 async function takeStep<Facts, Action>(
+  context: RunContext,
+  steps: Steps<Facts, Action>,
+  phase: Phase<Action>,
+): Promise<RunResult | undefined> {
+  const pausesMs = phase.trouble === undefined ? [] : [...RETRY_PAUSES_MS];
+  let deadline: number | undefined;
+  for (;;) {
+    const end = await tryStep(context, steps, phase).catch((error: unknown): Setback<Action> => {
+      if (!(error instanceof ObservationError)) throw error;
+      return { outcome: 'setback', lines: [error.message] };
+    });
+    if (end?.outcome !== 'setback') return end;
+    deadline ??= context.elapsedMs() + MAX_RETRY_MS;
+    const pauseMs = pausesMs.shift();
+    if (pauseMs === undefined || context.elapsedMs() > deadline) {
+      if (end.attempt !== undefined) phase.attempts.push(end.attempt);
+      return fail(...end.lines);
+    }
+    context.report(['  waiting for another try', ...end.lines].join(': '));
+    await context.sleep(pauseMs);
+  }
+}
+
+/** Waits for the next action, and performs it. */
+async function tryStep<Facts, Action>(
   context: RunContext,
   { observe, decide, perform }: Steps<Facts, Action>,
   { attempts, timeoutMs, trouble }: Phase<Action>,
-): Promise<RunResult | undefined> {
+): Promise<RunResult | Setback<Action> | undefined> {
   const waiter = new Waiter(context, timeoutMs);
   const past = { attempts, trouble, waitedMs: waiter.waitedMs };
   for (;;) {
@@ -119,8 +153,11 @@ async function takeStep<Facts, Action>(
       if (decision.text !== undefined) waiter.show(decision.text);
       const result = await perform(decision.action);
       if (result.kind !== 'outdated') {
-        attempts.push({ action: decision.action, result });
-        return result.kind === 'ok' || decision.mayFail ? undefined : fail(...result.lines);
+        const attempt = { action: decision.action, result };
+        const continues = result.kind === 'ok' || decision.mayFail;
+        if (!continues) return { outcome: 'setback', lines: result.lines, attempt };
+        attempts.push(attempt);
+        return undefined;
       }
       decision = AWAIT_WRITERS;
     }

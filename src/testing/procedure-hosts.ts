@@ -121,7 +121,7 @@ export class ProcedureHosts {
     [/^# start of process 1\n/, 'boot', 'read', name => `boot${this.cluster.node(name).boots}`],
     [/^# start of process/, 'process', 'read', name => (this.shells.has(name) ? `run${this.runs}` : '')],
     [/^corosync-quorumtool/, 'votes', 'read', () => this.#formatVotes()],
-    [/^exec flock/, 'command', 'change', name => this.#patch(name)],
+    [/^flock/, 'command', 'change', name => this.#patch(name)],
     [/--no-block reboot$/, 'reboot', 'change', name => this.#reboot(name)],
     [/--unit crm-roll/, 'hand-over', 'change', () => ''],
     [/^systemctl stop crm-roll/, 'recall', 'change', () => ''],

@@ -31,16 +31,22 @@ export function interruptProcedures(): boolean {
   return listeners.length > 0;
 }
 
+/** The fault meets the first step that `isAt` accepts. */
+interface Target {
+  readonly fault: string;
+  readonly isAt: (key: string, step: Step) => boolean;
+}
+
 export class Injector {
   /** By a key. Equal steps between two changes count as one. */
   readonly steps = new Map<string, Step>();
   events: SweptHosts['events'] = {};
   /** The fault, when it has occurred. */
   injected: string | undefined;
-  readonly #target: { readonly key: string; readonly fault: string } | undefined;
+  readonly #target: Target | undefined;
   #changes = 0;
 
-  constructor(target?: { readonly key: string; readonly fault: string }) {
+  constructor(target?: Target) {
     this.#target = target;
   }
 
@@ -53,7 +59,8 @@ export class Injector {
     if (this.injected === 'kill') throw new Killed();
     if (step.kind === 'change') this.#changes += 1;
     const key = `${this.#changes} ${step.label}`;
-    const fault = this.#target?.key === key && !this.steps.has(key) ? this.#target.fault : undefined;
+    const fault =
+      this.injected === undefined && this.#target?.isAt(key, step) ? this.#target.fault : undefined;
     this.steps.set(key, step);
     if (fault === undefined) return perform();
     this.injected = fault;
@@ -105,7 +112,7 @@ export async function sweepProcedure(
   const targets = steps
     .flatMap(([key, step]) =>
       listFaults(step, Object.keys(recorder.events)).map(fault => ({
-        key,
+        isAt: (other: string) => other === key,
         fault,
         name: `${fault} at ${key}`,
       })),

@@ -9,6 +9,8 @@ import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
 const QUERY_TIMEOUT_SECONDS = 20;
+/** The command of a roll holds a lock on this folder. */
+const LOCK = '/etc/corosync';
 
 export class RollHosts {
   readonly #session: Session;
@@ -56,7 +58,17 @@ start=$(sed 's/.*) //' /proc/${pid}/stat 2>/dev/null | cut -d ' ' -f 20)
 
   /** The command of an interrupted roll can still run on the host, so a repetition waits for its lock. */
   runCommand(node: string, command: string, timeoutSeconds: number): Promise<HostResult> {
-    return this.run(node, `exec flock -o /etc/corosync sh -c ${quoteForShell(command)} 2>&1`, timeoutSeconds);
+    // On this host, a timeout kills the first process. `exit` keeps the shell in that place, so the lock lasts as long as the command.
+    return this.run(node, `flock -o ${LOCK} sh -c ${quoteForShell(command)} 2>&1; exit $?`, timeoutSeconds);
+  }
+
+  /** A roll without a command has not waited for the lock. */
+  reboot(node: string): Promise<HostResult> {
+    return this.run(
+      node,
+      `if ! flock -n ${LOCK} true; then echo 'the command of an earlier roll still runs' >&2; exit 1; fi
+systemctl --no-block reboot`,
+    );
   }
 
   /**

@@ -94,10 +94,7 @@ async function perform(context: RollContext, goal: RollGoal, action: RollAction)
     case 'command':
       return runCommand(context, action.node);
     case 'reboot':
-      return toActionResult(
-        await hosts.run(action.node, 'systemctl --no-block reboot'),
-        `reboot ${action.node}`,
-      );
+      return toActionResult(await hosts.reboot(action.node), `reboot ${action.node}`);
     case 'start':
       return toActionResult(
         await hosts.run(action.node, START_SCRIPT, goal.timeoutMs / 1000),

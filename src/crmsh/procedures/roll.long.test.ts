@@ -16,7 +16,7 @@ function createHosts(context: TestContext, statements = SERVICES) {
     if (script.startsWith('uname')) return answer(`${host}\na\nb\nc`);
     if (script.startsWith('# start of process'))
       return answer(script.includes('process 1\n') ? `boot${node.boots}` : `run${hosts.process}`);
-    if (script.includes('flock')) {
+    if (script.startsWith('flock')) {
       const services = ['store', 'web', 'address'].filter(id => bench.cluster.locate(id).includes(host));
       hosts.log.push(`command ${host}${services.join()}`);
       return answer('patched\n', hosts.failing === host ? 7 : 0);

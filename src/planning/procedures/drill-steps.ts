@@ -197,7 +197,7 @@ function reviveNode(situation: Situation): Next | undefined {
   // Any other failure is not the work of the drill.
   if (failures.length > 0 && failures.every(({ record }) => record.operation === 'monitor'))
     return (
-      allowFailure(once(situation, { kind: 'cleanup' }, `let ${drill.subject} return to ${drill.node}`)) ??
+      once(situation, { kind: 'cleanup' }, `let ${drill.subject} return to ${drill.node}`) ??
       waitAtMost(past, 'the cleanup', getPatience(0))
     );
   const next = isFencedAgain(situation) ? undefined : requireNode(situation);
