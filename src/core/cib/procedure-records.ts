@@ -37,6 +37,10 @@ const identifyMark = (command: string): string => command.replace(/[^\w.-]/g, '_
 export const formatMark = (command: string, expires?: number): XmlElement =>
   element('procedure', { id: identifyMark(command), command, expires });
 
+/** The command line that deletes a mark. */
+export const formatMarkDeletion = (command: string): string =>
+  `cibadmin --delete --xpath "//procedure[@id='${identifyMark(command)}']"`;
+
 /** All that these leave is in the configuration. */
 const HAS_TRACES = /^crm (?:cluster roll|node drain|resource switchover)/;
 
@@ -55,7 +59,7 @@ export function listProcedures(cib: XmlElement, now: number): readonly Procedure
       ({ command }) => !(command.includes('switchover') && running.some(other => other.includes(' drill'))),
     ),
     ...marks.flatMap(({ command }) => {
-      const deletion = `cibadmin --delete --xpath "//procedure[@id='${identifyMark(command)}']"`;
+      const deletion = formatMarkDeletion(command);
       return HAS_TRACES.test(command) ? [] : abandon(command, `Repeat it, or delete this note: ${deletion}`);
     }),
   ];

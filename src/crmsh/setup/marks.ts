@@ -1,6 +1,7 @@
 /** Shows a command of the set-up in the health. The shell's own connection cannot do that: its node may join, leave or restart. */
 import { withMark } from '../../client/procedure-mark.ts';
 import type { RunContext } from '../../client/procedure-runner.ts';
+import { formatMarkDeletion } from '../../core/cib/procedure-records.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { exitNumber } from '../../core/model/exit-code.ts';
 import { formatXml } from '../../core/xml/format.ts';
@@ -42,11 +43,21 @@ export function withMarkOnHosts<Result>(
   { command, listHosts }: Mark,
   run: (context: RunContext) => Promise<Result>,
 ): Promise<Result> {
+  let isWritten = false;
   const request = async (write: ClientRequest): Promise<ClientReply> => {
     if (write.kind !== 'cib' || write.input === undefined) return { ok: true };
     const script = `cibadmin --${write.operation} --scope status --xml-text ${quoteForShell(formatXml(write.input))}`;
-    for (const host of listHosts({ isDeletion: write.operation === 'delete' }))
-      if ((await runOnHost(session, host, { script, timeoutSeconds: 10 })).status === 0) break;
+    const isDeletion = write.operation === 'delete';
+    const hosts = listHosts({ isDeletion });
+    for (const host of hosts) {
+      if ((await runOnHost(session, host, { script, timeoutSeconds: 10 })).status !== 0) continue;
+      isWritten = !isDeletion;
+      break;
+    }
+    if (isDeletion && isWritten && hosts.length > 0)
+      session.warn(
+        `no running node answers, so the health may show this command as unfinished. On such a node, this deletes the note: ${formatMarkDeletion(command)}`,
+      );
     return { ok: true };
   };
   const now = (): number => (session.io.clock?.hostTime ?? hostTime)().now;

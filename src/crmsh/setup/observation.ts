@@ -97,6 +97,19 @@ export async function observeCluster(
   };
 }
 
+/** For a command that continues without a silent host, and judges it by the CIB. One lost answer must not decide that. */
+export async function observeWithRetry(
+  session: Session,
+  places: readonly ClusterHost[],
+  outsider?: string,
+): Promise<Facts> {
+  const first = await observeCluster(session, places, outsider);
+  if (first.silentHosts.length === 0) return first;
+  const second = await observeCluster(session, places, outsider);
+  const countAnswers = ({ hosts, status }: Facts): number => hosts.length + Number(status !== undefined);
+  return countAnswers(second) < countAnswers(first) ? first : second;
+}
+
 export const isActive = (host: HostState, unit: Unit): boolean => host.activeUnits.includes(unit);
 export const isStopped = (host: HostState, unit: Unit): boolean => host.stoppedUnits.includes(unit);
 export const hasQuorum = ({ votes }: Pick<Facts, 'votes'>): boolean => votes?.isQuorate === true;

@@ -21,7 +21,7 @@ import {
   listIds,
   listServices,
   listUnmanaged,
-  observeCluster,
+  observeWithRetry,
   selectStates,
 } from './observation.ts';
 import { applyChange, type Change, checkChange, deleteFromCib, warnOfTwoVotes } from './reconfigure.ts';
@@ -67,7 +67,7 @@ async function removeOneNode(session: Session, word: string, { isForced }: Optio
     );
   const target = listed?.host !== undefined && user !== undefined ? { ...listed, host: word } : listed;
   const outsider = others.length > 0 ? target?.name : undefined;
-  const first = await observeCluster(session, [...others, ...(target ? [target] : [])], outsider);
+  const first = await observeWithRetry(session, [...others, ...(target ? [target] : [])], outsider);
   // An interrupted removal has left the node in the CIB.
   const node =
     target ?? findNodeByName(first.status?.nodes.filter(({ kind }) => kind === 'cluster') ?? [], name);

@@ -19,6 +19,7 @@ import {
   listNames,
   listUnmanaged,
   observeCluster,
+  observeWithRetry,
   selectStates,
 } from './observation.ts';
 import { hasTried, type Next, pursue, refuseIf, runSetup, type Situation } from './steps.ts';
@@ -71,7 +72,8 @@ export async function controlServices(
   const bystanders = all.filter(
     ({ name, host }) => host === undefined && findNodeByName(selected, name) === undefined,
   );
-  const first = await observeCluster(session, [...bystanders, ...selected]);
+  const observe = verb === 'stop' ? observeWithRetry : observeCluster;
+  const first = await observe(session, [...bystanders, ...selected]);
   const goal = { verb, all, selected, first };
   const isStop = verb === 'stop' || verb === 'restart';
   if (isStop && !(await confirmStop(session, goal))) return false;

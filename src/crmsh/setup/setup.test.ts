@@ -350,6 +350,39 @@ for (const verb of ['start', 'stop', 'restart', 'enable', 'disable']) {
   });
 }
 
+test('a local stop that loses its peers prints the command that deletes its mark', async () => {
+  const text = await succeed(
+    new ModelCluster(3),
+    'cluster stop',
+    answer(/cibadmin --delete/, { status: 255 }),
+  );
+  assert.match(text, /WARNING: .* cibadmin --delete --xpath .*crm_cluster_stop_node1/);
+  assert.doesNotMatch(await succeed(new ModelCluster(3), 'cluster stop'), /WARNING/);
+});
+
+/** Of the commands that match, the one at this position gets no answer. */
+function loseAnswer(pattern, position = 0) {
+  let count = 0;
+  return answer({ test: text => pattern.test(text) && count++ === position }, { status: 255 });
+}
+
+test('remove does not leave the cluster enabled on a host that has missed one answer', async () => {
+  const cluster = new ModelCluster(3);
+  stopNode('node3')(cluster);
+  await succeed(cluster, 'cluster remove -y node3', loseAnswer(/^node3: # observe/));
+  assert.deepEqual([...cluster.host('node3').enabled], []);
+});
+
+test('with a fenced host, stop --all succeeds although one query is lost', async () => {
+  for (const position of [0, 1]) {
+    const cluster = new ModelCluster(3);
+    powerOff(cluster);
+    cluster.passTime();
+    const text = await succeed(cluster, 'cluster stop --all', loseAnswer(/cibadmin --query/, position));
+    assert.match(text, /It has left the cluster before/);
+  }
+});
+
 test('join refuses a used host before its first step, and init erases a cluster with --force', async () => {
   const cluster = new ModelCluster(3);
   const used = { ...NEW, ...editOutput('inactive pacemaker', 'active pacemaker\nhas resources') };
