@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { printTotal, runQueues } from './jobs.ts';
+import { printSlowestFiles, printTotal, runQueues } from './jobs.ts';
 
 // With this variable of an outer `node --test`, a child ignores its reporter.
 delete process.env.NODE_TEST_CONTEXT;
@@ -29,3 +29,10 @@ for (const [title, sources, total] of [
     assert.match(log.mock.calls.at(-1).arguments[0], total);
   });
 }
+
+test('the five slowest files are printed, each with the sum of its tests', context => {
+  const log = context.mock.method(console, 'log', () => {});
+  printSlowestFiles([...'abcdefa'].map((file, i) => ({ files: [file], durationMs: 1000 * (i + 1) })));
+  const lines = log.mock.calls.slice(1).map(call => call.arguments[0].trim());
+  assert.deepEqual(lines, ['8.0 s  a', '6.0 s  f', '5.0 s  e', '4.0 s  d', '3.0 s  c']);
+});

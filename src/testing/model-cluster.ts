@@ -2,10 +2,14 @@
  * A model of hosts with systemd, Corosync, a quorum device, sbd and a cluster manager, for the tests of the set-up. It has one service,
  * `shop`, and records each harm. `model-shell.ts` runs scripts on it, and test/lab/setup.test.ts has the real programs.
  */
+import { memoize } from '../core/base/memoize.ts';
 import { createConfiguration, readNodes } from '../core/corosync/configuration.ts';
 import { findValue, formatDocument, parseDocument, type Section } from '../core/corosync/document.ts';
 import { hasQuorumDevice, setQuorumDevice } from '../core/corosync/quorum-device.ts';
 import { COROSYNC_CONF } from '../crmsh/hosts/cluster-hosts.ts';
+
+/** Each observation of a host needs them several times. */
+export const readLoadedNodes = memoize(readNodes);
 
 export const SBD_FILE = '/etc/sysconfig/sbd';
 const DEVICE = 'corosync-qdevice';
@@ -129,7 +133,7 @@ export class ModelCluster {
   }
 
   identify({ name, loaded }: ModelHost, document = loaded): number | undefined {
-    return document && readNodes(document).find(node => this.host(node.name).name === name)?.id;
+    return document && readLoadedNodes(document).find(node => this.host(node.name).name === name)?.id;
   }
 
   countVotes(host: ModelHost) {
@@ -145,7 +149,7 @@ export class ModelCluster {
       !isBlocked &&
       !host.isBlocked;
     const isTwoNode = findValue(loaded, 'quorum.two_node') === '1';
-    const quorum = isTwoNode ? 1 : Math.floor((readNodes(loaded).length + Number(hasDevice)) / 2) + 1;
+    const quorum = isTwoNode ? 1 : Math.floor((readLoadedNodes(loaded).length + Number(hasDevice)) / 2) + 1;
     const total = members.length + Number(hasVote);
     const isWaiting = isTwoNode && total < 2 && (!this.#hasSeenAll || host.isBlocked);
     return { members, hasVote, total, quorum, isQuorate: total >= quorum && !isWaiting };

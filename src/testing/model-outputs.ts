@@ -1,7 +1,8 @@
 /** The outputs of the programs on the hosts of a `ModelCluster`. */
-import { readNodes } from '../core/corosync/configuration.ts';
+
 import { findValues } from '../core/corosync/document.ts';
 import type { ModelCluster, ModelHost } from './model-cluster.ts';
+import { readLoadedNodes } from './model-cluster.ts';
 
 const formatPair = (id: string, name: string, value: string): string =>
   `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`;
@@ -48,7 +49,7 @@ export const formatMonitor = ({ online, isQuorate, shopHosts }: ModelCluster): s
 function formatCorosync(cluster: ModelCluster, host: ModelHost): readonly string[] {
   if (host.loaded === undefined) return [];
   const { members, hasVote, total, quorum, isQuorate } = cluster.countVotes(host);
-  const addresses = readNodes(host.loaded).flatMap(node => [...node.addresses.values()]);
+  const addresses = readLoadedNodes(host.loaded).flatMap(node => [...node.addresses.values()]);
   return [
     `Node ID:  ${cluster.identify(host)}\nQuorate:  ${isQuorate ? 'Yes' : 'No'}\nTotal votes:  ${total}\nQuorum:  ${quorum}  `,
     ...members.map(member => `         ${cluster.identify(member)}          1    A,V,NMW ${member.name}`),

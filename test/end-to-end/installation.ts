@@ -10,20 +10,25 @@ import { join } from 'node:path';
 const PROJECT = new URL('../../', import.meta.url).pathname;
 const INSTALLED_FILES = ['bin', 'src', 'agents', 'schema', 'scripts', 'docs', 'package.json'];
 
+/** Copies the project without its bundles, as a fresh clone has it. */
+export function copySource(folder: string): void {
+  for (const part of INSTALLED_FILES) {
+    cpSync(join(PROJECT, part), join(folder, part), {
+      recursive: true,
+      verbatimSymlinks: true,
+      preserveTimestamps: true,
+    });
+  }
+  symlinkSync(join(PROJECT, 'node_modules'), join(folder, 'node_modules'));
+}
+
 export class Installation {
   readonly folder: string;
 
   /** Starts with the bundles of a release, if its folder is given, and else with the source. */
   constructor(release?: string) {
     this.folder = mkdtempSync(join(tmpdir(), 'installation-'));
-    for (const part of INSTALLED_FILES) {
-      cpSync(join(PROJECT, part), join(this.folder, part), {
-        recursive: true,
-        verbatimSymlinks: true,
-        preserveTimestamps: true,
-      });
-    }
-    symlinkSync(join(PROJECT, 'node_modules'), join(this.folder, 'node_modules'));
+    copySource(this.folder);
     execFileSync('sh', [join(this.folder, 'scripts/build')]);
     this.switchVersion();
     if (release !== undefined)

@@ -1,20 +1,23 @@
-/** Each fault at each step of each command of the set-up. Without `FULL_SWEEP=1`, each awkward state gets another sample of them. */
+/** Each fault at each step of each command of the set-up. Without `FULL_SWEEP=1`, an awkward state gets a share of them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { SCENARIOS, STATES, sweep } from './setup-scenarios.ts';
+import { isInShare } from './share.ts';
 
-const STRIDE = process.env.FULL_SWEEP ? 1 : 13;
+const SPACING = 13;
 
 for (const { line } of SCENARIOS) {
   test(`crm ${line} keeps the rules after each fault`, async context => {
+    // The marks are renewed and expire by the clock, which must not depend on the load of the host.
+    context.mock.timers.enable({ apis: ['setInterval', 'Date'], now: Date.now() });
     const violations: string[] = [];
     let trials = 0;
-    for (const [i, state] of Object.keys(STATES).entries()) {
+    for (const state of Object.keys(STATES)) {
       const swept = await sweep(
         line,
         state,
-        (_, position) => state === 'healthy' || (position + i) % STRIDE === 0,
+        name => state === 'healthy' || isInShare(line + state + name, SPACING),
       );
       if (state === 'healthy') assert.equal(swept.result.status, 0, swept.result.errors);
       violations.push(...swept.violations.map(text => `${state}: ${text}`));

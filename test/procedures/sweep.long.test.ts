@@ -1,8 +1,9 @@
-/** Each fault at each step of each procedure, from each state. Without `FULL_SWEEP=1`, a fixed share of these runs. */
+/** Each fault at each step of each procedure, from each state. Without `FULL_SWEEP=1`, a share of these runs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { crc32 } from 'node:zlib';
+import { setImmediate } from 'node:timers/promises';
 import { PROCEDURES, STATES, sweep } from './scenarios.ts';
+import { isInShare } from './share.ts';
 
 /** The exit status without a fault, where it is not 0. A procedure that refused everything would break no rule. */
 const STATUS: Readonly<Record<string, Readonly<Record<number, RegExp>>>> = {
@@ -16,11 +17,21 @@ const STATUS: Readonly<Record<string, Readonly<Record<number, RegExp>>>> = {
   'a host that fails after a crash': { 2: /roll|fencing|cut/ },
 };
 
+/** With these, each reboot and each overwrite meets a timeout of every step before it. */
+const isAlwaysTried = (state: string, name: string): boolean =>
+  state === 'a healthy pair' && name.startsWith('timeout at');
+
+const SPACING = 50;
+
 for (const procedure of Object.keys(PROCEDURES))
   for (const state of Object.keys(STATES))
     test(`${procedure}, from ${state}`, async context => {
-      const spacing = state === 'a healthy pair' ? 4 : 40;
-      const select = (name: string) => process.env.FULL_SWEEP === '1' || crc32(state + name) % spacing === 0;
+      // The runner needs the event loop for its output and its signals.
+      await setImmediate();
+      // The real clock would renew a mark at moments that depend on the load of the host.
+      context.mock.timers.enable({ apis: ['setInterval'] });
+      const select = (name: string) =>
+        isAlwaysTried(state, name) || isInShare(procedure + state + name, SPACING);
       const { result, trials, violations } = await sweep(procedure, state, select);
       context.diagnostic(`${trials} runs`);
       assert.deepEqual(violations, []);

@@ -27,7 +27,9 @@ function createHost(context: TestContext, agent = DUMMY, mode = 0o755) {
   const root = mkdtempSync(join(tmpdir(), 'ra-'));
   context.after(() => rmSync(root, { recursive: true }));
   for (const folder of ['resource.d/test', 'run', 'cib']) mkdirSync(join(root, folder), { recursive: true });
-  writeFileSync(join(root, 'resource.d/test/Agent'), agent, { mode });
+  // On a busy host, an action that calls the tools can need more than the usual timeout.
+  const patient = agent.replaceAll('timeout="20s"', 'timeout="300s"');
+  writeFileSync(join(root, 'resource.d/test/Agent'), patient, { mode });
   const environment = { OCF_ROOT: root, PCMK_node_folder: root, PATH: process.env.PATH };
   const bench = createBench(context, { environment });
   const run = async (line: string, { force = false } = {}) => {
@@ -123,9 +125,9 @@ const FAULTY_AGENTS: Record<string, readonly [agent: string, verdict: RegExp]> =
     /^FAILED +start again .*\n.*already runs/m,
   ],
   'a start that hangs': [
-    prepend('action_start', 'sleep 600', replace(DUMMY, '"start" timeout="20s"', '"start" timeout="3s"')),
+    prepend('action_start', 'sleep 600', replace(DUMMY, '"start" timeout="20s"', '"start" timeout="10s"')),
     // On a busy host the kill does not wait for the arguments.
-    /^FAILED +start +timed out after 3 s: start hung in `sleep( 600)?` \(state S\) for \d+ s/m,
+    /^FAILED +start +timed out after 10 s: start hung in `sleep( 600)?` \(state S\) for \d+ s/m,
   ],
   'a start that kills itself': [
     prepend('action_start', 'kill $$'),
@@ -194,12 +196,12 @@ test('Dummy and Stateful pass, also as a file', async context => {
 test('an action that needs more than half of its timeout gets a warning', async context => {
   const agent = prepend(
     'action_reload_agent',
-    'sleep 3',
-    replace(DUMMY, '"reload-agent" timeout="20s"', '"reload-agent" timeout="6s"'),
+    'sleep 8',
+    replace(DUMMY, '"reload-agent" timeout="20s"', '"reload-agent" timeout="16s"'),
   );
   const { ok, text } = await createHost(context, agent).run('ocf:test:Agent');
   assert.ok(ok, text);
-  assert.match(text, /^warning +reload-agent .* more than half of the timeout of 6 s/m);
+  assert.match(text, /^warning +reload-agent .* more than half of the timeout of 16 s/m);
 });
 
 test('wrong parameters are refused before any action', async context => {
