@@ -1,8 +1,10 @@
 /** Header, navigation and the selected page. */
+
 import { Clock, Crosshair, FileText, LayoutGrid, type LucideIcon, Pencil } from 'lucide-react';
 import { type FunctionComponent, type ReactNode, StrictMode, useEffect, useMemo } from 'react';
 import { createRoot } from 'react-dom/client';
 import type { Overview } from '../core/health/overview.ts';
+import { listCauses } from '../core/health/summary.ts';
 import { compareTexts } from '../planning/statements.ts';
 import { ConfigurationPage } from './configuration/configuration.tsx';
 import { draftStore, followCluster } from './data/draft.ts';
@@ -119,7 +121,7 @@ function Notice(): ReactNode {
 function Header({ overview }: { readonly overview: Overview }): ReactNode {
   const { cluster, problems, resources } = overview;
   const nodes = overview.nodes.filter(({ kind }) => kind === 'cluster');
-  const urgent = problems.filter(({ severity }) => severity !== 'note').length;
+  const urgent = listCauses(overview).filter(({ severity }) => severity !== 'note').length;
   const online = nodes.filter(({ state }) => !['offline', 'lost'].includes(state)).length;
   const busy = resources.filter(({ kind, state }) => kind === 'primitive' && state === 'busy').length;
   const name = cluster.name || 'Cluster';

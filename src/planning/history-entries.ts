@@ -1,9 +1,11 @@
 /** The record of events as the entries of the API and the page. One entry has a transition with all its actions. */
+
 import { formatElapsed } from '../core/base/duration-text.ts';
 import { memoize } from '../core/base/memoize.ts';
 import { listAbsences, type Precision, type RecordedAbsence } from '../core/events/absences.ts';
 import { type ClusterEvent, type Decision, type EventOfKind, listSubjects } from '../core/events/event.ts';
 import { isCause, isScore } from '../core/events/incidents.ts';
+import { listDowntimes } from '../core/events/last-events.ts';
 import {
   describeDecision,
   describeEvent,
@@ -37,6 +39,8 @@ export interface JournalEntry {
   readonly actions: readonly (TimedAction & { readonly failure: string })[];
   /** The decisions of a transition with their reasons, the phrases of a change, or the output of a failed agent. */
   readonly lines: readonly string[];
+  /** The services that have been down since this entry, each with the id of the first entry of that incident. */
+  readonly down?: readonly { readonly resource: string; readonly since: string; readonly firstId: number }[];
   /** The services that a transition has brought back, and how long they were away. */
   readonly absences: readonly {
     readonly resource: string;
@@ -98,12 +102,21 @@ function groupEvents(events: readonly ClusterEvent[]): readonly Group[] {
 
 export function listEntries(events: readonly ClusterEvent[]): readonly JournalEntry[] {
   const absences = new Map(listAbsences(events).map(absence => [absence.end, absence]));
+  const downtimes = Map.groupBy(absences.has(undefined) ? listDowntimes(events) : [], ({ cause }) => cause);
   let id = 0;
   return groupEvents(events).map(group => {
     const { first } = group;
     id = Math.max(id + 1, first.order);
+    const down = (group.isTransition ? group.events : [first])
+      .flatMap(event => downtimes.get(event) ?? [])
+      .map(({ resource, from, firstOrder }) => ({
+        resource,
+        since: new Date(from).toISOString(),
+        firstId: firstOrder,
+      }));
     return {
       id,
+      ...(down.length > 0 && { down }),
       time: new Date(first.time).toISOString(),
       ...{ details: '', isProblem: isProblem(first), subjects: [...new Set(listSubjects(first))] },
       ...{ differences: [], actions: [], absences: [] },
@@ -166,6 +179,8 @@ function describeSingle(event: ClusterEvent): Description {
         text: `${event.resource} failed on ${event.node}`,
         details: `The ${event.operation} ${describeResult(event)}`,
       };
+    case 'healing':
+      return { kind: isProblem(event) ? 'failure' : 'node', text };
     case 'weakness':
       return { kind: event.isOver ? 'node' : 'failure', text };
     case 'fencing':

@@ -1,13 +1,50 @@
 /** Facts about a service that is down, which the event history has and the scheduler lacks. */
-import { type ClusterEvent, type EventOfKind, listSubjects } from './event.ts';
-import { isCause } from './incidents.ts';
 
-/** By an administrator, to one of these objects. */
-export const findLastChange = (events: readonly ClusterEvent[], ids: ReadonlySet<string>) =>
-  events.findLast(
-    (event): event is EventOfKind<'configuration'> =>
-      event.kind === 'configuration' && isCause(event) && listSubjects(event).some(id => ids.has(id)),
+import type { RecordedAbsence } from './absences.ts';
+import { type ClusterEvent, type EventOfKind, listSubjects } from './event.ts';
+import { isCause, listRecordedIncidents } from './incidents.ts';
+
+export interface Downtime extends RecordedAbsence {
+  /** The `order` of the first event of its incident. The service has run after each earlier change. */
+  readonly firstOrder: number;
+}
+
+/** Those that have not ended. */
+export const listDowntimes = (events: readonly ClusterEvent[]): readonly Downtime[] =>
+  listRecordedIncidents(events).flatMap(({ absences, events: [first] }) =>
+    absences.flatMap(absence =>
+      absence.to === undefined ? { ...absence, firstOrder: first?.order ?? 0 } : [],
+    ),
   );
+
+/** A fence device has no downtime, so its last start counts. */
+function findFirstSuspect(events: readonly ClusterEvent[], ids: ReadonlySet<string>): number {
+  const orders = listDowntimes(events).flatMap(({ resource, firstOrder }) =>
+    ids.has(resource) ? firstOrder : [],
+  );
+  if (orders.length > 0) return Math.min(...orders);
+  const [id] = ids;
+  return (
+    events.findLast(
+      event =>
+        event.kind === 'result' &&
+        event.resource === id &&
+        event.operation === 'start' &&
+        event.outcome === 'ok',
+    )?.order ?? 0
+  );
+}
+
+/** By an administrator, to one of these objects, unless the service has run since. The first id is that of the service. */
+export function findLastChange(
+  events: readonly ClusterEvent[],
+  ids: ReadonlySet<string>,
+): ClusterEvent | undefined {
+  const change = events.findLast(
+    event => event.kind === 'configuration' && isCause(event) && listSubjects(event).some(id => ids.has(id)),
+  );
+  return change !== undefined && change.order >= findFirstSuspect(events, ids) ? change : undefined;
+}
 
 /** The output of the last failed agent of these resources, unless that resource has started since. */
 export function findLastOutput(

@@ -21,7 +21,7 @@ import { lacksPrimary, listMissingMembers } from './expectations.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
-import { findFencedFailures, findRetries, recommendHealing } from './retries.ts';
+import { findFencedFailures, findRetries, isBarring, recommendHealing } from './retries.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { findStalledActions } from './stalled-actions.ts';
 import { findStalls } from './stalls.ts';
@@ -83,6 +83,8 @@ export interface Problem {
   readonly command: string;
   /** When it began (ISO 8601), if that is known. */
   readonly since: string | null;
+  /** Of `failed-operation`: its node, and whether the resource may no longer run there. */
+  readonly failure?: { readonly node: string; readonly isBarring: boolean } | undefined;
   /** Of `retry` and `no-retry`: the attempts so far, the time of the next one, or why there is none. */
   readonly retry?:
     | { readonly attempts: number; readonly next: string | null; readonly hold: Hold | null }
@@ -241,7 +243,14 @@ function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding
     const details = `Its resources start on other nodes after it is fenced. ${describeFencing(fencing, name)}`;
     // An online node is unclean after a failed stop, for example.
     const text = node.online ? `${name} must be fenced` : `${name} is lost`;
-    return { kind: 'node-lost', severity: 'failed', text, details: details.trim() };
+    const hasFailed = fencing.find(({ target }) => target === name)?.state === 'failed';
+    return {
+      kind: 'node-lost',
+      severity: 'failed',
+      text,
+      details: details.trim(),
+      command: hasFailed ? `crm node fence ${name}` : '',
+    };
   }
   const storage = node.online ? node.attributes.get(STORAGE_PROBLEM) : undefined;
   if (storage !== undefined) {
@@ -288,7 +297,7 @@ function describeFencing(events: readonly FencingEvent[], target: string): strin
   if (event?.state === 'pending') return 'It is being fenced now.';
   if (event?.state !== 'failed') return '';
   const reason = event.reason === undefined ? '' : `: ${event.reason}`;
-  return `The last attempt failed${reason}. If the node is certainly off, run stonith_admin --confirm=${target}.`;
+  return `The last attempt failed${reason}. The cluster tries again; "crm node fence ${target}" does so now. If the node is certainly off, run stonith_admin --confirm=${target}.`;
 }
 
 function findFailures({ status, rows }: ProblemInput): readonly Finding[] {
@@ -299,7 +308,8 @@ function findFailures({ status, rows }: ProblemInput): readonly Finding[] {
     const row = rowById.get(failure.resource) ?? rowById.get(stripInstanceNumber(failure.resource));
     const cells = Object.values(row?.cells ?? {});
     const isDown = row?.cells[failure.node.name] === 'failed' && cells.every(cell => cell === 'failed');
-    return describeFailure(failure, isDown ? 'failed' : 'attention');
+    const place = { node: failure.node.name, isBarring: isBarring(status, failure) };
+    return { ...describeFailure(failure, isDown ? 'failed' : 'attention'), failure: place };
   });
 }
 

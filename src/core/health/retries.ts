@@ -3,6 +3,8 @@
 import { formatList } from '../base/text.ts';
 import { instant } from '../base/time.ts';
 import { readHealingNotes } from '../cib/healing-notes.ts';
+import { MINUS_INFINITY } from '../model/score.ts';
+import { isFailedProbe } from '../report/status/failed-probes.ts';
 import { formatIsoTime } from '../report/status/operation-text.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import {
@@ -13,7 +15,7 @@ import {
   listOutages,
   needsCleanup,
 } from '../report/status/retries.ts';
-import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { ClusterStatus, FailedOperation } from '../status/cluster-status.ts';
 import { findOnFail } from '../status/history/apply-record.ts';
 import { getFailCount } from '../status/history/fail-counts.ts';
 import { isStoppedOnPurpose } from './expectations.ts';
@@ -51,16 +53,33 @@ export const findFencedFailures = ({ cib, nodeByName }: ClusterStatus): readonly
       since: formatIsoTime(instant(failure.time)),
     }));
 
+/** By its fail count, or by the exit status of the agent. */
+export function isBarring(
+  { resourceById, now }: ClusterStatus,
+  { resource: id, node }: FailedOperation,
+): boolean {
+  const resource = resourceById.get(id);
+  if (resource === undefined) return false;
+  const { count } = getFailCount(resource, node, { now: Math.floor(now / 1000), effective: true });
+  const { migrationThreshold, allowedNodes } = resource;
+  return (
+    (migrationThreshold > 0 && count >= migrationThreshold) ||
+    allowedNodes.get(node.id)?.score === MINUS_INFINITY
+  );
+}
+
 /** For a resource that a failure keeps down. An administrator who has set `self-heal=false` has decided. */
 export function recommendHealing(status: ClusterStatus): readonly Finding[] {
-  const now = Math.floor(status.now / 1000);
-  const ids = status.failures.flatMap(({ resource: id, node, record }) => {
+  const ids = status.failures.flatMap(failure => {
+    const { resource: id, node, record } = failure;
     const resource = status.resourceById.get(id);
     if (resource === undefined || resource.meta.has('self-heal') || resource.failureTimeout > 0) return [];
     if (resource.activeOn.length > 0 || !resource.flags.managed || isStoppedOnPurpose(resource)) return [];
-    const { count } = getFailCount(resource, node, { now, effective: true });
-    const isBarred = resource.migrationThreshold > 0 && count >= resource.migrationThreshold;
-    return isBarred && findOnFail(status, resource, node, record) === 'restart' ? getDisplayId(resource) : [];
+    return !isFailedProbe(record) &&
+      isBarring(status, failure) &&
+      findOnFail(status, resource, node, record) === 'restart'
+      ? getDisplayId(resource)
+      : [];
   });
   if (ids.length === 0 || !status.hasOwnStatus) return [];
   const command = 'crm configure rsc_defaults self-heal=true';

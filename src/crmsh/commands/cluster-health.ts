@@ -1,13 +1,17 @@
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument, type Section } from '../../core/corosync/document.ts';
-import { createOverview } from '../../core/health/overview.ts';
+import { listDowntimes } from '../../core/events/last-events.ts';
+import { createOverview, type Overview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
 import type { Pause } from '../../core/health/recommendations.ts';
+import { formatDownServices, listCauses, listDownServices } from '../../core/health/summary.ts';
+import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
+import { formatLocalTime } from '../history/local-time.ts';
 import { describeAgentSettings, formatAgentSettingScript } from '../hosts/agent-settings.ts';
 import { type ClockOffset, findClockDifference, PRINT_TIME, runWithClock } from '../hosts/clock-offset.ts';
 import { type ClusterHost, findClusterHosts, getCorosyncPath } from '../hosts/cluster-hosts.ts';
@@ -18,14 +22,15 @@ import { createFencingTest, reportFencingTest } from './fencing-test.ts';
 
 /** Prints all problems of the hosts, the connections, the services and the configuration. */
 export async function checkHealth(session: Session): Promise<boolean> {
+  const cib = await session.queryCib();
+  const status = cib && readClusterStatus({ cib, ...hostTime() });
+  if (status !== undefined) await reportOutage(session, createOverview(status));
   const file = await readHostFile(session.io.runCommand, { path: getCorosyncPath(session) });
   // Without this file, the nodes are not connected by Corosync.
   const corosync = file.status === 0 ? parseDocument(file.output).document : undefined;
   const { areHostsHealthy, pauses } =
     corosync === undefined ? { areHostsHealthy: true, pauses: [] } : await checkHosts(session, corosync);
-  const cib = await session.queryCib();
-  if (cib === undefined) return false;
-  const status = readClusterStatus({ cib, ...hostTime() });
+  if (status === undefined) return false;
   const isStatusHealthy = checkStatus(session, status);
   // A host with a cluster on the local bus can have the example file of its distribution.
   const isOnLocalBus = status.options.values.get('cluster-infrastructure') === 'local-bus';
@@ -35,6 +40,24 @@ export async function checkHealth(session: Session): Promise<boolean> {
   const ok = areHostsHealthy && isStatusHealthy && isValid;
   if (ok) session.writeLine('no errors found');
   return ok;
+}
+
+/** Comes first: the checks of the hosts can take a minute. The single problems follow, because scripts match their lines. */
+async function reportOutage(session: Session, overview: Overview): Promise<void> {
+  const services = listDownServices(overview);
+  if (services.length === 0) return;
+  const reply = await session.request({ kind: 'events', operation: 'query' });
+  const first = listDowntimes(reply.ok ? decodeEvents(reply.output) : []).find(({ resource }) =>
+    services.some(({ parts }) => parts.includes(resource)),
+  );
+  session.writeLine(
+    `${formatDownServices(services)}${first === undefined ? '' : ` since ${formatLocalTime(first.from)}`}`,
+  );
+  for (const { severity, text, details, outlook, commands } of listCauses(overview)) {
+    if (severity !== 'failed' || details === '') continue;
+    const next = commands.length > 0 && `Next: ${commands.join('; ')}`;
+    session.writeLine([`  * ${text}.`, details, outlook && `${outlook.text}.`, next].filter(Boolean).join(' '));
+  }
 }
 
 function checkStatus(session: Session, status: ClusterStatus): boolean {

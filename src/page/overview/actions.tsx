@@ -66,28 +66,27 @@ export function selectSubject(subject: string): void {
 }
 
 /** An attempt interrupts nothing, so it needs no plan. */
-function requestRetry(step: Step): void {
-  backend
-    .request('POST changes', { body: { steps: [step] } })
-    .catch((error: Error) => notice.set(error.message));
+function requestRetries(steps: readonly Step[]): void {
+  backend.request('POST changes', { body: { steps } }).catch((error: Error) => notice.set(error.message));
 }
 
-export function startStep(step: Step): void {
+/** `further` are retries or cleanups of other resources. */
+export function startStep(step: Step, further: readonly Step[] = []): void {
   const { verb, node } = step;
   if (!live.get().abilities.includes(getStepAbility(step)))
     notice.set(`Your role does not permit “${verb}”.`);
-  else if (verb === 'retry') requestRetry(step);
+  else if (verb === 'retry') requestRetries([step, ...further]);
   else if (DANGERS[verb] !== undefined) dialogStore.set(<DangerDialog {...step} />);
   else if ((verb === 'move' || verb === 'ban') && node === undefined)
     dialogStore.set(<MoveDialog {...step} />);
-  else propose({ steps: [step] });
+  else propose({ steps: [step, ...further] });
 }
 
-export const StepButton = (step: Step): ReactNode =>
+export const StepButton = ({ further, ...step }: Step & { readonly further?: readonly Step[] }): ReactNode =>
   useAbility(getStepAbility(step)) && (
     <Button
       title={formatStep({ ...step, lifetimeMs: 0 })}
-      onClick={() => startStep({ ...step, subject: stripInstanceNumber(step.subject) })}
+      onClick={() => startStep({ ...step, subject: stripInstanceNumber(step.subject) }, further)}
     >
       {TITLES[step.verb]}
       {step.verb !== 'retry' && '…'}

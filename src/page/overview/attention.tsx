@@ -1,29 +1,38 @@
+import type { Problem } from '../../core/health/problems.ts';
 import { type ReactNode, useState } from 'react';
 import type { Overview } from '../../core/health/overview.ts';
-import type { Problem } from '../../core/health/problems.ts';
+import {
+  type DownService,
+  formatDownServices,
+  listCauses,
+  listDownServices,
+} from '../../core/health/summary.ts';
 import type { AnswerReason } from '../../core/report/explanation/answer.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
 import { parseStep } from '../../planning/steps.ts';
+import type { Cause } from '../../core/health/summary.ts';
 import { propose } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
-import { usePlanner } from '../data/queries.ts';
+import { useHistory, usePlanner } from '../data/queries.ts';
 import { Button, Link } from '../parts/controls.tsx';
 import { PROBLEM_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
 import { Time } from '../parts/text.tsx';
 import { StepButton, selectSubject } from './actions.tsx';
-import { LastChange } from './last-change.tsx';
+import { LastChange, listDown } from './last-change.tsx';
 
 const MAX_SHOWN = 5;
 
-/** The problems of the cluster, each with its remedy. */
-export function Attention({ problems }: Overview): ReactNode {
+/** The services that are down, and each cause once, with its remedy. */
+export function Attention({ overview }: { readonly overview: Overview }): ReactNode {
+  const problems = listCauses(overview);
   const [showsAll, setShowsAll] = useState(false);
   if (problems.length === 0) return null;
   return (
     <section className="sheet problems" aria-label="Problems">
+      <DownServices services={listDownServices(overview)} />
       <ul>
         {(showsAll ? problems : problems.slice(0, MAX_SHOWN)).map(problem => (
-          <li key={`${problem.subject} ${problem.text}`} className={problem.severity}>
+          <li key={`${problem.subject} ${problem.text} ${problem.details}`} className={problem.severity}>
             <StateSymbol name={PROBLEM_SYMBOLS[problem.severity]} />
             <p>
               {problem.subject === '' ? (
@@ -33,14 +42,15 @@ export function Attention({ problems }: Overview): ReactNode {
                   {problem.text}.
                 </button>
               )}{' '}
-              {problem.details || (problem.severity === 'failed' && <Cause resource={problem.subject} />)}
+              {problem.details || (problem.severity === 'failed' && <Reasons resource={problem.subject} />)}
+              {problem.outlook !== undefined && <Outlook {...problem.outlook} />}
               {problem.since !== null && (
                 <>
                   {' '}
                   Since <Time value={problem.since} />.
                 </>
               )}
-              {problem.kind === 'not-running' && <LastChange resource={problem.subject} />}
+              {problem.service !== undefined && <LastChange resource={problem.service} />}
             </p>
             <Remedy {...problem} />
           </li>
@@ -57,11 +67,43 @@ export function Attention({ problems }: Overview): ReactNode {
   );
 }
 
+function DownServices({ services }: { readonly services: readonly DownService[] }): ReactNode {
+  const entries = useHistory().answer ?? [];
+  const since = listDown(
+    entries,
+    services.flatMap(({ parts }) => parts),
+  )[0]?.since;
+  return (
+    services.length > 0 && (
+      <h3 className="down-services">
+        {formatDownServices(services)}
+        {since !== undefined && (
+          <>
+            {' '}
+            since <Time value={since} />
+          </>
+        )}
+      </h3>
+    )
+  );
+}
+
+/** The text of the problem has the time zone of the server. */
+const Outlook = ({ text, retry }: Problem): ReactNode =>
+  retry?.next ? (
+    <>
+      {' '}
+      Attempt {retry.attempts + 1} follows at <Time value={retry.next} />, unless you stop the resource.
+    </>
+  ) : (
+    ` ${text}.`
+  );
+
 const MAX_REASONS = 2;
 
 const isBan = ({ kind, because }: AnswerReason): boolean => kind === 'location' && because === undefined;
 
-function Cause({ resource }: { readonly resource: string }): ReactNode {
+function Reasons({ resource }: { readonly resource: string }): ReactNode {
   const reasons = usePlanner('why', { subject: { about: 'resource', resource } }).answer?.[0]?.reasons ?? [];
   // A ban is usually older than the trouble.
   const shown = reasons
@@ -72,7 +114,8 @@ function Cause({ resource }: { readonly resource: string }): ReactNode {
   return shown && `${shown}${reasons.length > MAX_REASONS ? ' …' : '.'}`;
 }
 
-function Remedy({ kind, command, subject, text }: Problem): ReactNode {
+function Remedy({ kind, commands, subject, text }: Cause): ReactNode {
+  const [command = ''] = commands;
   const { abilities } = useLive();
   if (kind.startsWith('ticket-'))
     return (
@@ -80,10 +123,11 @@ function Remedy({ kind, command, subject, text }: Problem): ReactNode {
         Tickets
       </Link>
     );
-  const step = parseStep(command);
+  const [step, ...further] = commands.flatMap(line => parseStep(line) ?? []);
   const update = /^crm configure (.*)/.exec(command)?.[1];
   const mayConfigure = abilities.includes('configure');
-  if (step !== undefined && abilities.includes(getStepAbility(step))) return <StepButton {...step} />;
+  if (step !== undefined && abilities.includes(getStepAbility(step)))
+    return <StepButton {...step} further={further} />;
   if (update !== undefined && mayConfigure)
     return (
       <Button title={command} onClick={() => propose({ update })}>

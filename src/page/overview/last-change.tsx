@@ -1,15 +1,37 @@
 import type { ReactNode } from 'react';
+import type { JournalEntry } from '../../planning/history-entries.ts';
 import { useHistory, usePlanner } from '../data/queries.ts';
 import { UndoButton } from '../draft/undo.tsx';
 import { Link } from '../parts/controls.tsx';
 import { Time } from '../parts/text.tsx';
 
+export const listDown = (
+  entries: readonly JournalEntry[],
+  ids: readonly string[],
+): NonNullable<JournalEntry['down']> =>
+  entries.flatMap(({ down = [] }) => down).filter(({ resource }) => ids.includes(resource));
+
+/** The service has run after all earlier entries. A fence device has no downtime, so its last start counts. */
+const findFirstSuspect = (entries: readonly JournalEntry[], ids: readonly string[]): number =>
+  listDown(entries, ids)[0]?.firstId ??
+  entries.findLast(({ actions }) =>
+    actions.some(
+      ({ resource, operation, failure }) => resource === ids[0] && operation === 'start' && !failure,
+    ),
+  )?.id ??
+  0;
+
 /** For a service that is down: the last change of an administrator to it, or to anything that keeps it from running. */
 export function LastChange({ resource }: { readonly resource: string }): ReactNode {
   const { answer: ids = [] } = usePlanner('involved', resource);
-  const change = useHistory().answer?.findLast(
-    ({ kind, isBackground, subjects }) =>
-      kind === 'configuration' && !isBackground && subjects.some(id => ids.includes(id)),
+  const entries = useHistory().answer ?? [];
+  const firstId = findFirstSuspect(entries, ids);
+  const change = entries.findLast(
+    ({ id, kind, isBackground, subjects }) =>
+      id >= firstId &&
+      kind === 'configuration' &&
+      !isBackground &&
+      subjects.some(subject => ids.includes(subject)),
   );
   return (
     change !== undefined && (
@@ -18,7 +40,7 @@ export function LastChange({ resource }: { readonly resource: string }): ReactNo
           <Link to={{ page: 'history', event: `${change.id}` }}>
             Last change, <Time value={change.time} />
           </Link>{' '}
-          {change.details}: {change.lines.join('; ') || change.text}
+          {change.details}: {change.lines.length === 1 ? change.lines[0] : change.text}
         </span>
         {change.differences.length > 0 && <UndoButton differences={change.differences} />}
       </span>

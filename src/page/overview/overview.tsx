@@ -15,7 +15,7 @@ export function OverviewPage({ overview }: PageProps): ReactNode {
     <div className="with-panel">
       <div className="page">
         <h2 className="hidden">Overview</h2>
-        <Attention {...overview} />
+        <Attention overview={overview} />
         <Matrix overview={overview} selection={selection} places={places} />
         <p className="legend wide">
           {(['running', 'promoted', 'unpromoted', 'possible', 'impossible'] as const).map(name => (

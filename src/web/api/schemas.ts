@@ -55,6 +55,12 @@ export const OVERVIEW = z.strictObject({
       details: z.string(),
       command: z.string().describe('Command that corrects it'),
       since: z.string().nullable(),
+      failure: z
+        .strictObject({
+          node: z.string(),
+          isBarring: z.boolean().describe('The resource may no longer run there'),
+        })
+        .optional(),
       retry: z
         .strictObject({
           attempts: z.number(),
@@ -204,6 +210,10 @@ export const ENTRY = z.strictObject({
     .describe(
       'The decisions of a transition with their reasons, the phrases of a change, or the output of a failed agent',
     ),
+  down: z
+    .array(z.strictObject({ resource: z.string(), since: z.string(), firstId: z.int() }))
+    .optional()
+    .describe('The services that have been down since this entry, and the first entry of that incident'),
   absences: z
     .array(
       z.strictObject({

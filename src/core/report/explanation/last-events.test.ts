@@ -28,3 +28,20 @@ test('a service that is down gets the last change among its causes, and the last
   assert.match(change, /^Last change, .*: root \(crm on node2\) .*192\.0\.2\.1000/);
   assert.deepEqual(format('mail'), []);
 });
+
+test('a change is not named if the service has run since', () => {
+  const cluster = new RecordedCluster();
+  cluster.change('location mail-only mail rule -inf: #uname ne node3');
+  cluster.run(120_000);
+  cluster.misbehave('mail', 'start', 'node3', { startFailureShare: 1 });
+  cluster.kill('mail');
+  cluster.run(20_000);
+  assert.deepEqual(cluster.locate('mail'), []);
+  const lines = formatLastEvents(cluster.readEvents('node2'), new Set(['mail', 'mail-only']), {
+    timeZone: () => 0,
+  });
+  assert.deepEqual(
+    lines.map(line => line.split(',')[0]),
+    ['Last message of an agent'],
+  );
+});
