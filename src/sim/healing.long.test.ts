@@ -364,3 +364,20 @@ test('an attempt that reports notConfigured stops no other instance', () => {
   cluster.inject({ service: 'web', failureStatus: OCF.notConfigured });
   assert.deepEqual(cluster.record(40_000), ['start web n2', 'stop web n2', 'start web n2', 'stop web n2']);
 });
+
+for (const operation of ['', 'op promote on-fail=demote'])
+  test(`promotions that keep failing take turns and have pauses, without a threshold ${operation}`, () => {
+    const cluster = new HealingCluster(DATABASE.replace('meta migration-threshold=1', operation));
+    const repair = cluster.inject({ service: 'db', actions: ['promote'] });
+    setScore(cluster, 'n1', '10');
+    setScore(cluster, 'n2', '5');
+    const listNodes = durationMs =>
+      cluster
+        .record(durationMs, /^promote/)
+        .map(call => call.slice(-2))
+        .join(' ');
+    assert.equal(listNodes(90_000), 'n1 n2 n1 n2 n1 n2 n1 n2 n1');
+    assert.equal(cluster.locate('db').length, 3);
+    repair();
+    assert.deepEqual(cluster.record(400_000), ['promote db n2']);
+  });

@@ -45,8 +45,8 @@ export const listConfinedFailures = (status: ClusterStatus): HealingNotes['confi
   status.failures.flatMap(({ resource: id, node, record }) => {
     const resource = status.resourceById.get(id);
     if (resource === undefined || mayFenceFor(status, resource, node, record)) return [];
-    if (record.exitStatus !== OCF.notConfigured && findOnFail(status, resource, node, record) !== 'fence')
-      return [];
+    const hasOtherEffect = record.exitStatus === OCF.notConfigured || record.operation === 'promote';
+    if (!hasOtherEffect && findOnFail(status, resource, node, record) !== 'fence') return [];
     return { resource: getPlaceId(resource), node: node.name, result: record.transitionMagic };
   });
 

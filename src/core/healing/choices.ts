@@ -15,7 +15,7 @@ const mayBeCleared = (status: ClusterStatus, failure: Failure): boolean =>
 export function listClearings(status: ClusterStatus, service: Service, node: string): readonly Clearing[] {
   return service.failures.flatMap((failure): readonly Clearing[] => {
     const place = { resource: failure.resource, node: failure.node };
-    if (!failure.isBarring || !mayBeCleared(status, failure)) return [];
+    if (!(failure.isBarring || failure.barsPromotion) || !mayBeCleared(status, failure)) return [];
     if (node === ALL_NODES || node === failure.node) return [place];
     return failure.isFatal ? [{ ...place, keepsCount: true }] : [];
   });

@@ -21,16 +21,14 @@ import { findLastRecord, isWorking, listExecutedActions, listFailedServices } fr
 
 const NO_CALL = -2;
 
-/** Each resource that the attempt would start is probed on all nodes on which it does not run. */
+/** Each resource that the attempt would start or promote is probed on all nodes on which it does not run. */
 export function listPlaces(status: ClusterStatus, started: readonly Place[]): Retry['places'] {
-  return [...new Set(started.map(({ resource }) => resource))].flatMap(resource =>
-    status.nodes
-      .filter(({ activeResources }) => !activeResources.some(part => getPlaceId(part) === resource))
-      .map(({ name: node }) => ({
-        resource,
-        node,
-        call: findLastRecord(status, { resource, node })?.call ?? NO_CALL,
-      })),
+  return [...Map.groupBy(started, ({ resource }) => resource)].flatMap(([resource, targets]) =>
+    status.nodes.flatMap(({ name: node, activeResources }) => {
+      if (activeResources.some(part => getPlaceId(part) === resource))
+        return targets.some(target => target.node === node) ? { resource, node, call: NO_CALL } : [];
+      return { resource, node, call: findLastRecord(status, { resource, node })?.call ?? NO_CALL };
+    }),
   );
 }
 
@@ -60,7 +58,8 @@ export function requestProbes(cib: XmlElement): XmlElement {
     for (const place of outstanding.length === 0 ? [] : retry.places) {
       const last = readLastRecord(cib, place);
       if (outstanding.includes(place)) edit(place, history => withAttribute(history, 'needs-probe', 'true'));
-      else if (last !== undefined && isDiscovery(last)) edit(place, () => undefined);
+      else if (place.call !== NO_CALL && last !== undefined && isDiscovery(last))
+        edit(place, () => undefined);
     }
   }
   return input;

@@ -29,7 +29,7 @@ import { listExecutedActions, listPrimitives } from './services.ts';
 export interface Rehearsal {
   /** The running resources that would be stopped, moved or demoted, and the nodes that would be fenced. */
   readonly interrupted: readonly string[];
-  /** The starts that would follow. */
+  /** The starts and promotions that would follow. */
   readonly started: readonly Place[];
   /** If all actions succeed. */
   readonly end: ClusterStatus;
@@ -140,7 +140,9 @@ function rehearse(
 ): Rehearsal & SettledCluster {
   const settled = settle(toInput(plan.status, cib));
   const actions = listNewActions(plan, settled);
-  const started = actions.filter(({ operation }) => operation === 'start').map(toPlace);
+  const started = actions
+    .filter(({ operation }) => operation === 'start' || operation === 'promote')
+    .map(toPlace);
   return {
     ...settled,
     interrupted: listInterrupted(plan.status, actions, mayMove),

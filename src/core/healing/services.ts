@@ -15,10 +15,17 @@ import {
   type OperationRecord,
 } from '../operation-history/operation-record.ts';
 import { getExecutedGraph } from '../rehearsal/executed-graph.ts';
-import { getParts, isImplicitConnection } from '../report/status/resource-properties.ts';
+import {
+  getParts,
+  getStrongestRole,
+  hasPart,
+  isDisabled,
+  isImplicitConnection,
+} from '../report/status/resource-properties.ts';
 import { thresholdReached } from '../scheduler/constraints/node-criteria.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { isBarredFromPromotion } from '../status/failed-promotions.ts';
 import { getPlaceId, healsItself, isConfined } from '../status/fenced-failures.ts';
 import { getFailCount, hasFailures } from '../status/history/fail-counts.ts';
 import { getActionAttribute } from '../transition/active-transition.ts';
@@ -45,6 +52,7 @@ export interface Failure extends Place {
   readonly time: number;
   /** It keeps the resource from its node. */
   readonly isBarring: boolean;
+  readonly barsPromotion: boolean;
   /** It keeps the resource from all nodes. */
   readonly isFatal: boolean;
 }
@@ -120,6 +128,11 @@ function readFailure(
     time: Math.max(lastFailure, record?.lastChange ?? 0) * 1000,
     isBarring:
       isBanned || host.failStandby || hasReachedThreshold(first) || hasReachedThreshold(first.launcher),
+    barsPromotion: isBarredFromPromotion(
+      status,
+      instances.find(({ activeOn }) => activeOn.includes(host)) ?? first,
+      host,
+    ),
     isFatal: isBanned && record?.exitStatus === OCF.notConfigured && !isConfined(status, first, host, record),
   };
 }
@@ -127,11 +140,18 @@ function readFailure(
 export const isActiveAt = ({ instances, host }: Failure): boolean =>
   instances.some(({ activeOn }) => activeOn.includes(host));
 
+function needsPromotion(top: ResourceStatus): boolean {
+  const instances = top.bundle?.replicas.flatMap(({ child }) => child ?? []) ?? top.children;
+  const primaries = instances.filter(instance => getStrongestRole(instance) === 'Promoted');
+  return !hasPart(top, isDisabled) && primaries.length < ((top.clone ?? top.bundle)?.promotedMax ?? 0);
+}
+
 /** The failures that keep a part of the service from running. */
-export const listObstacles = memoize(({ failures }: Service): readonly Failure[] =>
+export const listObstacles = memoize(({ top, failures }: Service): readonly Failure[] =>
   failures.filter(failure => {
     const { instances, host, isBarring, isFatal } = failure;
     const wanted = instances.filter(instance => !isStoppedOnPurpose(instance));
+    if (failure.barsPromotion && isActiveAt(failure) && needsPromotion(top)) return true;
     if (isActiveAt(failure))
       return wanted.some(({ activeOn, flags }) => flags.blocked && flags.failed && activeOn.includes(host));
     const isUsable = !host.shutdown && (!host.standby || host.failStandby || host.pending);

@@ -1,11 +1,12 @@
 /** Explains why an instance of a promotable clone is not promoted. */
+
 import { INFINITY, MINUS_INFINITY } from '../../model/score.ts';
 import { listThisWithColocations } from '../assign/colocations.ts';
 import type { Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
 import { findSingleNode, getHighestRole, getTopResource } from '../model/tree.ts';
-import { readPromotionScore } from '../variants/promotable.ts';
-import { failedOperationReasons } from './failure-reasons.ts';
+import { findBarredPart, readPromotionScore } from '../variants/promotable.ts';
+import { failedOperationReasons, retryReasons } from './failure-reasons.ts';
 import { getAssignedNodes, getNames, getPrimitives, getPromotedNodes, isWithin } from './plan-queries.ts';
 import { NO_QUORUM, setMeta } from './policy-reasons.ts';
 import type { Facts, Reason } from './reason.ts';
@@ -39,6 +40,8 @@ const getHost = (node: Node | undefined): Node | undefined =>
 function limitReasons(instance: Resource, node: Node): readonly Reason[] {
   const { quorate, options } = instance.cluster.status;
   if (!quorate && options.noQuorumPolicy !== 'ignore') return [NO_QUORUM];
+  const barred = findBarredPart(instance, node);
+  if (barred !== undefined) return [...failedOperationReasons(barred, node), ...retryReasons(barred)];
   const limited = getPrimitives(instance).find(({ status }) => status.nextRole === 'Unpromoted');
   if (limited === undefined) return [];
   if (!/^(?:unpromoted|slave)$/i.test(limited.meta.get('target-role') ?? ''))

@@ -1,6 +1,7 @@
 import { stripInstanceNumber } from '../../model/names.ts';
 import { compareRoles } from '../../model/role.ts';
 import { INFINITY, MINUS_INFINITY, parseScore } from '../../model/score.ts';
+import { isBarredFromPromotion } from '../../status/failed-promotions.ts';
 import { createPromotionPseudoNotifications } from '../actions/notifications.ts';
 import { ensureCollectiveAction } from '../actions/resource-actions.ts';
 import { createInstanceComparison } from '../assign/assign-instances.ts';
@@ -155,6 +156,7 @@ function setPromotionPriority(clone: Resource, instance: Resource, byName: Resou
   } else if (next !== 'Promoted') {
     instance.priority = MINUS_INFINITY;
   }
+  if (findBarredPart(instance, node) !== undefined) instance.priority = MINUS_INFINITY;
   applyPromotedLocations(instance, instance.locations, node);
   applyPromotedLocations(instance, clone.locations, node);
   for (const colocation of listThisWithColocations(instance)) {
@@ -163,6 +165,12 @@ function setPromotionPriority(clone: Resource, instance: Resource, byName: Resou
   }
   instance.promotionPriority = next === 'Promoted' ? INFINITY : instance.priority;
 }
+
+/** The primitive of an instance whose promotions have failed too often on the node. */
+export const findBarredPart = (instance: Resource, node: Node): Resource | undefined =>
+  [instance, ...instance.children].find(({ cluster, status }) =>
+    isBarredFromPromotion(cluster.status, status, node.status),
+  );
 
 function replaceStartedRole(resource: Resource): void {
   if (resource.role === 'Started') resource.role = 'Unpromoted';

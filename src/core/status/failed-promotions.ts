@@ -1,0 +1,34 @@
+/** Without `self-heal`, a promotion that fails is repeated without a pause, until the `migration-threshold`. */
+
+import { OUTDATED_PEERS } from '../cib/healing-notes.ts';
+import { parseScore } from '../model/score.ts';
+import { findResourceHistory } from '../operation-history/node-history.ts';
+import { isLastFailure } from '../operation-history/operation-record.ts';
+import { attribute } from '../xml/element.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
+import { getPlaceId, healsItself, isConfined } from './fenced-failures.ts';
+
+/** The agent prefers this node for its data, and some agents fail one promotion on purpose. */
+const MAX_FAILED_PROMOTIONS = 3;
+
+/** The instance continues as a replica. The next one is promoted; without one, the attempts have the usual pauses. */
+export function isBarredFromPromotion(
+  status: ClusterStatus,
+  resource: ResourceStatus,
+  node: NodeStatus,
+): boolean {
+  if (
+    !healsItself(resource) ||
+    resource.failureTimeout > 0 ||
+    attribute(status.cib, OUTDATED_PEERS) !== undefined
+  )
+    return false;
+  if (resource.role === 'Promoted' && !resource.flags.failed) return false;
+  const id = getPlaceId(resource);
+  const count = parseScore(node.attributes.get(`fail-count-${id}#promote_0`) ?? '') ?? 0;
+  const failure = findResourceHistory(status.nodeHistories.get(node.name), id)?.records.find(isLastFailure);
+  return (
+    count >= MAX_FAILED_PROMOTIONS ||
+    (failure?.operation === 'promote' && isConfined(status, resource, node, failure))
+  );
+}
