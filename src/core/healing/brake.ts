@@ -30,7 +30,9 @@ export function followFencedFailures(status: ClusterStatus): readonly FencedFail
   // A cleanup on such a peer would not release the brake.
   if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return fenced;
   for (const failed of status.failures) {
-    const failure = failed.node.unclean ? describeFencedFailure(status, failed) : undefined;
+    // A guest is fenced by the restart of its machine or container.
+    const isFenced = failed.node.unclean || (failed.node.kind === 'guest' && failed.node.remoteReset);
+    const failure = isFenced ? describeFencedFailure(status, failed) : undefined;
     if (failure === undefined) continue;
     const earlier = fenced.filter(({ resource }) => resource === failure.resource);
     const isKnown = listRecordsAt(status, failure).some(record =>
