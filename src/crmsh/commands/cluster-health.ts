@@ -56,7 +56,9 @@ async function reportOutage(session: Session, overview: Overview): Promise<void>
   for (const { severity, text, details, outlook, commands } of listCauses(overview)) {
     if (severity !== 'failed' || details === '') continue;
     const next = commands.length > 0 && `Next: ${commands.join('; ')}`;
-    session.writeLine([`  * ${text}.`, details, outlook && `${outlook.text}.`, next].filter(Boolean).join(' '));
+    session.writeLine(
+      [`  * ${text}.`, details, outlook && `${outlook.text}.`, next].filter(Boolean).join(' '),
+    );
   }
 }
 

@@ -1,6 +1,7 @@
-import type { Problem } from '../../core/health/problems.ts';
 import { type ReactNode, useState } from 'react';
 import type { Overview } from '../../core/health/overview.ts';
+import type { Problem } from '../../core/health/problems.ts';
+import type { Cause } from '../../core/health/summary.ts';
 import {
   type DownService,
   formatDownServices,
@@ -10,7 +11,6 @@ import {
 import type { AnswerReason } from '../../core/report/explanation/answer.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
 import { parseStep } from '../../planning/steps.ts';
-import type { Cause } from '../../core/health/summary.ts';
 import { propose } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory, usePlanner } from '../data/queries.ts';
