@@ -5,6 +5,8 @@ import { testWithRemotes } from './remote-cluster.ts';
 
 const AGENT = '/usr/lib/ocf/resource.d/lab/Stubborn';
 const UNIT = `[Service]\nExecStart=/bin/sh -c "trap '' TERM; exec sleep 7775"\nTimeoutStopSec=1h\n`;
+/** Each stop leaves it in the state `failed`. */
+const PAUSED_UNIT = `[Service]\nExecStart=/bin/sh -c "trap 'exit 143' TERM; sleep 7770 & wait"\n`;
 const HOSTS = ['node2', 'node3'];
 const LOG = '/var/log/pacemaker/pacemaker.log';
 
@@ -14,6 +16,7 @@ const formatServices = host =>
     [`daemon-${host}`, 'ocf:lab:Stubborn'],
     [`other-${host}`, 'ocf:lab:Stubborn'],
     [`unit-${host}`, 'systemd:stubborn'],
+    [`paused-${host}`, 'systemd:paused'],
   ]
     .map(
       ([
@@ -31,6 +34,7 @@ testWithRemotes(
     const { hosts } = cluster;
     await hosts.writeFile(AGENT, readFileSync(`${import.meta.dirname}/Stubborn`, 'utf8'));
     await hosts.writeFile('/etc/systemd/system/stubborn.service', UNIT);
+    await hosts.writeFile('/etc/systemd/system/paused.service', PAUSED_UNIT);
     await hosts.executeOnAll(`chmod +x ${AGENT}; systemctl daemon-reload`);
     await cluster.configure(`rsc_defaults early-monitor=true monitor-retries=1 stop-escalation=kill
 primitive node3 ocf:pacemaker:remote op monitor interval=30s
@@ -52,6 +56,30 @@ ${HOSTS.map(formatServices).join('\n')}`);
 
     for (const host of HOSTS) {
       const [daemon, unit] = [`daemon-${host}`, `unit-${host}`];
+
+      await cluster.check(context, `${host}: a script pauses a unit, and no monitor runs early`, async () => {
+        for (const stop of ['systemctl stop paused', 'kill $(systemctl show -P MainPID paused)'])
+          await hosts.execute(
+            host,
+            `${stop}; sleep 5; ! systemctl is-active paused && systemctl start paused && sleep 1`,
+          );
+        assert.deepEqual(await cluster.readFailures(), []);
+      });
+
+      await cluster.check(context, `${host}: a monitor finds a stopped unit while dpkg runs`, async () => {
+        await hosts.execute(
+          host,
+          `cp /bin/sleep /root/dpkg; systemd-run --unit=upgrade /root/dpkg 1h; systemctl stop paused
+          systemctl reset-failed paused; crm_resource --hint -r paused-${host}`,
+        );
+        await until(host, 'systemctl is-active paused');
+        assert.match(
+          await cluster.run('crm_mon -1 --output-as=xml'),
+          /<failure op_key="paused[^>]* exitcode="7"/,
+        );
+        await cluster.run('crm_resource --cleanup');
+        await cluster.settle();
+      });
 
       await cluster.check(context, `${host}: one stalled monitor restarts nothing`, async () => {
         const id = await readId(host, 'daemon');

@@ -25,10 +25,10 @@ primitive web ocf:lab:nginx params configfile=/etc/web.conf ${MONITOR}
 primitive shop systemd:shop ${MONITOR}
 `;
 
-/** Every second restart is a stop and a later start, as in the scripts of a package. */
+/** A regular monitor between a stop and a later start would rightly fail: `executor-options.test.ts` has that pause. */
 const EVERYDAY_LIFE = `set -e
 for round in $(seq ${RESTARTS}); do
-  if [ $((round % 2)) = 0 ]; then systemctl restart shop; else systemctl stop shop; sleep 1; systemctl start shop; fi
+  systemctl restart shop
   for step in $(seq ${SECONDS_PER_RESTART / 3}); do
     ${POSTGRES}/psql -U postgres -Atc 'select 1' >>/run/sessions
     [ $((step % 5)) != 0 ] || kill -HUP $(cat /run/web.pid)

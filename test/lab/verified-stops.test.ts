@@ -3,16 +3,19 @@ import assert from 'node:assert/strict';
 import { testWithRemotes } from './remote-cluster.ts';
 
 const AGENT = '/usr/lib/ocf/resource.d/lab/Careless';
-/** Its monitor and its stop believe a file, as those of `mysql` do. `hidden` escapes as after `su -`. */
+/** Its monitor and its stop believe a file, as those of `mysql` do. `hidden` escapes as after `su -`. `site` has a job. */
 const CARELESS = `#!/bin/bash
 file=/run/$OCF_RESOURCE_INSTANCE.id
 case $1 in
   meta-data) echo '<resource-agent name="Careless"><version>1.1</version><parameters/><actions/></resource-agent>' ;;
   start)
     [[ $OCF_RESOURCE_INSTANCE != hidden* ]] || ulimit -S -x unlimited
-    setsid -f env -i sh -c "echo \\$\\$ >$file; exec sleep 7777" >/dev/null 2>&1
+    [[ $OCF_RESOURCE_INSTANCE != site* ]] || job="(trap '' TERM; exec setsid sleep 7770) &"
+    setsid -f env -i sh -c "$job echo \\$\\$ >$file; exec sleep 7777" >/dev/null 2>&1
     until [ -s $file ]; do sleep 0.05; done ;;
-  stop) [ ! -e $file ] || { kill $(cat $file); rm $file; } ;;
+  stop)
+    [ ! -e $file ] || { kill $(cat $file); rm $file; }
+    [ ! -e $file.late ] || mv $file.late $file ;;
   monitor) [ -e $file ] || exit 7 ;;
   *) exit 3 ;;
 esac
@@ -32,6 +35,8 @@ location ${name}-${host}-location ${name}-${host} resource-discovery=exclusive i
 const formatServices = host =>
   Object.entries({
     db: 'ocf:lab:Careless',
+    lost: 'ocf:lab:Careless',
+    site: 'ocf:lab:Careless',
     hidden: 'ocf:lab:Careless',
     address: `ocf:heartbeat:IPaddr2 params ip=10.77.9.10${host.at(-1)}`,
     leaky: 'systemd:leaky',
@@ -45,7 +50,8 @@ testWithRemotes('verified stops', { kind: 'ours', members: 1, remotes: 1 }, asyn
   for (const [name, text] of Object.entries(UNITS))
     await hosts.writeFile(`/etc/systemd/system/${name}.service`, text);
   await hosts.executeOnAll(`chmod +x ${AGENT}; systemctl daemon-reload; ip link add front type veth peer name port
-    ip address add 10.77.9.1/24 dev front; ip link set port up; ip link set front up`);
+    ip address add 10.77.9.1/24 dev front; ip link set port up; ip link set front up
+    ip link add spare type bridge; for i in 1 2; do ip address add 10.77.9.10$i/32 dev spare; done`);
   await cluster.configure(`rsc_defaults verify-stop=true
 primitive node2 ocf:pacemaker:remote op monitor interval=30s
 ${HOSTS.flatMap(formatServices).join('\n')}`);
@@ -59,30 +65,66 @@ ${HOSTS.flatMap(formatServices).join('\n')}`);
     assert.deepEqual(notes, ['hidden-node1', 'hidden-node2']);
   });
 
-  for (const host of HOSTS)
-    for (const [name, fault, repair, isLeft] of [
-      [
-        'db',
-        `mv /run/db-${host}.id /run/away`,
-        `cp /run/away /run/db-${host}.id`,
-        'kill -0 $(cat /run/away)',
-      ],
-      ['address', 'ip link set front down', 'ip link set front up', 'ip address | grep 10.77.9.10'],
-      ['leaky', ':', `kill $(pgrep -fx 'sleep 7774')`, `pgrep -fx 'sleep 7774'`],
+  const stop = (id: string) => run(`crm_resource -r ${id} --meta -p target-role -v Stopped`);
+  const saveId = (id: string) => `cp /run/${id}.id /run/away`;
+  for (const host of HOSTS) {
+    for (const { name, title, fault = ':', steps, result } of [
+      {
+        name: 'db',
+        title: 'the repeated stop ends a server whose file is late',
+        fault: `${saveId(`db-${host}`)}; mv /run/db-${host}.id /run/db-${host}.id.late`,
+        steps: ['is repeated'],
+        result: '! kill -0 $(cat /run/away)',
+      },
+      {
+        name: 'lost',
+        title: 'SIGTERM ends a server that its agent cannot find',
+        fault: `${saveId(`lost-${host}`)}; rm /run/lost-${host}.id`,
+        steps: ['is repeated', 'sends SIGTERM'],
+        result: '! kill -0 $(cat /run/away)',
+      },
+      {
+        name: 'site',
+        title: 'SIGKILL ends a job that outlives its server',
+        steps: ['sends SIGTERM', 'has killed'],
+        result: `! pgrep -fx 'sleep 7770'`,
+      },
+      {
+        name: 'leaky',
+        title: 'a job of a unit with KillMode=process stays',
+        steps: [],
+        result: `pgrep -fx 'sleep 7774'`,
+      },
     ])
-      await cluster.check(
-        context,
-        `${host}: the stop of ${name} counts only when nothing is left`,
-        async () => {
-          await hosts.execute(host, fault);
-          await run(`crm_resource -r ${name}-${host} --meta -p target-role -v Stopped`);
-          await until(host, `grep 'stop of ${name}-${host} is repeated: the stop has left' ${LOG}`);
-          assert.ok(await hosts.succeeds(host, `${isLeft} && ! grep 'stop of ${name}-${host}: ok' ${LOG}`));
-          await hosts.execute(host, repair);
-          await cluster.settle();
-          assert.deepEqual([await hosts.succeeds(host, isLeft), await cluster.readFailures()], [false, []]);
-        },
-      );
+      await cluster.check(context, `${host}: ${title}`, async () => {
+        await hosts.execute(host, fault);
+        await stop(`${name}-${host}`);
+        await until(host, `grep 'stop of ${name}-${host}: ok' ${LOG}`);
+        await cluster.settle();
+        const log = await hosts.execute(host, `grep 'stop of ${name}-${host}' ${LOG}`);
+        assert.deepEqual(log.match(/is repeated|sends SIGTERM|has killed/g) ?? [], steps);
+        assert.deepEqual([await hosts.succeeds(host, result), await cluster.readFailures()], [true, []]);
+      });
+
+    await cluster.check(
+      context,
+      `${host}: a stop waits for the address on its lost link, not on a second one`,
+      async () => {
+        const hasAddress = (link: string) =>
+          hosts.succeeds(host, `ip address show ${link} | grep 10.77.9.10`);
+        await hosts.execute(host, 'ip link set front down');
+        await stop(`address-${host}`);
+        await until(host, `grep 'stop of address-${host} is repeated: the stop has left' ${LOG}`);
+        assert.ok(await hasAddress('front'));
+        await hosts.execute(host, `! grep 'stop of address-${host}: ok' ${LOG} && ip link set front up`);
+        await cluster.settle();
+        assert.deepEqual(
+          [await hasAddress('front'), await hasAddress('spare'), await cluster.readFailures()],
+          [false, true, []],
+        );
+      },
+    );
+  }
 
   await cluster.check(
     context,
@@ -99,7 +141,7 @@ ${HOSTS.flatMap(formatServices).join('\n')}`);
 
   for (const pam of ['yes', 'no'])
     await cluster.check(context, `the kill of an sshd with UsePAM=${pam} spares its logins`, async () => {
-      const door = CARELESS.replace(/setsid.*/, `${SSHD} -o UsePAM=${pam}`).replace(
+      const door = CARELESS.replace(/setsid -f.*/, `${SSHD} -o UsePAM=${pam}`).replace(
         /^file=.*/m,
         'file=/run/door.id',
       );
@@ -139,15 +181,18 @@ ${HOSTS.flatMap(formatServices).join('\n')}`);
     assert.match(await run('crm cluster health 2>&1 || true'), /do not get LimitNOFILE= from \S+db.conf/);
   });
 
-  await cluster.check(context, 'a process that stays until the timeout gets its node fenced', async () => {
+  await cluster.check(context, 'an address that stays until the timeout gets its node fenced', async () => {
     await cluster.configure(
-      formatService('lost', 'node2', 'ocf:lab:Careless').replace('stop timeout=60s', 'stop timeout=5s'),
+      formatService('stuck', 'node2', 'ocf:heartbeat:IPaddr2 params ip=10.77.9.200').replace(
+        'stop timeout=60s',
+        'stop timeout=5s',
+      ),
     );
-    await until('node2', 'test -s /run/lost-node2.id');
+    await until('node2', 'ip address | grep 10.77.9.200');
     await cluster.settle();
     const events = cluster.watch();
-    await hosts.execute('node2', 'rm /run/lost-node2.id');
-    await run('crm_resource -r lost-node2 --meta -p target-role -v Stopped');
+    await hosts.execute('node2', 'ip link set front down');
+    await stop('stuck-node2');
     await cluster.waitForFencing('node2', events);
   });
 });
