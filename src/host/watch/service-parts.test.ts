@@ -149,6 +149,8 @@ for (const hasPidFile of [false, true])
     assert.match(problem, /^its supervisor also runs/);
     assert.deepEqual(readStates(processes), ['ended', 'running', 'running']);
     assert.deepEqual(listIds(spared), idsOf(processes.slice(1)));
+    assert.deepEqual(await host.act('stop', { ...web, timeLeftMs: 600_000, repeatsStop: true }), []);
+    assert.deepEqual(host.signals, [`stop of web spares ${processes[1].pid} (bash), which others may use`]);
   });
 
 test('a kill ends the terminal that the start has opened, and spares a later one', {

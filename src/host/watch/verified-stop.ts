@@ -81,6 +81,8 @@ export class VerifiedStop {
       await step(remains);
       remains = await find();
     }
+    if (remains.own.length === 0 && remains.main.length > 0)
+      log('warning', `spares ${formatProcesses(remains.main)}, which others may use`);
     return remains.own;
   }
 
