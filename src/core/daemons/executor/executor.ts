@@ -12,8 +12,8 @@
  * 6. Alert agents run beside all actions. Their end is awaited before the executor exits, up to a limit.
  * 7. Resources that may be active are recorded for later executors until the host restarts; see `active-resources.ts`.
  * 8. Rules 1, 2, 3 and 5 also hold for each remote node; see `remote/connections.ts`.
- * 9. The options of a resource only run its agent earlier or once more; see `early-monitor.ts`, `repetitions.ts` and
- *    `verify-stop.ts`.
+ * 9. The options of a resource only run its agent earlier or once more, or end its processes at a stop; see
+ *    `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`.
  */
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, type StepTime, seconds } from '../../base/time.ts';

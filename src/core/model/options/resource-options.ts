@@ -97,7 +97,7 @@ export const PRIMITIVE_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether a hint of a failure runs the recurring monitor at once',
-    help: 'Hints: a crash that leaves no process, the end of the systemd unit, the removal of an address or mount that a parameter names, and crm_resource --hint.',
+    help: 'Hints: a proven crash that leaves no process, the removal of an address or mount that a parameter names, and crm_resource --hint. A stop job, SIGTERM or an unknown end waits for the interval.',
   },
   {
     name: 'monitor-retries',
@@ -120,7 +120,7 @@ export const PRIMITIVE_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether a stop counts only when no process, address or mount of the service is left',
-    help: 'The stop is repeated until its timeout, and then has failed. Not for an agent that leaves a helper running: crm ra test checks that.',
+    help: 'The stop is repeated for the service itself. Processes that are left then get SIGTERM and SIGKILL. Only what is left at the timeout fails the stop. Not for an agent whose helper must stay: crm ra test checks that.',
   },
   {
     name: 'container-attribute-target',

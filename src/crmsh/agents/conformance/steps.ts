@@ -223,7 +223,7 @@ async function judgeVerifyStop({ trial }: Run, parts: readonly string[], end: nu
     return { grade: 'note', text: 'no effect: no process, address or mount of the service was found' };
   if (trial.parts.length === 0 || (await waitUntil(stop, end - performance.now())))
     return { grade: 'note', text: `fit: the stop has removed ${parts.join(', ')}` };
-  const remedy = 'do not set verify-stop for this agent: each stop would fail';
+  const remedy = 'verify-stop would end such a process at each stop, and fail for an address or a mount';
   return { grade: 'note', text: `not fit: ${describeRemains(trial.parts)}`, remedy };
 }
 
