@@ -1,20 +1,20 @@
 /**
- * Real services meet each fault, under Debian's Pacemaker and with the options of the executor: docs/internals/lab.md.
- * MATRIX_CELLS is a pattern that selects cells, such as "mariadb: .*killed". MATRIX_RESULTS is a folder that keeps the results.
+ * Real services meet faults and ordinary jobs, under Debian's Pacemaker and under this project: docs/internals/lab.md.
+ * MATRIX_CELLS is a pattern that selects cells, such as "mariadb: .*killed". MATRIX_RESULTS is a folder that keeps the reference.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
-import { buildPresentPackage, testOnHosts } from './lab-test.ts';
-import { describeCell, runCells, stopAndStart } from './matrix/cells.ts';
-import { formatPrimitive, NEEDED_FILES, SERVICES } from './matrix/services.ts';
+import { TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
+import { Cluster } from './cluster.ts';
+import type { Hosts } from './hosts.ts';
+import { testOnHosts } from './lab-test.ts';
+import { type Cell, describeCell, listHarms, type Moment, runCells, stopAndStart } from './matrix/cells.ts';
+import { configure, type Manager, PACEMAKER_FILE, startCluster } from './matrix/managers.ts';
+import { findThreshold, formatPrimitive, NEEDED_FILES, SERVICES, type Service } from './matrix/services.ts';
 import { Site } from './matrix/site.ts';
 
-const BIN = join(import.meta.dirname, '../../bin');
-const WITH_PACEMAKER = [...NEEDED_FILES, '/usr/lib/pacemaker/pacemaker-controld'];
-const VERIFIED = 'early-monitor=true verify-stop=true';
+const WITH_PACEMAKER = [...NEEDED_FILES, PACEMAKER_FILE];
 const ORDINARY_STOPS = 20;
 
 const pattern = new RegExp(process.env.MATRIX_CELLS ?? '');
@@ -25,94 +25,111 @@ const services = SERVICES.map(service => ({
   ),
 })).filter(({ faults }) => Object.keys(faults).length > 0);
 
-/** A service of an agent moves at its first failure, where a second copy does the most harm. A unit has to outlast its dependency. */
-const formatConfiguration = options => `property load-threshold=10000% node-action-limit=16
-rsc_defaults resource-stickiness=100 ${options}
-primitive power stonith:fence_lab
-${services.map(service => `${formatPrimitive(service)} ${service.definition.startsWith('ocf:') ? 'meta migration-threshold=1' : ''}`).join('\n')}
-`;
+const RECIPE_LINES = Object.values(TEMPLATES).flatMap(({ text }) => text.replaceAll('\\\n', '').split('\n'));
 
-/** Without options, the hosts keep Debian's Pacemaker. */
-async function startSite(hosts, options?: string) {
+/** The meta attributes that the recipes give to the agent. One without a recipe gets what the manual advises. */
+function findRecipeOptions({ definition }: Service): string {
+  const [agent] = definition.split(' ');
+  const lines = RECIPE_LINES.filter(line => line.includes(` ${agent} `));
+  if (lines.length === 0) return 'verify-stop=true';
+  return [...new Set(lines.flatMap(line => / meta((?: \S+=\S+)+)/.exec(line)?.[1].split(' ') ?? []))].join(
+    ' ',
+  );
+}
+
+async function startSite(hosts: Hosts, manager: Manager, findOptions = (_: Service) => ''): Promise<Site> {
   const site = new Site(hosts);
+  await startCluster(site.nodes, manager);
   await site.prepare(services);
   await site.nodes.executeOnAll(`cd /usr/lib/ocf/resource.d; mkdir stock
-    for agent in mysql pgsql redis apache IPaddr2 Filesystem; do mv heartbeat/$agent stock; cp /matrix/timed-agent heartbeat/$agent; done`);
-  const configuration = formatCorosyncConfiguration(site.nodes.names).replace('token: 1000', 'token: 5000');
-  await new Cluster(site.nodes).start(options && buildPresentPackage(hosts), { configuration });
-  await hosts.execute('node1', 'cibadmin -Q >/matrix/cib.xml');
-  const [CIB_file, file] = ['cib.xml', 'services.crm'].map(name => join(hosts.sharedFolder, name));
-  writeFileSync(file, formatConfiguration(options ?? ''));
-  execFileSync(join(BIN, 'crm'), ['--force', 'configure', 'load', 'update', file], {
-    env: { ...process.env, CIB_file },
-    stdio: 'pipe',
-  });
-  await hosts.execute(
-    'node1',
-    'CIB_file=/matrix/cib.xml cibadmin -Q -o configuration | cibadmin -R -o configuration -p && crm_resource --wait',
+    for agent in mysql pgsql redis apache nginx IPaddr2 Filesystem; do mv heartbeat/$agent stock; cp /matrix/timed-agent heartbeat/$agent; done`);
+  const primitives = services.map(
+    service =>
+      `${formatPrimitive(service)} meta migration-threshold=${findThreshold(service)} ${findOptions(service)}`,
   );
+  await configure(site.nodes, ['primitive power stonith:fence_lab', ...primitives].join('\n'));
   await Promise.all(services.map(service => site.startClient(service)));
   return site;
 }
 
-async function runMatrix(site, moment) {
-  const cells = [];
-  await runCells(site, services, moment, cell => {
-    console.log(describeCell(cell));
-    cells.push(cell);
-  });
-  return cells;
+const referenceFile = process.env.MATRIX_RESULTS && join(process.env.MATRIX_RESULTS, 'pacemaker.json');
+const reference: Record<string, Cell> =
+  referenceFile && existsSync(referenceFile) ? JSON.parse(readFileSync(referenceFile, 'utf8')) : {};
+
+function recordReference(cell: Cell): void {
+  reference[cell.name] = cell;
+  if (referenceFile) writeFileSync(referenceFile, JSON.stringify(reference));
 }
 
-const assertNone = (cells, isWrong) => assert.deepEqual(cells.filter(isWrong).map(describeCell), []);
+function compare(cell: Cell): string[] {
+  assert.ok(reference[cell.name], `the first test of this file has not run "${cell.name}"`);
+  return listHarms(cell, reference[cell.name]);
+}
 
-const referenceFile = process.env.MATRIX_RESULTS && join(process.env.MATRIX_RESULTS, 'pacemaker.json');
-let reference =
-  referenceFile && existsSync(referenceFile) ? JSON.parse(readFileSync(referenceFile, 'utf8')) : undefined;
+const isSlow = (cell: Cell): boolean => compare(cell).includes('gapSeconds');
+const isWorse = (cell: Cell): boolean => compare(cell).length > 0;
+const isUnsafe = (cell: Cell): boolean => cell.hasSecondCopy || cell.lostWrites > 0;
+
+interface Judge {
+  isWrong: (cell: Cell) => boolean;
+  isSlow?: (cell: Cell) => boolean;
+  record?: (cell: Cell) => void;
+}
+
+async function runMatrix(site: Site, moment: Moment, judge: Judge): Promise<void> {
+  const wrongCells: string[] = [];
+  function record(cell: Cell): void {
+    judge.record?.(cell);
+    const isWrong = judge.isWrong(cell);
+    if (isWrong) wrongCells.push(describeCell(cell));
+    console.log(`${describeCell(cell)}${isWrong ? ' (wrong)' : ''}`);
+  }
+  await runCells(site, services, moment, { record, isSlow: judge.isSlow ?? (() => false) });
+  assert.deepEqual(wrongCells, []);
+}
 
 testOnHosts(
   "Debian's Pacemaker gives the reference, and recovers from each kill of all processes",
   3,
-  async hosts => {
-    reference = await runMatrix(await startSite(hosts), 'after');
-    if (referenceFile) writeFileSync(referenceFile, JSON.stringify(reference));
-    assertNone(reference, cell => cell.name.endsWith('all killed') && cell.staysDown);
-  },
+  async hosts =>
+    runMatrix(await startSite(hosts, 'pacemaker'), 'after', {
+      record: recordReference,
+      isWrong: cell => cell.name.endsWith('all killed') && cell.staysDown,
+    }),
   WITH_PACEMAKER,
 );
 
 testOnHosts(
-  'with early-monitor alone, no cell is worse than the reference',
+  'with the defaults of init, no cell is worse than the reference',
   3,
-  async hosts => {
-    assert.ok(reference, 'the first test of this file has not run');
-    const cells = await runMatrix(await startSite(hosts, 'early-monitor=true'), 'after');
-    assertNone(cells, cell => {
-      const other = reference.find(({ name }) => name === cell.name);
-      return ['hasSecondCopy', 'isFenced', 'staysDown', 'lostWrites'].some(
-        harm => cell[harm] && !other[harm],
-      );
-    });
-  },
+  async hosts => runMatrix(await startSite(hosts, 'pacemaker-ts'), 'after', { isSlow, isWrong: isWorse }),
   WITH_PACEMAKER,
 );
 
-for (const moment of ['before', 'after'])
-  testOnHosts(
-    `with verify-stop, a fault just ${moment} a monitor causes no second copy and no lost write`,
-    3,
-    async hosts => {
-      const cells = await runMatrix(await startSite(hosts, VERIFIED), moment);
-      assertNone(cells, cell => cell.hasSecondCopy || cell.lostWrites > 0);
-    },
-    NEEDED_FILES,
-  );
+testOnHosts(
+  "with the recipes' options, no cell is worse than the reference, or has a second copy or a lost write",
+  3,
+  async hosts =>
+    runMatrix(await startSite(hosts, 'pacemaker-ts', findRecipeOptions), 'after', {
+      isSlow,
+      isWrong: cell => isWorse(cell) || isUnsafe(cell),
+    }),
+  WITH_PACEMAKER,
+);
 
 testOnHosts(
-  `with verify-stop, ${ORDINARY_STOPS} ordinary stops of each service succeed`,
+  "with the recipes' options, a fault just before a monitor causes no second copy and no lost write",
+  3,
+  async hosts =>
+    runMatrix(await startSite(hosts, 'pacemaker-ts', findRecipeOptions), 'before', { isWrong: isUnsafe }),
+  NEEDED_FILES,
+);
+
+testOnHosts(
+  `with the recipes' options, ${ORDINARY_STOPS} ordinary stops of each service succeed`,
   3,
   async hosts => {
-    const site = await startSite(hosts, VERIFIED);
+    const site = await startSite(hosts, 'pacemaker-ts', findRecipeOptions);
     await Promise.all(
       services.map(async service => {
         for (let round = 0; round < ORDINARY_STOPS; round += 1) await stopAndStart(site, service);

@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from '../cluster.ts';
 import { waitUntil } from '../hosts.ts';
-import type { Service } from './services.ts';
+import { findThreshold, type Service } from './services.ts';
 import type { Site } from './site.ts';
 
 /** A fault `after` a regular monitor leaves its first seconds to the early monitors. One `before` it is the worst moment. */
@@ -12,6 +12,8 @@ export interface Cell {
   name: string;
   hasSecondCopy: boolean;
   isFenced: boolean;
+  /** A fail count keeps the service from a node. */
+  isBanned: boolean;
   /** The service has not returned without an administrator. */
   staysDown: boolean;
   lostWrites: number;
@@ -21,6 +23,8 @@ export interface Cell {
 const RETURN_LIMIT_MS = 100_000;
 /** A longer pause between two answers is an outage. */
 const PAUSE_MS = 4000;
+/** Two runs of one cell with one manager can differ by that much. */
+const GAP_TOLERANCE_SECONDS = 10;
 
 /** Waits until the service has answered for that long, from now on. */
 export async function waitForService(
@@ -66,15 +70,46 @@ async function repair(site: Site, service: Service, hasSecondCopy: boolean): Pro
   await repair(site, service, true);
 }
 
+/** A shell command that ends at that moment. */
+function formatWait({ id, definition, intervalSeconds }: Service, moment: Moment): string {
+  const trigger = `/run/trigger-${id}.${moment}`;
+  if (definition.startsWith('ocf:'))
+    return `touch ${trigger}; timeout 120 bash -c 'exec <> <(:); while [ -e ${trigger} ]; do read -t 0.05; done; true' || exit`;
+  // A unit has no agent to wait for, and no moment in which its monitor is wrong. Another timeout restarts the interval.
+  const record = `//lrm_rsc_op[@id='${id}_monitor_${intervalSeconds * 1000}'][@on_node='$(uname -n)'][@rc-code='0']`;
+  return `readCall() { cibadmin -Q --xpath "${record}" | grep -o 'call-id="[0-9]*"'; }; old=$(readCall)
+    cibadmin -M -o resources -X '<op id="${id}-monitor-${intervalSeconds}s" timeout="${20_001 + (Date.now() % 999)}ms"/>' || exit
+    for try in $(seq 200); do new=$(readCall) && [ "$new" != "$old" ] && break; sleep 0.7; done`;
+}
+
+async function move(site: Site, service: Service): Promise<void> {
+  const { id } = service;
+  const source = await site.findNode(service);
+  await administer(site, `crm_resource --ban -r ${id} -N ${source}`);
+  const limit = Date.now() + 2 * RETURN_LIMIT_MS;
+  // A service that does not arrive is a result of the cell.
+  while (Date.now() < limit && site.listNodes(service).every(node => node === source)) await wait(1000);
+  await waitForService(site, service);
+  await administer(site, `crm_resource --clear -r ${id}`);
+}
+
 async function injectFault(site: Site, service: Service, faultName: string, moment: Moment): Promise<void> {
-  const fault = service.faults[faultName];
-  const trigger = `/run/trigger-${service.id}.${moment}`;
-  // The monitor of a unit has no agent to wait for, and no moment in which it is wrong.
-  const delay = service.definition.startsWith('ocf:')
-    ? `touch ${trigger}; timeout 120 bash -c 'exec <> <(:); while [ -e ${trigger} ]; do read -t 0.05; done; true' || exit`
-    : '';
-  await site.executeAt(service, `${delay}\n${'onHost' in fault ? fault.onHost : ''}`);
-  if ('onDisk' in fault) await site.executeOnDisk(service, fault.onDisk);
+  const { onAllNodes, onHost = '', onDisk, isBetweenMonitors, moves = 0 } = service.faults[faultName];
+  if (onAllNodes !== undefined) await site.nodes.executeOnAll(onAllNodes);
+  await site.executeAt(
+    service,
+    `${moves === 0 ? formatWait(service, isBetweenMonitors ? 'after' : moment) : ''}\n${onHost}`,
+  );
+  if (onDisk !== undefined) await site.executeOnDisk(service, onDisk);
+  for (let count = 0; count < moves; count += 1) await move(site, service);
+}
+
+function hasBan(site: Site, service: Service): Promise<boolean> {
+  const counts = `//nvpair[starts-with(@name, 'fail-count-${service.id}#')]`;
+  return site.hosts.succeeds(
+    'node1',
+    `cibadmin -Q --xpath "${counts}[@value='INFINITY' or @value>=${findThreshold(service)}]"`,
+  );
 }
 
 async function runCell(site: Site, service: Service, faultName: string, moment: Moment): Promise<Cell> {
@@ -91,37 +126,65 @@ async function runCell(site: Site, service: Service, faultName: string, moment: 
   const staysDown = !(await waitForService(site, service, (service.intervalSeconds + 5) * 1000));
   const gapSeconds = site.measureGap(service, start) / 1000;
   const hasSecondCopy = site.hasSecondCopy(service, start);
+  const isBanned = await hasBan(site, service);
+  const { undo } = service.faults[faultName];
+  if (undo !== undefined) await Promise.all(site.nodes.names.map(node => site.hosts.succeeds(node, undo)));
   await repair(site, service, hasSecondCopy);
   const lostWrites = await site.countLostWrites(service, start).catch(ignoreAfterFencing);
   return {
     name: `${service.id}: ${faultName}`,
     hasSecondCopy,
     isFenced: wasFenced(),
+    isBanned,
     staysDown,
     lostWrites: lostWrites ?? 0,
     gapSeconds,
   };
 }
 
-/** The services meet their faults side by side. A fencing hits them all, so each cell that has seen one is repeated alone. */
+/** The harms of a cell that its reference does not have. */
+export function listHarms(cell: Cell, reference: Cell): string[] {
+  const harms = ['hasSecondCopy', 'isFenced', 'staysDown', 'lostWrites'].filter(
+    harm => cell[harm] && !reference[harm],
+  );
+  // A fencing clears the fail counts of its node.
+  if (cell.isBanned && !reference.isBanned && !reference.isFenced) harms.push('isBanned');
+  // The answers of a second copy shorten the gap, and the gap of a service that stays down has no end.
+  const hasGap = !reference.hasSecondCopy && !reference.staysDown;
+  if (hasGap && cell.gapSeconds > reference.gapSeconds + GAP_TOLERANCE_SECONDS) harms.push('gapSeconds');
+  return harms;
+}
+
+/**
+ * The services meet their faults side by side. A fencing hits them all, and the recovery of one slows the others. So a cell with a
+ * fencing or a long gap is repeated alone, unless it has done a harm that no other cell can cause.
+ */
 export async function runCells(
   site: Site,
   services: readonly Service[],
   moment: Moment,
-  record: (cell: Cell) => void,
+  { record, isSlow }: { record: (cell: Cell) => void; isSlow: (cell: Cell) => boolean },
 ): Promise<void> {
   const repeated: [Service, string][] = [];
-  await Promise.all(
+  const results = await Promise.allSettled(
     services.map(async service => {
       for (const faultName of Object.keys(service.faults)) {
         const cell = await runCell(site, service, faultName, moment);
-        if (cell.isFenced && services.length > 1 && !cell.hasSecondCopy && cell.lostWrites === 0)
+        if (
+          (cell.isFenced || isSlow(cell)) &&
+          services.length > 1 &&
+          !cell.hasSecondCopy &&
+          cell.lostWrites === 0
+        ) {
+          console.log(`to be repeated alone: ${describeCell(cell)}`);
           repeated.push([service, faultName]);
-        else record(cell);
+        } else record(cell);
       }
     }),
   );
   for (const [service, faultName] of repeated) record(await runCell(site, service, faultName, moment));
+  const errors = results.flatMap(result => (result.status === 'rejected' ? [result.reason] : []));
+  if (errors.length > 0) throw new Error(errors.join('\n'));
 }
 
 export async function stopAndStart(site: Site, service: Service): Promise<void> {
@@ -137,6 +200,7 @@ export const describeCell = (cell: Cell): string =>
     `${cell.name}: gap ${cell.gapSeconds.toFixed(1)} s`,
     cell.hasSecondCopy && 'SECOND COPY',
     cell.isFenced && 'FENCING',
+    cell.isBanned && 'BAN',
     cell.staysDown && 'STAYS DOWN',
     cell.lostWrites > 0 && `${cell.lostWrites} WRITES LOST`,
   ]

@@ -1,8 +1,10 @@
 """observer.py FOLDER: five times a second, appends what the kernel of this host has to FOLDER/HOST.copies."""
-import json, os, socket, struct, sys, time
+import json, os, re, socket, struct, sys, time
 
-PROGRAMS = {'mariadbd', 'postgres', 'redis-server', 'apache2', 'unit', 'restarted-unit'}
+PROGRAMS = {'mariadbd', 'postgres', 'redis-server', 'apache2', 'nginx', 'haproxy', 'unit', 'restarted-unit', 'jobs'}
 GET_ADDRESSES = struct.pack('IHHIIB7x', 24, 22, 0x301, 0, 0, socket.AF_INET)
+# The family and the prefix length come ten bytes before the address. A /32 is not the resource's.
+ADDRESS = re.compile(b'\x02\x18.{10}' + re.escape(socket.inet_aton('10.77.9.100')), re.DOTALL)
 
 
 def list_programs():
@@ -12,6 +14,10 @@ def list_programs():
                 name, _, rest = file.read().partition('(')[2].rpartition(') ')
             # The start scripts run a server for a moment to read its settings. That process stays in their folder.
             is_query = name in ('mariadbd', 'postgres') and not os.readlink(f'/proc/{pid}/cwd').startswith('/srv/')
+            if name == 'nginx':
+                # A probe tests the configuration. Only a server changes its title.
+                with open(f'/proc/{pid}/cmdline') as file:
+                    is_query = not file.read().startswith('nginx: ')
         except OSError:
             continue
         if name in PROGRAMS and rest[0] != 'Z' and not is_query:
@@ -21,7 +27,7 @@ def list_programs():
 def list_objects():
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW) as kernel:
         kernel.send(GET_ADDRESSES)
-        if socket.inet_aton('10.77.9.100') in kernel.recv(65536):
+        if ADDRESS.search(kernel.recv(65536)):
             yield 'address'
     with open('/proc/mounts') as file:
         yield from (line.split()[1] for line in file if ' /srv/' in line)

@@ -1,5 +1,15 @@
-/** The rows of the matrix: real programs under Debian's agents, and the faults that apply to each. */
+/** The rows of the matrix: real programs under Debian's agents, and the faults and neighbours that apply to each. */
 import { globSync } from 'node:fs';
+import type { Fault } from './fault.ts';
+import {
+  BACKGROUND_JOB,
+  moveBeside,
+  moveWithClients,
+  PAUSE_SECONDS,
+  pause,
+  rotate,
+  upgrade,
+} from './neighbours.ts';
 
 const [POSTGRES = '/usr/lib/postgresql/bin'] = globSync('/usr/lib/postgresql/*/bin');
 export const NEEDED_FILES = [
@@ -7,12 +17,12 @@ export const NEEDED_FILES = [
   '/usr/sbin/mariadbd',
   '/usr/bin/redis-server',
   '/usr/sbin/apache2',
+  '/usr/sbin/nginx',
+  '/usr/sbin/haproxy',
+  '/usr/sbin/logrotate',
 ];
 export const ADDRESS = '10.77.9.100';
 const LONG_FAULT_SECONDS = 40;
-
-/** Shell commands. `onHost` runs where the service is; `onDisk` in its file system, where no fencing interrupts it. */
-export type Fault = { onHost: string } | { onDisk: string };
 
 export interface Service {
   id: string;
@@ -77,6 +87,10 @@ innodb_buffer_pool_size=512M\ninnodb_log_file_size=400M\ninnodb_use_native_aio=0
     'all killed': { onHost: KILL_MARIADB },
     reload: { onHost: 'pkill -HUP -x mariadbd' },
     'supervisor killed': { onHost: 'pkill -KILL -x mysqld_safe' },
+    'moved with clients': moveBeside(
+      '(echo "begin; delete from stock limit 1000;"; sleep 200) | mariadb shop',
+    ),
+    logrotate: rotate({ log: '/var/log/mysqld.log', reopen: 'mariadb-admin flush-logs' }),
     ...DISK_FAULTS,
   },
 };
@@ -103,6 +117,15 @@ const POSTGRESQL: Service = {
     'worker killed': { onHost: "pkill -KILL -f '^postgres: checkpointer'" },
     reload: { onHost: 'pkill -HUP -ox postgres' },
     'all killed': { onHost: 'pkill -KILL -x postgres' },
+    'moved with clients': moveBeside(`(echo "begin; lock stock;"; sleep 200) | ${POSTGRES}/psql -U postgres`),
+    'moved with a job that ignores SIGTERM': {
+      onHost: `${AS_POSTGRES}/psql -c "copy (select) to program 'cat; env --ignore-signal=TERM ${BACKGROUND_JOB}'"`,
+      moves: 1,
+    },
+    'scripted pause': pause({
+      stop: `${AS_POSTGRES}/pg_ctl stop -D /srv/postgresql/data`,
+      start: `${AS_POSTGRES}/pg_ctl start -D /srv/postgresql/data`,
+    }),
     ...DISK_FAULTS,
   },
 };
@@ -128,10 +151,13 @@ const REDIS: Service = {
     ...listProcessFaults('redis-server'),
     'worker killed': { onHost: 'redis-cli bgsave && pkill -KILL -P $(pgrep -ox redis-server)' },
     reload: { onHost: 'redis-cli debug loadaof' },
+    'moved with clients': moveWithClients(6379),
+    'moved during a snapshot': { onHost: 'redis-cli bgsave', moves: 1 },
     ...DISK_FAULTS,
   },
 };
 
+const ORDER = 'curl -sf http://127.0.0.1/order';
 const APACHE: Service = {
   id: 'apache',
   definition:
@@ -140,6 +166,12 @@ const APACHE: Service = {
   sign: 'apache2',
   hasWorkers: true,
   client: 'http HOST 80',
+  files: {
+    '/etc/apache2/conf-enabled/order.conf': `LoadModule cgid_module /usr/lib/apache2/modules/mod_cgid.so
+ScriptAlias /order /usr/share/order\n`,
+    // As the mail() of PHP does when the other mail server is slow.
+    '/usr/share/order': `#!/bin/sh\n${BACKGROUND_JOB}\nprintf 'Content-Type: text/plain\\n\\naccepted'\n`,
+  },
   removeCopy: 'pkill -KILL -x apache2',
   faults: {
     ...listProcessFaults('apache2'),
@@ -147,6 +179,75 @@ const APACHE: Service = {
     'all killed': { onHost: 'pkill -KILL -x apache2' },
     reload: { onHost: 'pkill -USR1 -ox apache2' },
     restart: { onHost: 'pkill -HUP -ox apache2' },
+    'moved with clients': moveWithClients(80),
+    'moved with a job': { onHost: ORDER, moves: 1 },
+    'killed with a job': { onHost: `${ORDER} && pkill -KILL -x apache2` },
+    'scripted pause': pause({ stop: '. /etc/apache2/envvars; apache2 -k stop', start: 'apache2 -k start' }),
+    logrotate: rotate({ log: '/var/log/apache2/error.log', reopen: 'pkill -USR1 -ox apache2' }),
+  },
+};
+
+const RUN_NGINX = '/usr/sbin/nginx -c /etc/shop-nginx.conf';
+const NGINX: Service = {
+  id: 'nginx',
+  definition: 'ocf:heartbeat:nginx params configfile=/etc/shop-nginx.conf',
+  intervalSeconds: 15,
+  sign: 'nginx',
+  hasWorkers: true,
+  client: 'http HOST 8004',
+  files: {
+    '/etc/shop-nginx.conf': `pid /run/nginx.pid;\nerror_log /var/log/shop-nginx.log;\nevents {}
+http { access_log off; server { listen 8004; return 200; } }\n`,
+  },
+  removeCopy: 'pkill -KILL -x nginx',
+  faults: {
+    'all killed': { onHost: 'pkill -KILL -x nginx' },
+    'moved with clients': moveWithClients(8004),
+    'scripted pause': pause({ stop: `${RUN_NGINX} -s stop`, start: RUN_NGINX }),
+    // As in Debian's package, a new main process takes over the sockets.
+    'package upgrade': upgrade({
+      postinst: 'old=$(cat /run/nginx.pid); kill -USR2 $old; sleep 2; kill -QUIT $old',
+    }),
+    logrotate: rotate({ log: '/var/log/shop-nginx.log', reopen: `${RUN_NGINX} -s reopen` }),
+    "logrotate of the cluster's logs": {
+      onHost: 'logrotate --force /etc/logrotate.d/pacemaker* /etc/logrotate.d/corosync',
+    },
+  },
+};
+
+const HAPROXY: Service = {
+  id: 'haproxy',
+  definition: 'systemd:haproxy',
+  intervalSeconds: 20,
+  sign: 'haproxy',
+  hasWorkers: true,
+  client: 'http HOST 8005',
+  files: {
+    '/etc/haproxy/haproxy.cfg': `global\n maxconn 50\n nbthread 1
+frontend site\n mode http\n timeout client 200s\n bind :8005\n http-request return status 200\n`,
+  },
+  removeCopy: 'systemctl stop haproxy; systemctl reset-failed haproxy',
+  faults: {
+    'all killed': { onHost: 'pkill -KILL -x haproxy' },
+    // The old worker stays for its clients.
+    'moved with clients after a reload': {
+      onHost: `${moveWithClients(8005).onHost} && systemctl reload haproxy`,
+      moves: 1,
+    },
+    'scripted pause that uses the port': pause({
+      stop: 'systemctl stop haproxy',
+      work: `python3 -c "import socket, time; port = socket.create_server(('', 8005)); time.sleep(${2 * PAUSE_SECONDS})"`,
+      start: 'systemctl start haproxy',
+    }),
+    'package upgrade': upgrade({
+      preinst: 'systemctl stop haproxy',
+      postinst: `sleep ${PAUSE_SECONDS}; systemctl start haproxy`,
+    }),
+    // A package starts no unit that is disabled.
+    'long package upgrade without a start': upgrade({
+      preinst: 'systemctl stop haproxy',
+      postinst: 'sleep 60',
+    }),
   },
 };
 
@@ -166,11 +267,21 @@ ExecReload=kill -HUP $MAINPID\n${settings}\n`,
     ...listProcessFaults(id),
     reload: { onHost: `systemctl reload ${id}` },
     restart: { onHost: `systemctl restart ${id} || true` },
+    'moved with a job': { onHost: `pkill -USR1 -ox ${id}`, moves: 1 },
     'dependency down': {
       onHost: `touch /matrix/${id}.down; sleep ${LONG_FAULT_SECONDS}; rm /matrix/${id}.down`,
     },
   },
 });
+
+/** As the units of cron and sshd, whose jobs and sessions outlive a stop. */
+const JOBS: Service = {
+  ...defineUnit('jobs', 8003, 'KillMode=process'),
+  faults: {
+    'moved with a job': { onHost: 'pkill -USR1 -ox jobs', moves: 1 },
+    'killed with a job': { onHost: 'pkill -USR1 -ox jobs; sleep 1; pkill -KILL -ox jobs' },
+  },
+};
 
 const setLinkDown = (seconds: number) => ({
   onHost: `ip link set front down; sleep ${seconds}; ip link set front up`,
@@ -190,6 +301,12 @@ export const IP_ADDRESS: Service = {
     'link configured again': {
       onHost: 'ip address flush dev front; ip link set front down; sleep 2; sh /etc/front-up',
     },
+    // As behind a load balancer with direct routing. The second move stops a resource that has started beside that address.
+    'moved with the address on a second link': {
+      onAllNodes: `ip link add direct type bridge && ip link set direct arp off up && ip address add ${ADDRESS}/32 dev direct`,
+      moves: 2,
+      undo: 'ip link delete direct',
+    },
   },
 };
 
@@ -208,6 +325,7 @@ const FILE_SYSTEM: Service = {
   faults: {
     removed: { onHost: 'umount -l /srv/files' },
     'mounted again': { onHost: 'umount -l /srv/files; mount /var/lib/files.disk /srv/files || true' },
+    'moved with clients': moveBeside('cd /srv/files && exec sleep 200 >report'),
     ...DISK_FAULTS,
   },
 };
@@ -217,11 +335,18 @@ export const SERVICES = [
   POSTGRESQL,
   REDIS,
   APACHE,
+  NGINX,
+  HAPROXY,
   defineUnit('unit', 8001, ''),
   defineUnit('restarted-unit', 8002, 'Restart=on-failure\nRestartSec=2'),
+  JOBS,
   IP_ADDRESS,
   FILE_SYSTEM,
 ];
+
+/** A service of an agent moves at its first failure, where a second copy does the most harm. A unit has to outlast its dependency. */
+export const findThreshold = ({ definition }: Service): number =>
+  definition.startsWith('ocf:') ? 1 : 1_000_000;
 
 export const formatPrimitive = ({
   id,

@@ -1,13 +1,10 @@
-/** Two nodes with real services and a third host with their clients. All facts come from kernels and clients, none from the cluster's status. */
+/** Nodes with real services, and a last host with their clients. All facts come from kernels and clients, none from the cluster's status. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Hosts, waitUntil } from '../hosts.ts';
 import type { Service } from './services.ts';
-
-const NODES = ['node1', 'node2'];
-const CLIENT_HOST = 'node3';
 
 export class Site {
   readonly hosts: Hosts;
@@ -16,7 +13,7 @@ export class Site {
 
   constructor(hosts: Hosts) {
     this.hosts = hosts;
-    this.nodes = hosts.selectFirst(NODES.length);
+    this.nodes = hosts.selectFirst(hosts.names.length - 1);
   }
 
   /** Services get a link of their own, `front`, so that its faults leave Corosync alone. */
@@ -29,14 +26,17 @@ export class Site {
     );
     await hosts.executeOnAll(`ln -s ${hosts.sharedFolder} /matrix`);
     await this.#runAtBoot(hosts.names, 'front', 'ip link add front link eth0 type macvlan; sh /etc/front-up');
-    await this.#runAtBoot(NODES, 'observer', 'exec nice -n -10 python3 /matrix/observer.py /matrix');
+    await this.#runAtBoot(nodes.names, 'observer', 'exec nice -n -10 python3 /matrix/observer.py /matrix');
     await nodes.writeFile(
       '/etc/tmpfiles.d/shop.conf',
       'd /run/apache2\nd /run/mysqld - mysql\nd /run/postgresql - postgres\n',
     );
     await nodes.executeOnAll('systemd-tmpfiles --create shop.conf || true');
     for (const { id, disk, files = {}, create, dirty } of services) {
-      for (const [path, text] of Object.entries(files)) await nodes.writeFile(path, text);
+      for (const [path, text] of Object.entries(files)) {
+        await nodes.writeFile(path, text);
+        if (text.startsWith('#!')) await nodes.executeOnAll(`chmod +x ${path}`);
+      }
       if (disk !== undefined) {
         this.#devices.set(
           id,
@@ -52,7 +52,7 @@ export class Site {
       if (disk !== undefined) await hosts.execute('node1', `umount /srv/${id}`);
       // The hosts share one kernel, so two mounts are as consistent as those of a cluster file system.
       if (disk === 'shared')
-        await this.#runAtBoot(NODES, `mount-${id}`, `mount /var/lib/${id}.disk /srv/${id}`);
+        await this.#runAtBoot(nodes.names, `mount-${id}`, `mount /var/lib/${id}.disk /srv/${id}`);
     }
     await nodes.executeOnAll('systemctl daemon-reload');
   }
@@ -68,12 +68,13 @@ export class Site {
     const { id, client, fill } = service;
     if (fill !== undefined) await this.executeAt(service, fill);
     const commands = new Set(
-      ['10.77.0.1', '10.77.0.2'].map(
-        address => `/matrix/client ${client.replace('HOST', address)} >>/matrix/${id}.answers`,
+      this.nodes.names.map(
+        node =>
+          `/matrix/client ${client.replace('HOST', node.replace('node', '10.77.0.'))} >>/matrix/${id}.answers`,
       ),
     );
     await this.#runAtBoot(
-      client.startsWith('file') ? NODES : [CLIENT_HOST],
+      client.startsWith('file') ? this.nodes.names : this.hosts.names.slice(-1),
       `client-${id}`,
       [...commands].join(' & '),
     );
@@ -105,7 +106,7 @@ export class Site {
   }
 
   listNodes({ sign }: Service): string[] {
-    return NODES.filter(node => {
+    return this.nodes.names.filter(node => {
       const { end, names } = JSON.parse(this.#readLines(`${node}.copies`).at(-1));
       return end > Date.now() - 3000 && names.includes(sign);
     });
@@ -138,7 +139,7 @@ export class Site {
   /** A copy counts as present between two consecutive samples that have it. */
   hasSecondCopy({ sign, hasWorkers }: Pick<Service, 'sign' | 'hasWorkers'>, since: number): boolean {
     const count = sample => sample.names.filter(name => name === sign).length;
-    const [first, second] = NODES.map(node => {
+    const periods = this.nodes.names.map(node => {
       const samples = this.#readLines(`${node}.copies`)
         .map(line => JSON.parse(line))
         .filter(({ start }) => start > since);
@@ -147,8 +148,13 @@ export class Site {
         return copies === 0 ? [] : { from: samples[i].end, to: sample.start, copies };
       });
     });
-    if (!hasWorkers && [...first, ...second].some(({ copies }) => copies > 1)) return true;
-    return first.some(a => second.some(b => a.from < b.to && b.from < a.to));
+    if (!hasWorkers && periods.flat().some(({ copies }) => copies > 1)) return true;
+    return periods.some((first, i) =>
+      periods
+        .slice(i + 1)
+        .flat()
+        .some(b => first.some(a => a.from < b.to && b.from < a.to)),
+    );
   }
 
   async countLostWrites(service: Service, since: number): Promise<number> {

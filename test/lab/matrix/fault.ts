@@ -1,0 +1,14 @@
+/** What a cell does to a service, as shell commands, in this order. */
+export interface Fault {
+  onAllNodes?: string;
+  /** Runs where the service is. */
+  onHost?: string;
+  /** Runs in the file system of the service, where no fencing interrupts it. */
+  onDisk?: string;
+  /** It starts the service by hand. After a monitor has found the service stopped, no manager can prevent a second copy. */
+  isBetweenMonitors?: boolean;
+  /** How often an administrator then moves the service to the other node. */
+  moves?: number;
+  /** Runs on all nodes, after the judgement. */
+  undo?: string;
+}
