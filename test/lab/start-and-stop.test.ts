@@ -53,10 +53,9 @@ const OBSTACLES = [
   ],
   ['an absent peer', 'systemctl unmask --runtime pacemaker-execd', 'connected to Corosync'],
   [
-    'a firewall',
-    `sed -i '/transport:/d; /crypto_/d; s/^totem {/&\\ntransport: udpu/' ${CONFIGURATION}
-    nft 'add table inet wall; add chain inet wall in { type filter hook input priority 0; }; add rule inet wall in udp dport 5405 drop'`,
-    'waiting for',
+    'a hanging Corosync',
+    'systemctl start corosync; systemctl kill --signal=STOP corosync',
+    'connecting to Corosync',
   ],
 ] as const;
 

@@ -50,6 +50,8 @@ export class SystemService {
     const { log, file } = openSystemLog({ daemon, environment: process.env, owner: this.account });
     this.log = log;
     this.logFile = file;
+    // In advance: the first call to a hanging Corosync blocks this thread.
+    if (daemon === 'pacemakerd') log.write('notice', 'connecting to Corosync');
     // The usual exit waits for all threads, also for one that waits for a server.
     process.on('exit', status => (hasTasksBesidesDisks() || listStalls().length > 0) && libc()._exit(status));
   }
