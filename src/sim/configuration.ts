@@ -134,10 +134,12 @@ function featureConstraints({ features, resources }: Settings): readonly XmlElem
 function resourceDefaults({
   features: { failureTimeout },
   executorOptions,
+  selfHeal,
 }: Settings): readonly XmlElement[] {
   const set = 'defaults';
   const pairs = [
     ...(failureTimeout === 0 ? [] : [nvpair(set, 'failure-timeout', `${failureTimeout}s`)]),
+    ...(selfHeal ? [nvpair(set, 'self-heal', true)] : []),
     ...Object.entries(executorOptions?.defaults ?? {}).map(([name, value]) => nvpair(set, name, value)),
   ];
   return pairs.length === 0
@@ -239,11 +241,12 @@ export function primitiveElement(spec: PrimitiveSpec, roles: readonly string[]):
 function fenceDeviceElement(
   id: string,
   targets: readonly string[],
-  { unfencing, faults }: Settings,
+  { unfencing, faults, selfHeal }: Settings,
 ): XmlElement {
   const replacements = faults['replace-host'] === undefined ? [] : targets.map(replacementOf);
   const set = `${id}-params`;
   const meta = `${id}-meta`;
+  const monitor = element('op', { id: `${id}-monitor`, name: 'monitor', interval: '30s' });
   return element('primitive', { id, class: 'stonith', type: 'fence_sim' }, [
     element('instance_attributes', { id: set }, [
       nvpair(set, 'pcmk_host_list', [...targets, ...replacements].join(' ')),
@@ -253,6 +256,7 @@ function fenceDeviceElement(
       nvpair(meta, 'resource-stickiness', 1),
       ...(unfencing ? [nvpair(meta, 'provides', 'unfencing')] : []),
     ]),
+    ...(selfHeal ? [element('operations', {}, [monitor])] : []),
   ]);
 }
 

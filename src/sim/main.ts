@@ -6,7 +6,8 @@ import { BUGS } from './bugs.ts';
 import { runInParallel } from './parallel.ts';
 import { type Outcome, run } from './run.ts';
 import { runSweep } from './sweep/command.ts';
-import { OPERATION_NAMES } from './sweep/operations.ts';
+import { HEALING_OPERATIONS } from './sweep/healing-operations.ts';
+import { OPERATIONS } from './sweep/operations.ts';
 import { formatVerdicts } from './world/verdicts.ts';
 
 const HELP = `Simulates clusters with random faults and checks that services and data stay safe.
@@ -26,12 +27,16 @@ Usage: npm run sim -- OPTION...
   --nodes K       number of nodes (default: chosen by the seed)
   --remotes       add remote nodes, guest nodes and a bundle with a resource, and their faults
   --executor-options  set early-monitor, monitor-retries and stop-escalation for all resources
+  --self-heal     set self-heal, add faults that end by themselves, and make no cleanup; also with --sweep
   --jobs J        number of parallel simulations (default: number of CPU cores)
   --bug NAME      add a deliberate bug to the daemons
   --bugs          for each deliberate bug, print the first seed that detects it
 
 Operations:
-  ${OPERATION_NAMES.join('\n  ')}
+  ${Object.keys(OPERATIONS).join('\n  ')}
+
+Further operations with --self-heal:
+  ${Object.keys(HEALING_OPERATIONS).join('\n  ')}
 
 Deliberate bugs:
 ${BUGS.map(({ name, description }) => `  ${name.padEnd(30)}${description}`).join('\n')}
@@ -41,7 +46,17 @@ function parseOptions(words: readonly string[]): Map<string, string> {
   const options = new Map<string, string>();
   for (let i = 0; i < words.length; i += 1) {
     const [name = '', inline] = (words[i] ?? '').split(/=(.*)/);
-    if (['--verbose', '--help', '--bugs', '--keep-going', '--remotes', '--executor-options'].includes(name))
+    if (
+      [
+        '--verbose',
+        '--help',
+        '--bugs',
+        '--keep-going',
+        '--remotes',
+        '--executor-options',
+        '--self-heal',
+      ].includes(name)
+    )
       options.set(name, '');
     else if (
       [
@@ -117,6 +132,7 @@ async function main(): Promise<boolean> {
     ...(bug === undefined ? {} : { bug }),
     hasRemotes: options.has('--remotes'),
     hasExecutorOptions: options.has('--executor-options'),
+    hasSelfHeal: options.has('--self-heal'),
   };
   const seed = options.get('--seed');
   if (seed !== undefined) {

@@ -13,6 +13,7 @@ interface ParallelOptions {
   readonly nodes?: number;
   readonly hasRemotes: boolean;
   readonly hasExecutorOptions: boolean;
+  readonly hasSelfHeal: boolean;
   readonly bug?: Bug;
   /** Whether the other seeds still run after a failure. */
   readonly keepsGoing: boolean;
@@ -27,6 +28,7 @@ interface WorkerSeeds {
   readonly nodes?: number;
   readonly hasRemotes: boolean;
   readonly hasExecutorOptions: boolean;
+  readonly hasSelfHeal: boolean;
   readonly bug?: string;
   readonly keepsGoing: boolean;
 }
@@ -81,7 +83,7 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
   if (range.keepsGoing) for (const line of formatFailedCheckers(failures)) print(line);
   print(formatFailure(failure));
   print(
-    `To see its history: npm run sim -- --seed ${failure.seed}${range.hasRemotes ? ' --remotes' : ''}${range.hasExecutorOptions ? ' --executor-options' : ''} --verbose`,
+    `To see its history: npm run sim -- --seed ${failure.seed}${range.hasRemotes ? ' --remotes' : ''}${range.hasExecutorOptions ? ' --executor-options' : ''}${range.hasSelfHeal ? ' --self-heal' : ''} --verbose`,
   );
   return false;
 }
@@ -109,6 +111,7 @@ function runSeeds({
   nodes,
   hasRemotes,
   hasExecutorOptions,
+  hasSelfHeal,
   bug: bugName,
   keepsGoing,
 }: WorkerSeeds): void {
@@ -119,6 +122,7 @@ function runSeeds({
       seed,
       hasRemotes,
       hasExecutorOptions,
+      hasSelfHeal,
       ...(nodes === undefined ? {} : { nodes }),
       ...(bug === undefined ? {} : { bug }),
     });

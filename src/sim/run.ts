@@ -18,7 +18,7 @@ import { Outages } from './checkers/outages.ts';
 import { Plans } from './checkers/plans.ts';
 import { findRecoveryProblems } from './checkers/recovery.ts';
 import { RepeatedOrderChecker } from './checkers/repeated-orders.ts';
-import { SettledChecker } from './checkers/settled.ts';
+import { type NodeReplies, SettledChecker } from './checkers/settled.ts';
 import { DcChecker } from './checkers/single-dc.ts';
 import { TicketChecker } from './checkers/tickets.ts';
 import { UnjustifiedFencingChecker } from './checkers/unjustified-fencing.ts';
@@ -31,6 +31,8 @@ import { endLastingFault, injectFaults, repairAll, repairPeriodically } from './
 import { findIncidentProblems } from './incident-ends.ts';
 import { RemoteScenario } from './remote/scenario.ts';
 import { addRemotes } from './remote/settings.ts';
+import { HealingJudge } from './self-heal/healing-judge.ts';
+import { causeLastAccident, drawQuietTime, injectPassingFaults } from './self-heal/random-accidents.ts';
 import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
 import type { VerdictCounts } from './world/verdicts.ts';
@@ -44,6 +46,8 @@ export interface RunOptions {
   readonly hasRemotes?: boolean;
   /** Sets `early-monitor`, `monitor-retries` and `stop-escalation`. */
   readonly hasExecutorOptions?: boolean;
+  /** Sets `self-heal`, adds faults that end by themselves, and leaves out the cleanup. */
+  readonly hasSelfHeal?: boolean;
   readonly bug?: Bug;
   /** Changes the random settings. */
   readonly adjust?: (settings: Settings) => Settings;
@@ -79,12 +83,17 @@ export function run({
   hasRemotes,
   hasExecutorOptions,
   bug,
+  hasSelfHeal,
   adjust = settings => settings,
   print,
 }: RunOptions): Outcome {
   const cluster = hasRemotes ? addRemotes(drawSettings(seed, nodes)) : drawSettings(seed, nodes);
   const drawn = hasExecutorOptions ? addExecutorOptions(cluster) : cluster;
-  const settings = adjust({ ...drawn, faults: bug?.faults ?? drawn.faults });
+  const settings = adjust({
+    ...drawn,
+    faults: bug?.faults ?? drawn.faults,
+    ...(hasSelfHeal && { selfHeal: true, drill: undefined }),
+  });
   for (const line of describeSettings(settings)) print?.(line);
   const world = new World({
     settings,
@@ -124,6 +133,7 @@ class Simulation {
   readonly #explanationChecker: ExplanationChecker;
   readonly #firstTerms: FirstTerms;
   readonly #remotes: RemoteScenario | undefined;
+  readonly #healing: HealingJudge | undefined;
 
   constructor(world: World, settings: Settings) {
     this.#world = world;
@@ -163,10 +173,13 @@ class Simulation {
     world.addChecker(this.#historyChecker);
     this.#explanationChecker = new ExplanationChecker(world);
     world.addChecker(this.#explanationChecker);
+    this.#healing = settings.selfHeal && new HealingJudge(world);
   }
 
   run(): void {
     const world = this.#world;
+    const healing = this.#healing;
+    const hasAccidents = healing !== undefined && !this.#settings.remotes?.isHarmless;
     for (const node of world.nodes) world.queue.schedule(this.#random.below(3000), () => node.powerOn());
     if (this.#settings.watchdogs) for (const node of world.nodes) new Watchdog(node).start();
     const faultFreeTime = this.#random.pick([0, 20_000, 60_000]);
@@ -174,6 +187,7 @@ class Simulation {
       injectFaults(world, this.#random.fork());
       this.#remotes?.injectFaults();
       this.#clients.start();
+      if (hasAccidents) injectPassingFaults({ world, healing }, this.#random.fork());
     });
     repairPeriodically(world, this.#random.fork());
     this.#runFor(faultFreeTime + this.#settings.faultDuration);
@@ -187,15 +201,26 @@ class Simulation {
     });
     world.queue.schedule(CLEAN_UP_AFTER_MS, () => {
       this.#inspectFailures();
-      this.#clients.cleanUpFailures();
+      if (healing === undefined) this.#clients.cleanUpFailures();
     });
-    this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
+    this.#waitUntilSettled(CLEAN_UP_AFTER_MS);
     this.#expectNone('history', this.#historyChecker.findProblems());
     this.#expectNone('history', findIncidentProblems(world));
     // These two check statements about a resource, and a renamed service is two resources.
     if (this.#settings.drill === 'renamed-service')
       for (const checker of [this.#historyChecker, this.#explanationChecker]) world.removeChecker(checker);
     runDrill(world, this.#random.fork());
+    if (hasAccidents) this.#checkLastAccident(healing);
+  }
+
+  #checkLastAccident(healing: HealingJudge): void {
+    const world = this.#world;
+    causeLastAccident({ world, healing }, this.#random);
+    this.#waitUntilSettled(healing.causesEndAt - world.now);
+    const quietMs = drawQuietTime(this.#random);
+    if (quietMs === 0) return;
+    this.#runFor(quietMs);
+    this.#waitUntilSettled(0);
   }
 
   /** Runs until the other nodes have taken over from the broken one, and then repairs it. */
@@ -215,27 +240,26 @@ class Simulation {
   }
 
   /** Runs until the cluster has been stable for `STABLE_MS`. */
-  #waitUntilSettled(deadline: number): void {
+  #waitUntilSettled(firstLookMs: number): void {
     const world = this.#world;
+    const healing = this.#healing;
+    const deadline = Math.max(world.now, healing?.causesEndAt ?? 0) + MAX_SETTLE_MS;
     let settledSince: number | undefined;
     let lastVersion: string | undefined;
     let isCleanUpRepeated = false;
-    this.#runFor(CLEAN_UP_AFTER_MS + QUERY_INTERVAL_MS);
+    this.#runFor(firstLookMs + QUERY_INTERVAL_MS);
     for (;;) {
       const replies = this.#settledChecker.queryNodes();
       this.#runFor(1000);
       const [cib] = replies.cibs;
-      const problems = [
-        ...this.#settledChecker.findProblems(replies),
-        ...((cib && this.#remotes?.findProblems(cib)) ?? []),
-      ];
+      const problems = this.#findProblems(replies);
       const version = cib === undefined ? undefined : JSON.stringify(versionOf(cib));
       // A cluster at rest writes nothing.
       const isAtRest = version === lastVersion;
       if (!isAtRest) settledSince = undefined;
       lastVersion = version;
       // A slow fencing can delay a first monitor, and with it a failure, until after the clean-up.
-      if (isAtRest && !isCleanUpRepeated && cib && this.#settledChecker.hasLateFailure(cib)) {
+      if (!healing && isAtRest && !isCleanUpRepeated && cib && this.#settledChecker.hasLateFailure(cib)) {
         isCleanUpRepeated = true;
         this.#clients.cleanUpFailures();
       }
@@ -257,9 +281,21 @@ class Simulation {
       }
       this.#runFor(QUERY_INTERVAL_MS);
     }
+    healing?.conclude();
     if (isCleanUpRepeated) world.verdicts.excuse('late-failure');
     else world.verdicts.judge('settling');
     this.#expectNone('monitors', this.#monitorChecker.findUnmonitored(monitorIntervals(this.#settings)));
+  }
+
+  #findProblems(replies: NodeReplies): readonly string[] {
+    const [cib] = replies.cibs;
+    const mayBeOffline = (name: string): boolean =>
+      this.#healing?.leavesSomethingDown === true && this.#world.findRemoteHost(name) !== undefined;
+    return [
+      ...(this.#healing?.visit(cib) ?? []),
+      ...this.#settledChecker.findProblems(replies, mayBeOffline),
+      ...((cib && this.#remotes?.findProblems(cib)) ?? []),
+    ];
   }
 
   /** Runs before the clients delete the failures and their counts. */

@@ -202,6 +202,8 @@ export interface Settings {
   readonly remotes?: RemoteSettings;
   /** Only with `--executor-options`. */
   readonly executorOptions?: ExecutorOptionSettings;
+  /** Only with `--self-heal`. */
+  readonly selfHeal?: true;
 }
 
 export function drawSettings(seed: number, nodes?: number): Settings {

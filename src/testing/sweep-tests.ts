@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Layout } from '../sim/sweep/cluster.ts';
-import { OPERATION_NAMES, OPERATIONS } from '../sim/sweep/operations.ts';
-import { type Finding, sweepSingleFaults } from '../sim/sweep/sweep.ts';
+import { type Finding, listOperations, sweepSingleFaults } from '../sim/sweep/sweep.ts';
 
 export const listViolations = (findings: readonly Finding[]): readonly string[] =>
   findings.flatMap(({ options, violation, missed }) =>
@@ -13,9 +12,9 @@ export const listViolations = (findings: readonly Finding[]): readonly string[] 
   );
 
 export function testSingleFaults(isSelected: (layout: Layout) => boolean): void {
-  for (const name of OPERATION_NAMES.filter(name => isSelected(OPERATIONS[name]))) {
-    test(`${name}: no single fault causes a violation`, () => {
-      const findings = [...sweepSingleFaults(name)];
+  for (const operation of listOperations().filter(isSelected)) {
+    test(`${operation.name}: no single fault causes a violation`, () => {
+      const findings = [...sweepSingleFaults(operation)];
       assert.ok(findings.length > 1, 'the operation has steps');
       assert.deepEqual(listViolations(findings), []);
     });

@@ -115,6 +115,9 @@ export class ExactFailCountChecker extends Checker {
       operation === 'stop' || (interval > 0 && status !== EXECUTION.cancelled && exitStatus !== 0);
     if (hasEnded && this.#world.findRemoteHost(resource) !== undefined)
       this.#excuse(count => count.node === resource);
+    // A retry begins with probes, and then deletes fail counts.
+    if (this.#world.settings.selfHeal && operation === 'monitor' && interval === 0)
+      this.#excuse(({ name }) => name.startsWith(`fail-count-${resource}#`));
     if (interval === 0 || status === EXECUTION.cancelled || !this.#countedResources.has(resource)) return;
     if (exitStatus === parseTransitionKey(userData ?? '')?.expectedExitStatus) return;
     const { settings, isComplete, now, verdicts } = this.#world;

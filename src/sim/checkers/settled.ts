@@ -114,7 +114,7 @@ function findRunningActions(world: World): readonly string[] {
 }
 
 /** Compares the active resources in the CIB with the services that are actually active. */
-function compareWithGroundTruth(world: World, status: ClusterStatus): readonly string[] {
+export function compareWithGroundTruth(world: World, status: ClusterStatus): readonly string[] {
   const reportedServices = new Map<string, Map<string, string>>();
   const addResource = (resource: ResourceStatus): void => {
     for (const child of resource.children) addResource(child);

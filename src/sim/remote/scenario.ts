@@ -104,6 +104,7 @@ export class RemoteScenario extends Checker {
       const states = readRemoteStates(readCibOfDc(world));
       for (const host of this.#remoteHosts) {
         host.powerOn();
+        if (world.settings.selfHeal) continue;
         if (!world.isRepaired || host.daemon === undefined || states.get(host.name)?.isConnected) continue;
         const resource = resourceId(host.name);
         this.#clients.send(

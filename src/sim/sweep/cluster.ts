@@ -7,12 +7,14 @@ import type { ClientRequest } from '../../core/messages/client.ts';
 import { nodeId, nodeName } from '../../core/model/names.ts';
 import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
+import type { Bug } from '../bugs.ts';
 import { createObject, sendToNode } from '../clients.ts';
 import { findDc } from '../remote/faults.ts';
 import type { RemoteSettings } from '../remote/settings.ts';
 import type { Settings } from '../settings.ts';
 import { createCalmSettings } from '../steered-cluster.ts';
 import type { AgentBehaviour, AgentRun } from '../world/agents.ts';
+import { FAILING_AGENT, failsByDefect } from '../world/defects.ts';
 import { World } from '../world/world.ts';
 
 /** n1 is the first DC. An operation begins on n2, and has n3 as its target. */
@@ -26,17 +28,18 @@ export interface Layout {
   readonly configuration: string;
   /** The node without Corosync, if there is one: a remote node, a guest, or the first of a bundle's two nodes. */
   readonly remote?: 'r1' | 'guest' | 'cell-0';
+  readonly selfHeal?: boolean;
+  readonly bug?: Bug;
 }
 
 const BASE = `${MEMBERS.map((name, i) => `node ${i + 1}: ${name} attributes master-db=10`).join('\n')}
 primitive power stonith:fence_sim params pcmk_host_list="${MEMBERS.join(' ')} r1"
 property dc-deadtime=3s load-threshold=10000%
-rsc_defaults resource-stickiness=100
-`;
+rsc_defaults resource-stickiness=100`;
 
-const createCib = memoize(({ configuration }: Layout): XmlElement => {
+const createCib = memoize(({ configuration, selfHeal }: Layout): XmlElement => {
   const draft = new Draft(emptyCib({ epoch: 1 }));
-  const [problem] = draft.load(BASE + configuration, 'replace');
+  const [problem] = draft.load(`${BASE}${selfHeal ? ' self-heal=true' : ''}\n${configuration}`, 'replace');
   assert(problem === undefined, `the configuration is valid: ${problem?.message}`);
   return draft.cib;
 });
@@ -66,7 +69,11 @@ export class SweptCluster extends World {
 
   constructor(layout: Layout) {
     const members = MEMBERS.map((name, i) => ({ id: nodeId(String(i + 1)), name: nodeName(name) }));
-    super({ settings: createSettings(layout), cluster: { cib: createCib(layout), members } });
+    super({
+      settings: createSettings(layout),
+      cluster: { cib: createCib(layout), members },
+      ...(layout.bug && { bug: layout.bug }),
+    });
   }
 
   /** The digest of a trace would take much of the time. */
@@ -79,6 +86,7 @@ export class SweptCluster extends World {
     const behaviour = {
       ...agents,
       ...(isDelayed && { duration: STOP_DURING_MIGRATION_MS }),
+      ...(failsByDefect(this.defects, run, this.now) && FAILING_AGENT),
       ...this.nextRun,
     };
     this.nextRun = undefined;

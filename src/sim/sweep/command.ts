@@ -1,8 +1,7 @@
 /** `npm run sim -- --sweep` */
 import { formatCounts } from './allowances.ts';
 import { listFaults } from './faults.ts';
-import { OPERATION_NAMES, OPERATIONS, type OperationName } from './operations.ts';
-import { drawPairs, type Finding, sweepSingleFaults } from './sweep.ts';
+import { drawPairs, type Finding, listOperations, type NamedOperation, sweepSingleFaults } from './sweep.ts';
 import { type Injection, runTrial } from './trial.ts';
 
 type Print = (line: string) => void;
@@ -10,12 +9,17 @@ type Print = (line: string) => void;
 /** Returns whether no trial has a violation. */
 export function runSweep(options: ReadonlyMap<string, string>, print: Print): boolean {
   const [list = '', injections, pairs] = ['--sweep', '--inject', '--pairs'].map(name => options.get(name));
-  const names = list === 'all' ? OPERATION_NAMES : list.split(',').map(name => choose(name, OPERATION_NAMES));
-  if (injections !== undefined) return names.every(name => showTrial(name, injections, print));
+  const all = listOperations({ selfHeal: options.has('--self-heal') });
+  const allNames = all.map(({ name }) => name);
+  const names = list === 'all' ? allNames : list.split(',').map(name => choose(name, allNames));
+  const operations = names.flatMap(name => all.filter(operation => operation.name === name));
+  if (injections !== undefined) return operations.every(operation => showTrial(operation, injections, print));
   if (pairs === undefined)
-    return names.map(name => report(name, sweepSingleFaults(name), print)).every(Boolean);
+    return operations
+      .map(operation => report(operation.name, sweepSingleFaults(operation), print))
+      .every(Boolean);
   const seed = parseNumber('--seed', options.get('--seed') ?? '1');
-  return report('pairs', drawPairs(names, { seed, count: parseNumber('--pairs', pairs) }), print);
+  return report('pairs', drawPairs(operations, { seed, count: parseNumber('--pairs', pairs) }), print);
 }
 
 function choose<Word extends string>(word: string, choices: readonly Word[]): Word {
@@ -29,17 +33,17 @@ function parseNumber(option: string, text: string): number {
   return Number(text);
 }
 
-function showTrial(name: OperationName, text: string, print: Print): boolean {
+function showTrial(operation: NamedOperation, text: string, print: Print): boolean {
   const injections = text
     .split(',')
     .filter(Boolean)
     .map((word): Injection => {
       const [step = '', fault = ''] = word.split('=');
-      return [parseNumber('--inject', step), choose(fault, listFaults(OPERATIONS[name]))];
+      return [parseNumber('--inject', step), choose(fault, listFaults(operation))];
     });
-  const { violation, missed, allowances } = runTrial(OPERATIONS[name], injections, print);
+  const { violation, missed, allowances } = runTrial(operation, injections, print);
   if (violation === undefined && missed[0] !== undefined)
-    throw new Error(`--inject: ${name} has not reached step ${missed[0][0]}`);
+    throw new Error(`--inject: ${operation.name} has not reached step ${missed[0][0]}`);
   print(`allowed: ${formatCounts(allowances)}`);
   print(violation === undefined ? 'no violation found' : `FAILED ${violation}`);
   return violation === undefined;

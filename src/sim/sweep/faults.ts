@@ -2,6 +2,7 @@
 import { expectDefined } from '../../core/base/assert.ts';
 import { nodeName } from '../../core/model/names.ts';
 import type { RemoteHost } from '../remote/host.ts';
+import type { HealingJudge } from '../self-heal/healing-judge.ts';
 import type { SimNode } from '../world/node.ts';
 import { type Layout, MEMBERS, type MemberName, type SweptCluster } from './cluster.ts';
 import type { Judge } from './judge.ts';
@@ -9,6 +10,8 @@ import type { Judge } from './judge.ts';
 export interface Scene {
   readonly cluster: SweptCluster;
   readonly judge: Judge;
+  /** Only with `self-heal`. */
+  readonly healing: HealingJudge | undefined;
 }
 
 const REBOOT_MS = 12_000;
@@ -53,10 +56,12 @@ const MEMBER_FAULTS = {
   },
   power: ({ judge }: Scene, node: SimNode): void => {
     judge.damage(node.member.name);
+    node.world.notifyCheckers(checker => checker.faultInjected('crash-node'));
     node.reset(REBOOT_MS);
   },
   isolate: ({ cluster, judge }: Scene, node: SimNode): void => {
     judge.damage(node.member.name);
+    cluster.notifyCheckers(checker => checker.faultInjected('isolate'));
     cluster.network.partition(cluster.nodes.map(other => Number(other === node)));
     cluster.after(ISOLATION_MS, () => cluster.network.heal());
   },
@@ -96,6 +101,7 @@ export function injectFault(scene: Scene, fault: Fault): void {
   } else if (place === 'remote') {
     const host = expectDefined(cluster.remoteHosts[0], 'the remote host');
     judge.damage(host.name);
+    cluster.notifyCheckers(checker => checker.remoteFaultInjected());
     REMOTE_FAULTS[kind as keyof typeof REMOTE_FAULTS](scene, host);
   } else {
     MEMBER_FAULTS[kind as keyof typeof MEMBER_FAULTS](scene, expectDefined(cluster.findNode(place), place));

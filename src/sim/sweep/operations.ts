@@ -95,6 +95,3 @@ export const OPERATIONS = {
   'drain-bundle': { ...BUNDLE, begin: cause('standby:n2') },
   'lose-container': { ...BUNDLE, begin: cause('power:remote') },
 } satisfies Readonly<Record<string, Operation>>;
-
-export type OperationName = keyof typeof OPERATIONS;
-export const OPERATION_NAMES = Object.keys(OPERATIONS) as readonly OperationName[];

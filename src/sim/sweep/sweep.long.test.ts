@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listViolations, testSingleFaults } from '../../testing/sweep-tests.ts';
-import { OPERATION_NAMES } from './operations.ts';
-import { drawPairs } from './sweep.ts';
+import { drawPairs, listOperations } from './sweep.ts';
 
 testSingleFaults(({ remote }) => remote === undefined);
 
 test('drawn pairs of faults cause no violation', () => {
-  assert.deepEqual(listViolations([...drawPairs(OPERATION_NAMES, { seed: 1, count: 100 })]), []);
+  assert.deepEqual(listViolations([...drawPairs(listOperations(), { seed: 1, count: 100 })]), []);
 });

@@ -1,7 +1,8 @@
 /** Selects the trials of the sweep: each fault at each step, or drawn pairs of faults. */
 import { Random } from '../../core/base/random.ts';
 import { type Fault, listFaults } from './faults.ts';
-import { OPERATIONS, type OperationName } from './operations.ts';
+import { HEALING_OPERATIONS } from './healing-operations.ts';
+import { OPERATIONS, type Operation } from './operations.ts';
 import { type Injection, runTrial, type TrialResult } from './trial.ts';
 
 export interface Finding extends TrialResult {
@@ -9,9 +10,23 @@ export interface Finding extends TrialResult {
   readonly options: string;
 }
 
-function attempt(name: OperationName, injections: readonly Injection[]): Finding {
+export interface NamedOperation extends Operation {
+  readonly name: string;
+}
+
+export const listOperations = ({ selfHeal } = { selfHeal: false }): readonly NamedOperation[] =>
+  Object.entries({ ...OPERATIONS, ...(selfHeal && HEALING_OPERATIONS) }).map(([name, operation]) => ({
+    ...operation,
+    name,
+    selfHeal,
+  }));
+
+function attempt(operation: NamedOperation, injections: readonly Injection[]): Finding {
   const faults = injections.map(injection => injection.join('=')).join(',');
-  return { ...runTrial(OPERATIONS[name], injections), options: `--sweep ${name} --inject=${faults}` };
+  return {
+    ...runTrial(operation, injections),
+    options: `--sweep ${operation.name}${operation.selfHeal ? ' --self-heal' : ''} --inject=${faults}`,
+  };
 }
 
 /** The probes of a node begin together, so the first one stands for all. */
@@ -23,13 +38,13 @@ function listDistinctSteps(steps: readonly string[]): readonly number[] {
 /** n1 is only the DC in most operations. Pairs have its other faults, too. */
 const isSingleFault = (fault: Fault): boolean => !fault.endsWith(':n1') || /^(reload|power)/.test(fault);
 
-export function* sweepSingleFaults(name: OperationName): Generator<Finding> {
-  const undisturbed = attempt(name, []);
+export function* sweepSingleFaults(operation: NamedOperation): Generator<Finding> {
+  const undisturbed = attempt(operation, []);
   yield undisturbed;
   for (const step of listDistinctSteps(undisturbed.steps)) {
-    for (const fault of listFaults(OPERATIONS[name]).filter(isSingleFault))
+    for (const fault of listFaults(operation).filter(isSingleFault))
       if (!fault.startsWith('agent') || undisturbed.steps[step]?.startsWith('begin'))
-        yield attempt(name, [[step, fault]]);
+        yield attempt(operation, [[step, fault]]);
   }
 }
 
@@ -38,17 +53,20 @@ const MAX_DISTANCE = 12;
 const PAIRS_PER_FIRST_FAULT = 5;
 
 export function* drawPairs(
-  names: readonly OperationName[],
+  operations: readonly NamedOperation[],
   { seed, count }: { readonly seed: number; readonly count: number },
 ): Generator<Finding> {
   const random = new Random(seed);
-  const operations = names.map(name => ({ name, steps: listDistinctSteps(attempt(name, []).steps) }));
+  const candidates = operations.map(operation => ({
+    operation,
+    steps: listDistinctSteps(attempt(operation, []).steps),
+  }));
   for (let left = count; left > 0; left -= PAIRS_PER_FIRST_FAULT) {
-    const { name, steps } = random.pick(operations);
-    const faults = listFaults(OPERATIONS[name]);
+    const { operation, steps } = random.pick(candidates);
+    const faults = listFaults(operation);
     const first = [random.pick(steps), random.pick(faults)] as const;
-    const later = listDistinctSteps(attempt(name, [first]).steps).filter(step => step >= first[0]);
+    const later = listDistinctSteps(attempt(operation, [first]).steps).filter(step => step >= first[0]);
     for (let i = 0; i < Math.min(left, PAIRS_PER_FIRST_FAULT); i += 1)
-      yield attempt(name, [first, [random.pick(later.slice(0, MAX_DISTANCE)), random.pick(faults)]]);
+      yield attempt(operation, [first, [random.pick(later.slice(0, MAX_DISTANCE)), random.pick(faults)]]);
   }
 }

@@ -10,10 +10,10 @@ import { isFailedResult, MonitorChecker } from '../checkers/operations.ts';
 import { SettledChecker } from '../checkers/settled.ts';
 import { findDc, readCibOfDc } from '../remote/faults.ts';
 import { Guests } from '../remote/guests.ts';
+import { HealingJudge } from '../self-heal/healing-judge.ts';
 import { Checker } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';
 import { CheckFailure } from '../world/world.ts';
-import type { Allowance } from './allowances.ts';
 import { MEMBERS, SweptCluster } from './cluster.ts';
 import { type Fault, injectFault, type Scene } from './faults.ts';
 import { Judge } from './judge.ts';
@@ -27,7 +27,8 @@ export interface TrialResult {
   readonly steps: readonly string[];
   /** The injections whose step has not occurred. */
   readonly missed: readonly Injection[];
-  readonly allowances: readonly Allowance[];
+  /** Of the stops and fencings, and the excuses of the checker `healing`. */
+  readonly allowances: readonly string[];
   readonly violation: string | undefined;
 }
 
@@ -66,7 +67,7 @@ class Trial extends Checker {
   readonly #monitors: MonitorChecker;
   readonly #settled: SettledChecker;
   readonly #print: Print | undefined;
-  /** Such a failure bans the resource from its node until a cleanup. */
+  /** Such a failure bans the resource from its node until a cleanup or a retry. */
   readonly #failedStarts: { readonly service: string; readonly member: string }[] = [];
   /** Present from the beginning of the operation. */
   #scene: Scene | undefined;
@@ -90,8 +91,9 @@ class Trial extends Checker {
       cluster.addChecker(checker);
   }
 
-  get allowances(): readonly Allowance[] {
-    return this.#scene?.judge.allowances ?? [];
+  get allowances(): readonly string[] {
+    const { judged: _, ...excuses } = this.#cluster.verdicts.counts.healing ?? {};
+    return [...(this.#scene?.judge.allowances ?? []), ...Object.keys(excuses)];
   }
 
   run(): void {
@@ -105,16 +107,22 @@ class Trial extends Checker {
     const { stops = [], disconnects } = this.#operation;
     const judge = new Judge(cluster, { stops, migratable, disconnects });
     cluster.addChecker(judge);
-    this.#scene = { cluster, judge };
+    this.#scene = {
+      cluster,
+      judge,
+      healing: this.#operation.selfHeal ? new HealingJudge(cluster) : undefined,
+    };
     this.#lastStepAt = cluster.now;
     this.#operation.begin(this.#scene);
     this.#runUntilSettled();
+    this.#scene.healing?.conclude();
   }
 
   #runUntilSettled(): void {
     const cluster = this.#cluster;
     let problem: string | undefined = 'the actions do not end';
-    for (const end = cluster.now + MAX_DURATION_MS; problem !== undefined; ) {
+    const begin = Math.max(cluster.now, this.#scene?.healing?.causesEndAt ?? 0);
+    for (const end = begin + MAX_DURATION_MS; problem !== undefined; ) {
       if (cluster.now > end) cluster.fail('settling', problem);
       cluster.queue.runFor(REST_MS / 3);
       if (cluster.now - this.#lastStepAt < REST_MS || cluster.now < cluster.disturbedUntil) continue;
@@ -132,6 +140,7 @@ class Trial extends Checker {
     const isServing = (id: string): boolean =>
       [...truth.activeOn(id).values()].includes(COPY_LIMITS.has(id) ? 'promoted' : 'started');
     return [
+      ...(this.#scene?.healing?.visit(replies.cibs[0]) ?? []),
       ...services.filter(id => this.#hasPlace(id) && !isServing(id)).map(id => `${id} is down`),
       ...this.#settled.findProblems(
         replies,
@@ -147,10 +156,11 @@ class Trial extends Checker {
     const parts = [id, cluster.findRemoteHost(id)?.launcher];
     const isNeeded = (service: string): boolean =>
       parts.includes(service) || (id === BUNDLED_SERVICE && service.startsWith('cell-'));
+    const bans = this.#scene?.healing?.leavesSomethingDown === false ? [] : this.#failedStarts;
     return MEMBERS.some(
       name =>
         !cluster.nodesInStandby.has(name) &&
-        !this.#failedStarts.some(({ service, member }) => member === name && isNeeded(service)),
+        !bans.some(({ service, member }) => member === name && isNeeded(service)),
     );
   }
 

@@ -51,6 +51,10 @@ export const ASSUMPTIONS = {
   'unknown-parameters': 'agent-input',
   'pending-fencing': 'joins',
   'interrupted-transition': 'explanations',
+  'final-failure': 'healing',
+  'ignored-failure': 'healing',
+  'engaged-brake': 'healing',
+  'interrupting-retry': 'healing',
 } as const;
 
 /** The checker of each case that is no fault, but that the checker cannot tell from one. */
@@ -91,6 +95,10 @@ type CheckerName =
   | 'long-actions'
   | 'failover-time'
   | 'single-holder'
+  | 'healing-stop'
+  | 'retry-probe'
+  | 'forbidden-retry'
+  | 'fencing-loop'
   | 'channels';
 
 /** Numbers of events by checker, then by `judged` or the name of an excuse. */

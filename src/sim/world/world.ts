@@ -22,6 +22,7 @@ import { RemoteHost } from '../remote/host.ts';
 import type { Settings } from '../settings.ts';
 import { type AgentBehaviour, type AgentRun, NO_FAILURES } from './agents.ts';
 import type { Checker } from './checker.ts';
+import { type Defect, FAILING_AGENT, failsByDefect } from './defects.ts';
 import { Disk } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
 import {
@@ -67,6 +68,8 @@ export class World {
   readonly powerSwitches: PowerSwitches;
   /** Indexes of nodes that stay off until they are repaired. */
   readonly keptPoweredOff = new Set<number>();
+  /** Each ends by itself, and not with the repair. */
+  readonly defects: Defect[] = [];
   /** The duration of an agent's run in milliseconds, if it is not drawn. */
   findDuration = ({ service, action }: AgentRun): number | undefined => {
     const longActions = this.#isRepaired ? [] : (this.settings.longActions ?? []);
@@ -182,15 +185,18 @@ export class World {
     const agents = duration === undefined ? this.settings.agents : { ...this.settings.agents, duration };
     if (this.findNode(run.node)?.isCutOff)
       return { ...agents, ...NO_FAILURES, startFailureShare: 1, hasStorage: false };
+    if (failsByDefect(this.defects, run, this.now)) return { ...agents, ...NO_FAILURES, ...FAILING_AGENT };
     return this.#isRepaired ? { ...agents, ...NO_FAILURES } : agents;
   }
 
-  fencingBehaviour({ node, action }: AgentRun): FencingBehaviour {
+  fencingBehaviour(run: AgentRun): FencingBehaviour {
+    const { node, action } = run;
     const duration = (switchesOff(action) && this.fencingDuration) || this.settings.fencing.duration;
     const fencing = { ...this.settings.fencing, duration };
     // As with SCSI reservations, a node without access to the storage cannot cut off others.
     if (switchesOff(action) && this.findNode(node)?.isCutOff)
       return { ...fencing, hangShare: 0, failureShare: 1 };
+    if (failsByDefect(this.defects, run, this.now)) return { ...fencing, failureShare: 1 };
     return this.#isRepaired
       ? { ...fencing, slowShare: 0, hangShare: 0, failureShare: 0, lostReplyShare: 0 }
       : fencing;

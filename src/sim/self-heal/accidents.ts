@@ -1,0 +1,89 @@
+/** Faults that end by themselves, and the people who meet them. For the seeds and for the sweep. */
+import { nodeName, stripInstanceNumber } from '../../core/model/names.ts';
+import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
+import { element } from '../../core/xml/element.ts';
+import { sendToNode } from '../clients.ts';
+import type { RemoteHost } from '../remote/host.ts';
+import type { Defect } from '../world/defects.ts';
+import type { World } from '../world/world.ts';
+import type { HealingJudge } from './healing-judge.ts';
+
+export interface Stage {
+  readonly world: World;
+  readonly healing: HealingJudge;
+}
+
+interface Breakage extends Omit<Defect, 'until'> {
+  readonly durationMs: number;
+}
+
+/** A person acts within this time, if the service is down by then. */
+const RESPONSE_MS = 120_000;
+const REPAIR_MS = 90_000;
+
+/** The service ends where it has the defect; for a defect of the promotion, only its promoted copy. */
+export function breakService({ world }: Stage, { durationMs, ...breakage }: Breakage): Defect {
+  const defect = { ...breakage, until: world.now + durationMs };
+  world.note(`defect ${JSON.stringify(defect)}`);
+  world.defects.push(defect);
+  world.notifyCheckers(checker => checker.faultInjected('end-service'));
+  for (const service of world.truth.services().filter(id => stripInstanceNumber(id) === defect.service)) {
+    for (const [node, role] of [...world.truth.activeOn(service)]) {
+      if (node !== (defect.node ?? node) || (defect.actions?.includes('promote') && role !== 'promoted'))
+        continue;
+      world.truth.set(service, node, undefined);
+      world.notifyCheckers(checker => checker.serviceChanged(service));
+      world.findNode(node)?.executor?.watches.handleEnd(service);
+    }
+  }
+  return defect;
+}
+
+/** The daemon of the remote node restarts, and refuses all connections for a while. */
+export function refuseConnections({ world, healing }: Stage, host: RemoteHost, durationMs: number): void {
+  host.note(`refuses connections for ${durationMs} ms`);
+  world.notifyCheckers(checker => checker.remoteFaultInjected());
+  host.wrongKeyUntil = world.now + durationMs;
+  healing.busyUntil = Math.max(healing.busyUntil, host.wrongKeyUntil);
+  host.endDaemon();
+  world.notifyCheckers(checker => checker.hostChanged());
+}
+
+/** The service cannot start. A person removes the cause, and starts it on this node without the cluster. */
+export function startByHand(stage: Stage, service: string, node: string): void {
+  const { world } = stage;
+  const defect = breakService(stage, { service, actions: ['start'], durationMs: RESPONSE_MS });
+  actWhenDown(stage, defect, () => {
+    world.note(`a person starts ${service} on ${node}`);
+    defect.until = world.now;
+    world.truth.set(service, nodeName(node), 'started');
+    world.notifyCheckers(checker => checker.serviceChanged(service));
+  });
+}
+
+/** The service cannot start. A person stops its resource, repairs it, and starts the resource without a cleanup. */
+export function stopForRepair(stage: Stage, service: string): void {
+  const { world } = stage;
+  const defect = breakService(stage, { service, actions: ['start'], durationMs: RESPONSE_MS });
+  const setRole = (role: 'Started' | 'Stopped'): void => {
+    world.note(`a person sets target-role=${role} for ${service}`);
+    const meta = createAttributeSet('meta_attributes', `${service}-meta`, [['target-role', role]]);
+    const input = element('primitive', { id: service }, [meta]);
+    sendToNode(world.node(0), { kind: 'cib', operation: 'modify', section: 'resources', input }, reply => {
+      if (reply === 'lost' || !reply.ok) world.queue.schedule(1000, () => setRole(role));
+    });
+  };
+  actWhenDown(stage, defect, () => {
+    setRole('Stopped');
+    defect.until = world.now + REPAIR_MS;
+    world.queue.schedule(REPAIR_MS, () => setRole('Started'));
+  });
+}
+
+/** Only during a pause: no probe can notice a start by hand that follows it. */
+function actWhenDown(stage: Stage, defect: Defect, act: () => void): void {
+  const { world, healing } = stage;
+  const isPause = healing.rests.isIdle && healing.rests.last !== undefined;
+  if (isPause && world.truth.activeOn(defect.service).size === 0) act();
+  else if (world.now < defect.until) world.queue.schedule(1000, () => actWhenDown(stage, defect, act));
+}

@@ -1,0 +1,43 @@
+/** The failures in a CIB, and what the configuration says about them. */
+import { stripInstanceNumber } from '../../core/model/names.ts';
+import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import { attribute } from '../../core/xml/element.ts';
+
+export interface Failure {
+  /** Without an instance number. */
+  readonly resource: string;
+  readonly node: string;
+}
+
+export const listPrimitives = ({ resourceById }: ClusterStatus): readonly ResourceStatus[] =>
+  [...new Set(resourceById.values())].filter(({ kind }) => kind === 'primitive');
+
+export const findPrimitive = (status: ClusterStatus, resource: string): ResourceStatus | undefined =>
+  listPrimitives(status).find(({ id }) => stripInstanceNumber(id) === stripInstanceNumber(resource));
+
+/** From the operation histories and from the fail counts. */
+export function listFailures({ nodes, failures }: ClusterStatus): readonly Failure[] {
+  return nodes.flatMap(({ name, attributes }) => {
+    const counted = [...attributes.keys()].flatMap(key => /^fail-count-([^#]+)/.exec(key)?.[1] ?? []);
+    const recorded = failures.filter(({ node }) => node.name === name).map(({ resource }) => resource);
+    const resources = new Set([...counted, ...recorded].map(id => stripInstanceNumber(id)));
+    return [...resources].map(resource => ({ resource, node: name }));
+  });
+}
+
+const FINAL_REACTIONS = ['block', 'stop', 'standby', 'fence'];
+
+/** Those that only a person may clear: a failed stop, and the failures with such an `on-fail`. */
+export function listFinalFailures(status: ClusterStatus): readonly Failure[] {
+  return status.failures
+    .filter(({ resource, record: { operation, interval } }) => {
+      // A probe takes its options from a monitor.
+      const reactions = (findPrimitive(status, resource)?.operations ?? [])
+        .filter(
+          configured => configured.name === operation && (interval === 0 || configured.interval === interval),
+        )
+        .map(({ xml }) => attribute(xml, 'on-fail') ?? '');
+      return operation === 'stop' || reactions.some(reaction => FINAL_REACTIONS.includes(reaction));
+    })
+    .map(({ resource, node }) => ({ resource: stripInstanceNumber(resource), node: node.name }));
+}

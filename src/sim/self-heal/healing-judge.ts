@@ -1,0 +1,118 @@
+import { memoize } from '../../core/base/memoize.ts';
+import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
+import { sendToNode } from '../clients.ts';
+import { findDc } from '../remote/faults.ts';
+import type { Excuse } from '../world/verdicts.ts';
+import type { World } from '../world/world.ts';
+import { BrakeChecker } from './brake-checker.ts';
+import { listFinalFailures, listPrimitives } from './failures.ts';
+import { type Gain, listGains } from './outlook.ts';
+import { Rests } from './rests.ts';
+import { RetryChecker } from './retry-checker.ts';
+
+/** A person leaves the cluster the time for two retries that it must not make. */
+const PATIENCE_MS = 40_000;
+
+interface Cleanup {
+  readonly excuse: Excuse;
+  readonly resource: string;
+  readonly node?: string;
+}
+
+/** Adds the checkers for `self-heal=true`, and judges the end. Its administrator cleans up only what the healing must leave to a person. */
+export class HealingJudge {
+  readonly rests: Rests;
+  /** Until this virtual time, a person or a fault without a `Defect` is at work. */
+  busyUntil = 0;
+  readonly #world: World;
+  readonly #brakes: BrakeChecker;
+  #waitingSince: number | undefined;
+  #gains: readonly Gain[] = [];
+  readonly #readStatus = memoize((cib: XmlElement) => readClusterStatus({ cib, now: this.#dc.clock() }));
+  readonly #listGains = memoize((cib: XmlElement) => listGains(cib, this.#readStatus(cib), this.#dc.clock()));
+
+  constructor(world: World) {
+    this.#world = world;
+    this.rests = new Rests(world);
+    this.#brakes = new BrakeChecker(world);
+    for (const checker of [this.rests, this.#brakes, new RetryChecker(world, this.rests)])
+      world.addChecker(checker);
+  }
+
+  get #dc() {
+    return findDc(this.#world) ?? this.#world.node(0);
+  }
+
+  /** When the last cause of a failure ends. */
+  get causesEndAt(): number {
+    return Math.max(this.busyUntil, ...this.#world.defects.map(({ until }) => until));
+  }
+
+  /** Call it every few seconds. Returns the reasons why the cluster has not healed. */
+  visit(cib: XmlElement | undefined): readonly string[] {
+    const { now } = this.#world;
+    if (now < this.causesEndAt) return ['a fault lasts'];
+    if (cib === undefined || !this.rests.isIdle) return ['the cluster is not idle'];
+    const cleanups = this.#listCleanups(cib);
+    if (cleanups.length === 0) {
+      this.#waitingSince = undefined;
+      this.#gains = this.#listGains(cib);
+      return this.#gains
+        .filter(({ interrupts }) => !interrupts)
+        .map(({ text }) => `not healed; ${text}`)
+        .slice(0, 1);
+    }
+    this.#waitingSince ??= now;
+    if (now - this.#waitingSince >= PATIENCE_MS) {
+      this.#waitingSince = undefined;
+      for (const cleanup of cleanups) this.#cleanUp(cleanup);
+    }
+    return cleanups.map(({ resource, excuse }) => `${resource} waits for a person (${excuse})`);
+  }
+
+  /** After the last visit: whether something stays down, because its return would interrupt a service. */
+  get leavesSomethingDown(): boolean {
+    return this.#gains.length > 0;
+  }
+
+  conclude(): void {
+    if (this.leavesSomethingDown) this.#world.verdicts.excuse('interrupting-retry');
+    else this.#world.verdicts.judge('healing');
+  }
+
+  #listCleanups(cib: XmlElement): readonly Cleanup[] {
+    const status = this.#readStatus(cib);
+    return [
+      ...listFinalFailures(status).map((failure): Cleanup => ({ ...failure, excuse: 'final-failure' })),
+      ...this.#listIgnored(status).map((failure): Cleanup => ({ ...failure, excuse: 'ignored-failure' })),
+      ...this.#brakes.listBraked().map((resource): Cleanup => ({ resource, excuse: 'engaged-brake' })),
+    ];
+  }
+
+  /** The services that have ended, and count as running because of `on-fail=ignore`. */
+  #listIgnored(status: ClusterStatus): readonly Omit<Cleanup, 'excuse'>[] {
+    const world = this.#world;
+    return listPrimitives(status)
+      .filter(({ flags }) => flags.failureIgnored)
+      .flatMap(({ id, activeOn }) =>
+        activeOn
+          .filter(({ name }) => world.truth.roleOn(world.serviceOf(id), nodeName(name)) === undefined)
+          .map(({ name }) => ({ resource: stripInstanceNumber(id), node: name })),
+      );
+  }
+
+  #cleanUp({ excuse, resource, node }: Cleanup): void {
+    this.#world.note(`a person cleans up ${resource}: ${excuse}`);
+    this.#world.verdicts.excuse(excuse);
+    if (excuse === 'engaged-brake') this.#brakes.release(resource);
+    const selection = { resource: resourceId(resource), ...(node !== undefined && { node: nodeName(node) }) };
+    sendToNode(
+      this.#dc,
+      { kind: 'controller', operation: 'refresh', failuresOnly: true, ...selection },
+      () => {},
+    );
+  }
+}

@@ -1,0 +1,52 @@
+/** What a person could gain by a cleanup. Uses the scheduler without `self-heal`, and nothing of the healing itself. */
+import type { Instant } from '../../core/base/time.ts';
+import { editOnPaper } from '../../core/rehearsal/paper-edit.ts';
+import { settle } from '../../core/rehearsal/settle.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { attribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
+import { type Failure, listFailures, listPrimitives } from './failures.ts';
+
+export interface Gain {
+  readonly text: string;
+  /** The cleanup would also stop, move or demote a service. */
+  readonly interrupts: boolean;
+}
+
+export const removeElements = (xml: XmlElement, isRemoved: (xml: XmlElement) => boolean): XmlElement =>
+  withChildren(
+    xml,
+    xml.children.filter(child => !isRemoved(child)).map(child => removeElements(child, isRemoved)),
+  );
+
+/** A promotion counts like a further copy. */
+const countCopies = (status: ClusterStatus): number =>
+  listPrimitives(status).reduce(
+    (sum, { activeOn, role }) => sum + activeOn.length + Number(role === 'Promoted'),
+    0,
+  );
+
+/** Clears each failure on paper, then those of each node, and then all. */
+export function listGains(original: XmlElement, status: ClusterStatus, now: Instant): readonly Gain[] {
+  const plain = removeElements(original, xml => attribute(xml, 'name') === 'self-heal');
+  const findGain = (cleared: readonly Failure[]): readonly Gain[] => {
+    const cib = cleared.reduce(
+      (edited, failure) => editOnPaper(edited, { kind: 'clear-failures', ...failure }),
+      plain,
+    );
+    const { effects, status: after } = settle({ cib, now });
+    if (countCopies(after) <= countCopies(status)) return [];
+    const interrupts = effects.some(
+      ({ kind, subject }) =>
+        kind !== 'Start' && kind !== 'Promote' && !status.resourceById.get(subject)?.flags.fenceDevice,
+    );
+    const names = cleared.map(({ resource, node }) => `${resource} on ${node}`).join(', ') || 'nothing';
+    return [
+      { text: `after a cleanup of ${names}: ${effects.map(({ text }) => text).join(', ')}`, interrupts },
+    ];
+  };
+  const failures = listFailures(status);
+  const ofAll = findGain(failures);
+  if (ofAll.every(({ interrupts }) => !interrupts)) return ofAll;
+  const byNode = [...Map.groupBy(failures, ({ node }) => node).values()].filter(({ length }) => length > 1);
+  return [...ofAll, ...[...failures.map(failure => [failure]), ...byNode].flatMap(findGain)];
+}

@@ -1,0 +1,106 @@
+/** The accidents of a seed with `--self-heal`. */
+import type { Random } from '../../core/base/random.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
+import { attribute, idOf, walk } from '../../core/xml/element.ts';
+import { buildCib } from '../configuration.ts';
+import { drawDelay } from '../faults.ts';
+import { primitivesOf } from '../settings.ts';
+import type { World } from '../world/world.ts';
+import { breakService, refuseConnections, type Stage, startByHand, stopForRepair } from './accidents.ts';
+
+const DURATIONS_MS = [15_000, 45_000, 100_000];
+const MEAN_INTERVAL_MS = 40_000;
+/** Long enough for a third fencing. */
+const WRONG_PARAMETER_MS = 240_000;
+/** Old failures are forgotten after an hour. */
+const QUIET_MS = 65 * 60_000;
+
+type Accident = () => void;
+
+const listCopies = ({ truth }: World) =>
+  truth
+    .services()
+    .flatMap(id =>
+      [...truth.activeOn(id)].map(([node, role]) => ({ service: stripInstanceNumber(id), node, role })),
+    );
+
+const listDevices = ({ settings }: World): readonly string[] =>
+  [...walk(buildCib(settings))].flatMap(xml =>
+    attribute(xml, 'class') === 'stonith' ? (idOf(xml) ?? []) : [],
+  );
+
+/** By kind. */
+function listPassingFaults(stage: Stage, random: Random): readonly (readonly Accident[])[] {
+  const { world } = stage;
+  const durationMs = random.pick(DURATIONS_MS);
+  const copies = listCopies(world);
+  const promoted = copies.filter(({ role }) => role === 'promoted');
+  const remotes = world.remoteHosts.filter(({ launcher }) => launcher === undefined);
+  const fail = (service: string, action: string, node?: string) => () =>
+    // A promotion is repeated without a pause, up to the `migration-threshold`.
+    breakService(stage, {
+      service,
+      actions: [action],
+      node,
+      durationMs: action === 'promote' ? durationMs / 3 : durationMs,
+    });
+  const silenceDevices = (): void => {
+    for (const service of listDevices(world)) breakService(stage, { service, durationMs });
+  };
+  return [
+    copies.map(({ service }) => fail(service, 'start')),
+    copies.map(({ service, node }) => fail(service, 'start', node)),
+    promoted.flatMap(({ service, node }) => [fail(service, 'promote'), fail(service, 'promote', node)]),
+    remotes.map(host => () => refuseConnections(stage, host, durationMs)),
+    [silenceDevices],
+  ];
+}
+
+const causeOne = (kinds: readonly (readonly Accident[])[], random: Random): void =>
+  random.pick(random.pick(kinds.filter(({ length }) => length > 0)))();
+
+/** Among the other faults, until the repair. The repair does not end them. */
+export function injectPassingFaults(stage: Stage, random: Random): void {
+  stage.world.queue.schedule(drawDelay(random, MEAN_INTERVAL_MS), () => {
+    if (stage.world.isRepaired) return;
+    causeOne(listPassingFaults(stage, random), random);
+    injectPassingFaults(stage, random);
+  });
+}
+
+/** In a settled cluster, where the checkers can ascribe all that follows to this accident. */
+export function causeLastAccident(stage: Stage, random: Random): void {
+  const { world, healing } = stage;
+  const copies = listCopies(world);
+  const { resources } = world.settings;
+  const isRunning = ({ id }: { readonly id: string }): boolean => world.truth.activeOn(id).size > 0;
+  const primitives = resources.flatMap(primitivesOf).filter(isRunning);
+  const { name } = random.pick(world.nodes).member;
+  const wrongParameter = { actions: ['start', 'stop'], durationMs: WRONG_PARAMETER_MS };
+  causeOne(
+    [
+      ...listPassingFaults(stage, random),
+      primitives.map(
+        ({ id }) =>
+          () =>
+            startByHand(stage, id, name),
+      ),
+      primitives.map(
+        ({ id }) =>
+          () =>
+            stopForRepair(stage, id),
+      ),
+      copies.map(
+        ({ service }) =>
+          () =>
+            breakService(stage, { service, ...wrongParameter }),
+      ),
+    ],
+    random,
+  );
+  // The slowest monitor notices the accident within this time.
+  healing.busyUntil = Math.max(healing.busyUntil, world.now + 30_000);
+}
+
+/** An hour of monitors takes longer than the rest of a simulation, so few seeds have it. */
+export const drawQuietTime = (random: Random): number => (random.chance(0.1) ? QUIET_MS : 0);

@@ -1,0 +1,133 @@
+import type { ClientRequest } from '../../core/messages/client.ts';
+import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
+import type { PeerMessage } from '../../core/messages/peer.ts';
+import type { NodeName } from '../../core/model/names.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { isFailedResult } from '../checkers/operations.ts';
+import { isWorking } from '../checkers/outages.ts';
+import { compareWithGroundTruth } from '../checkers/settled.ts';
+import { isIdle } from '../checkers/unjustified-stop.ts';
+import { findDc, readCibOfDc } from '../remote/faults.ts';
+import { Checker } from '../world/checker.ts';
+import type { SimNode } from '../world/node.ts';
+import type { World } from '../world/world.ts';
+import { findPrimitive, listFailures } from './failures.ts';
+
+/** Half of the shortest pause before a retry. */
+const IDLE_MS = 5000;
+const SAMPLE_MS = 500;
+
+export interface Rest {
+  readonly since: number;
+  readonly status: ClusterStatus;
+  /** `SERVICE NODE` of each running service. */
+  readonly copies: ReadonlySet<string>;
+}
+
+const isStaying = (node: SimNode): boolean =>
+  isWorking(node) && node.supervisor?.process.state.controller.shutdown === undefined;
+
+const hasNoWork = (node: SimNode): boolean =>
+  isIdle(node) && node.supervisor?.process.state.controller.dcState?.transitionRequest === undefined;
+
+/**
+ * Tells the work of the healing from other work. The cluster is at rest when it has dealt with all faults and requests. Whatever it does
+ * from then until the next one, it does to heal itself. A failed start is no new fault: a retry must expect it.
+ */
+export class Rests extends Checker {
+  readonly #world: World;
+  #rest: Rest | undefined;
+  #busyAt = 0;
+  #inspectedAt = 0;
+
+  constructor(world: World) {
+    super();
+    this.#world = world;
+    this.#samplePeriodically();
+  }
+
+  /** The last rest, if nothing has disturbed the cluster since. */
+  get last(): Rest | undefined {
+    return this.#isWhole ? this.#rest : undefined;
+  }
+
+  get isIdle(): boolean {
+    return this.#world.now - this.#busyAt >= IDLE_MS;
+  }
+
+  get #isWhole(): boolean {
+    const { isComplete, nodes, remoteHosts } = this.#world;
+    return isComplete && nodes.every(isStaying) && !remoteHosts.some(({ daemon }) => daemon?.isShuttingDown);
+  }
+
+  #samplePeriodically(): void {
+    const { nodes, now, queue } = this.#world;
+    if (!this.#isWhole) this.#disturb();
+    else if (!nodes.every(hasNoWork)) this.#busyAt = now;
+    else if (this.isIdle && this.#inspectedAt <= this.#busyAt) {
+      this.#inspectedAt = now;
+      this.#rest = this.#inspect();
+    }
+    queue.schedule(SAMPLE_MS, () => this.#samplePeriodically());
+  }
+
+  #inspect(): Rest | undefined {
+    const world = this.#world;
+    const [cib, now] = [readCibOfDc(world), findDc(world)?.clock()];
+    if (cib === undefined || now === undefined) return undefined;
+    const status = readClusterStatus({ cib, now });
+    // The expiry of a failure may move services, as the configuration requires.
+    const awaitsExpiry = listFailures(status).some(
+      ({ resource }) => findPrimitive(status, resource)?.failureTimeout,
+    );
+    if (awaitsExpiry || compareWithGroundTruth(world, status).length > 0) return undefined;
+    const { truth } = world;
+    const copies = truth
+      .services()
+      .flatMap(id => [...truth.activeOn(id).keys()].map(node => `${id} ${node}`));
+    world.note('the cluster is at rest');
+    return { since: world.now, status, copies: new Set(copies) };
+  }
+
+  #disturb(): void {
+    this.#rest = undefined;
+    this.#busyAt = this.#world.now;
+  }
+
+  override executorRequested(_node: number, request: ExecutorRequest): void {
+    if (request.kind === 'execute' && request.action.asker === 'controller') this.#busyAt = this.#world.now;
+  }
+
+  override resultReported(_node: NodeName, result: ExecutorResult): void {
+    const { operation, resource, interval } = result.action;
+    const status = this.#rest?.status;
+    // The next success of a failed monitor ends a block.
+    const endsBlock = interval > 0 && status && findPrimitive(status, resource)?.flags.blocked;
+    if (isFailedResult(result) ? operation !== 'start' : endsBlock) this.#disturb();
+  }
+
+  override clientRequested(request: ClientRequest): void {
+    if (!('operation' in request && ['query', 'dc'].includes(request.operation))) this.#disturb();
+  }
+
+  override messageSent(_node: NodeName, { to, body }: PeerMessage): void {
+    if (to === 'fencer' && body.kind === 'result') this.#disturb();
+  }
+
+  override membershipReported(): void {
+    this.#disturb();
+  }
+
+  override daemonInterrupted(): void {
+    this.#disturb();
+  }
+
+  override faultInjected(): void {
+    this.#disturb();
+  }
+
+  override remoteFaultInjected(): void {
+    this.#disturb();
+  }
+}

@@ -1,0 +1,95 @@
+import { stripInstanceNumber } from '../../core/model/names.ts';
+import type { AgentRun } from '../world/agents.ts';
+import { Checker } from '../world/checker.ts';
+import type { World } from '../world/world.ts';
+import { findPrimitive, listFailures, listFinalFailures } from './failures.ts';
+import type { Rest, Rests } from './rests.ts';
+
+const INTERRUPTIONS = ['stop', 'demote', 'migrate_to'];
+
+const isProbe = ({ action, parameters }: AgentRun): boolean =>
+  action === 'monitor' && Number(parameters.CRM_meta_interval ?? 0) === 0;
+
+/**
+ * Judges what a cluster at rest does by itself (`rests.ts`).
+ *
+ * 1. `healing-stop`: it stops, demotes or migrates no service that was running.
+ * 2. `retry-probe`: it starts a failed service only after new probes on all nodes that do not run it.
+ * 3. `forbidden-retry`: it does not touch a service that a person has stopped or unmanaged, and starts none whose failure is final.
+ */
+export class RetryChecker extends Checker {
+  readonly #world: World;
+  readonly #rests: Rests;
+  /** By `SERVICE NODE`. */
+  readonly #probedAt = new Map<string, number>();
+
+  constructor(world: World, rests: Rests) {
+    super();
+    this.#world = world;
+    this.#rests = rests;
+  }
+
+  override actionEnded(run: AgentRun): void {
+    if (isProbe(run)) this.#probedAt.set(`${run.service} ${run.node}`, this.#world.now);
+  }
+
+  override actionStarted(run: AgentRun): void {
+    const { service, node, action } = run;
+    const rest = this.#rests.last;
+    if (rest === undefined) return;
+    if (action === 'start' || isProbe(run)) this.#checkPermission(run, rest);
+    if (action === 'start') this.#checkProbes(run, rest);
+    if (!INTERRUPTIONS.includes(action)) return;
+    if (rest.copies.has(`${service} ${node}`) && this.#world.truth.roleOn(service, node) !== undefined)
+      this.#world.fail(
+        'healing-stop',
+        `${action} of the running ${service} on ${node}, without a fault or a request`,
+      );
+    this.#world.verdicts.judge('healing-stop');
+  }
+
+  #checkPermission({ service, node, action }: AgentRun, { status }: Rest): void {
+    const primitive = findPrimitive(status, service);
+    if (primitive?.meta.get('target-role') === 'Stopped' || primitive?.meta.get('is-managed') === 'false')
+      this.#world.fail(
+        'forbidden-retry',
+        `${action} of ${service} on ${node}, which a person has stopped or unmanaged`,
+      );
+    const isFinal = listFinalFailures(status).some(
+      failure =>
+        failure.resource === stripInstanceNumber(service) &&
+        (failure.node === node || (primitive?.nextRole === 'Stopped' && primitive.id === service)),
+    );
+    if (isFinal && action === 'start')
+      this.#world.fail(
+        'forbidden-retry',
+        `${service} is started on ${node} after a failure that only a person may clear`,
+      );
+    this.#world.verdicts.judge('forbidden-retry');
+  }
+
+  #checkProbes({ service, node }: AgentRun, { status, since, copies }: Rest): void {
+    const hasFailed = listFailures(status).some(
+      failure => failure.resource === stripInstanceNumber(service) && failure.node === node,
+    );
+    // The service of a bundle exists only in its containers, and no guest is ever probed.
+    if (!hasFailed || findPrimitive(status, service)?.launcher !== undefined) return;
+    const isOnMembers = findPrimitive(status, service)?.launched.length !== 0;
+    const unprobed = status.nodes
+      .filter(
+        ({ online, kind, name }) =>
+          online &&
+          (kind === 'cluster' || (!isOnMembers && this.#world.findRemoteHost(name)?.launcher === undefined)),
+      )
+      .map(({ name }) => name)
+      .filter(
+        name => !copies.has(`${service} ${name}`) && (this.#probedAt.get(`${service} ${name}`) ?? 0) < since,
+      );
+    if (unprobed.length > 0)
+      this.#world.fail(
+        'retry-probe',
+        `${service} is tried on ${node} without a new probe on ${unprobed.join(', ')}`,
+      );
+    this.#world.verdicts.judge('retry-probe');
+  }
+}
