@@ -9,6 +9,7 @@ import { DAEMON_KINDS, type DaemonKind, installDaemon, installKey } from '../rem
 import { CHANGES } from './changes.ts';
 import type { FaultKind, Target } from './fault.ts';
 import { FAULTS } from './faults.ts';
+import { PASSING_FAULTS } from './passing-faults.ts';
 import { REMOTE_FAULTS } from './remote-faults.ts';
 import { SAFETY_FAULTS } from './safety-faults.ts';
 import {
@@ -17,6 +18,7 @@ import {
   formatConfiguration,
   formatUnit,
   readActiveServices,
+  type SharedFolders,
 } from './services.ts';
 import { SYSTEMD_FAULTS } from './systemd-faults.ts';
 
@@ -33,10 +35,16 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
   ...SAFETY_FAULTS,
   ...CHANGES,
   ...REMOTE_FAULTS,
+  ...PASSING_FAULTS,
 };
+/** Without stickiness, the return of one service would move others, which forbids its retry. */
+const SELF_HEAL = 'rsc_defaults self-heal=true resource-stickiness=1\n';
+export const PASSING_FAULT_NAMES = Object.keys(PASSING_FAULTS);
 export const REMOTE_FAULT_NAMES = Object.keys(REMOTE_FAULTS);
-/** The faults that need no remote node. */
-export const FAULT_NAMES = Object.keys(KINDS).filter(name => !REMOTE_FAULT_NAMES.includes(name));
+/** The faults that need neither a remote node nor `self-heal`. */
+export const FAULT_NAMES = Object.keys(KINDS).filter(
+  name => !(name in REMOTE_FAULTS || name in PASSING_FAULTS),
+);
 
 export class Exerciser implements Target {
   readonly hosts: Hosts;
@@ -44,8 +52,8 @@ export class Exerciser implements Target {
   /** The members and the remote nodes. */
   readonly allHosts: Hosts;
   readonly packageFiles: readonly string[];
+  readonly folders: SharedFolders;
   readonly #cluster: Cluster;
-  readonly #folder: string;
 
   private constructor(allHosts: Hosts, count: number) {
     const hosts = allHosts.selectFirst(count);
@@ -53,16 +61,19 @@ export class Exerciser implements Target {
     this.hosts = hosts;
     this.remotes = allHosts.names.slice(count);
     this.#cluster = new Cluster(hosts);
-    this.#folder = join(hosts.sharedFolder, 'services');
+    this.folders = {
+      services: join(hosts.sharedFolder, 'services'),
+      cords: join(hosts.sharedFolder, 'cords'),
+    };
     this.packageFiles = ['0.0.1', '0.0.2'].map(version => buildPackage(hosts.sharedFolder, version));
   }
 
   /** Starts a cluster with all services. The remote nodes have Debian's daemon and ours in turn. */
-  static async start(count: number, { remotes = 0 } = {}): Promise<Exerciser> {
+  static async start(count: number, { remotes = 0, selfHeal = false } = {}): Promise<Exerciser> {
     const hosts = await Hosts.start(count + remotes);
     try {
       const exerciser = new Exerciser(hosts, count);
-      await exerciser.#configure();
+      await exerciser.#configure(selfHeal ? SELF_HEAL : '');
       return exerciser;
     } catch (error) {
       await hosts.stop();
@@ -70,12 +81,11 @@ export class Exerciser implements Target {
     }
   }
 
-  async #configure(): Promise<void> {
-    const { allHosts: hosts, remotes } = this;
-    const folders = { services: this.#folder, cords: join(hosts.sharedFolder, 'cords') };
+  async #configure(defaults: string): Promise<void> {
+    const { allHosts: hosts, remotes, folders } = this;
     for (const folder of Object.values(folders)) mkdirSync(folder);
     const configuration = join(hosts.sharedFolder, 'configuration.crm');
-    writeFileSync(configuration, formatConfiguration(folders, remotes));
+    writeFileSync(configuration, formatConfiguration(folders, remotes) + defaults);
     for (const path of AGENTS)
       await hosts.writeFile(path, readFileSync(join(import.meta.dirname, basename(path)), 'utf8'));
     await hosts.executeOnAll(`chmod +x ${AGENTS.join(' ')}`);
@@ -93,7 +103,7 @@ export class Exerciser implements Target {
     const kind = random.pick(names);
     const fault = (KINDS[kind] as FaultKind)(this, random);
     const fencedBefore = this.hosts.readFencedHosts().length;
-    const preferredHost = readActiveServices(this.#folder).get('web') as string;
+    const preferredHost = readActiveServices(this.folders.services).get('web') as string;
     const start = Date.now();
     let fenced: readonly string[] = [];
     try {
@@ -128,7 +138,7 @@ export class Exerciser implements Target {
     const isSettled = async (): Promise<boolean> => {
       await wait(POLL_MS);
       this.#checkForViolations();
-      problems = findMisplaced(readActiveServices(this.#folder), this.hosts.names, this.remotes);
+      problems = findMisplaced(readActiveServices(this.folders.services), this.hosts.names, this.remotes);
       // Each query is a process on each host, which would slow down the recovery.
       if (problems.length > 0) return false;
       problems = await this.#writeWithoutChange();
@@ -172,7 +182,7 @@ export class Exerciser implements Target {
   }
 
   #checkForViolations(): void {
-    const file = join(this.#folder, 'violations');
+    const file = join(this.folders.services, 'violations');
     if (existsSync(file)) throw new Error(`a service was active twice:\n${readFileSync(file, 'utf8')}`);
   }
 

@@ -1,5 +1,6 @@
 import type { Random } from '../../../src/core/base/random.ts';
 import type { Hosts } from '../hosts.ts';
+import type { SharedFolders } from './services.ts';
 
 interface Fault {
   readonly description: string;
@@ -11,6 +12,7 @@ export interface Target {
   readonly hosts: Hosts;
   /** Further hosts, which are remote nodes. */
   readonly remotes: readonly string[];
+  readonly folders: SharedFolders;
   /** Packages of the same programs with different versions, for upgrades. */
   readonly packageFiles: readonly string[];
 }

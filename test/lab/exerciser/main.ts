@@ -3,7 +3,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { Random } from '../../../src/core/base/random.ts';
 import { findObstacle } from '../hosts.ts';
-import { Exerciser, FAULT_NAMES, REMOTE_FAULT_NAMES } from './exerciser.ts';
+import { Exerciser, FAULT_NAMES, PASSING_FAULT_NAMES, REMOTE_FAULT_NAMES } from './exerciser.ts';
 
 const HELP = `Causes random faults in a cluster on lab hosts, and checks after each that all services run, none of them twice.
 
@@ -13,8 +13,10 @@ Usage: npm run exercise -- OPTION...
   --remotes N     number of further hosts, which are remote nodes (default: 0)
   --steps N       number of faults (default: 20)
   --seed N        chooses the faults (default: 1)
+  --self-heal     set self-heal, and add faults that end by themselves
   --faults A,B    only these faults: ${FAULT_NAMES.join(', ')};
-                  with remote nodes also: ${REMOTE_FAULT_NAMES.join(', ')}
+                  with remote nodes also: ${REMOTE_FAULT_NAMES.join(', ')};
+                  with --self-heal also: ${PASSING_FAULT_NAMES.join(', ')}
 `;
 
 const { values } = parseArgs({
@@ -24,6 +26,7 @@ const { values } = parseArgs({
     steps: { type: 'string', default: '20' },
     seed: { type: 'string', default: '1' },
     faults: { type: 'string' },
+    'self-heal': { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 });
@@ -32,14 +35,19 @@ const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function exercise(): Promise<void> {
   const remotes = Number(values.remotes);
-  const possibleFaults = remotes > 0 ? [...FAULT_NAMES, ...REMOTE_FAULT_NAMES] : FAULT_NAMES;
+  const selfHeal = values['self-heal'];
+  const possibleFaults = [
+    ...FAULT_NAMES,
+    ...(remotes > 0 ? REMOTE_FAULT_NAMES : []),
+    ...(selfHeal ? PASSING_FAULT_NAMES : []),
+  ];
   const faults = values.faults?.split(',') ?? possibleFaults;
   const unknown = faults.find(name => !possibleFaults.includes(name));
   if (unknown !== undefined) throw new Error(`unknown fault ${unknown}. See --help`);
   const obstacle = findObstacle();
   if (obstacle !== undefined) throw new Error(obstacle);
   const random = new Random(Number(values.seed));
-  const exerciser = await Exerciser.start(Number(values.hosts), { remotes });
+  const exerciser = await Exerciser.start(Number(values.hosts), { remotes, selfHeal });
   // The hosts would outlive this process.
   const interruption = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interruption.abort());
