@@ -33,6 +33,7 @@ import { RemoteScenario } from './remote/scenario.ts';
 import { addRemotes } from './remote/settings.ts';
 import { HealingJudge } from './self-heal/healing-judge.ts';
 import { causeLastAccident, drawQuietTime, injectPassingFaults } from './self-heal/random-accidents.ts';
+import { addSelfHeal } from './self-heal/settings.ts';
 import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
 import type { VerdictCounts } from './world/verdicts.ts';
@@ -90,9 +91,8 @@ export function run({
   const cluster = hasRemotes ? addRemotes(drawSettings(seed, nodes)) : drawSettings(seed, nodes);
   const drawn = hasExecutorOptions ? addExecutorOptions(cluster) : cluster;
   const settings = adjust({
-    ...drawn,
+    ...(hasSelfHeal ? addSelfHeal(drawn) : drawn),
     faults: bug?.faults ?? drawn.faults,
-    ...(hasSelfHeal && { selfHeal: true, drill: undefined }),
   });
   for (const line of describeSettings(settings)) print?.(line);
   const world = new World({

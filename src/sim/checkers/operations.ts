@@ -1,7 +1,7 @@
 /** Checkers of the operations that the cluster runs: duplicate actions, wrong fail counts, missing monitors. */
 
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
-import { stripInstanceNumber } from '../../core/model/names.ts';
+import { type NodeName, stripInstanceNumber } from '../../core/model/names.ts';
 import { EXECUTION, OCF } from '../../core/model/operation-status.ts';
 import { NO_DC, parseTransitionKey } from '../../core/operation-history/transition-key.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
@@ -64,8 +64,17 @@ export class FailCountChecker extends Checker {
     const role = this.#world.truth.possiblyActiveOn(service).get(node);
     const isExpected =
       status === OCF.ok ? role !== 'promoted' : status === OCF.runningPromoted && role === 'promoted';
-    if (isExpected) return;
-    const key = `${node} ${service} ${action}`;
+    if (!isExpected) this.#count(`${node} ${service} ${action}`);
+  }
+
+  /** The runs of fence agents do not reach `actionEnded`. */
+  override resultReported(node: NodeName, result: ExecutorResult): void {
+    const { agent, resource, operation } = result.action;
+    if (agent.standard === 'stonith' && isFailedResult(result))
+      this.#count(`${node} ${resource} ${operation}`);
+  }
+
+  #count(key: string): void {
     this.#failures.set(key, (this.#failures.get(key) ?? 0) + 1);
   }
 

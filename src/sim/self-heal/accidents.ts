@@ -80,10 +80,11 @@ export function stopForRepair(stage: Stage, service: string): void {
   });
 }
 
-/** Only during a pause: no probe can notice a start by hand that follows it. */
+/** Only during a pause before a retry: nothing but its probes can notice a start by hand. */
 function actWhenDown(stage: Stage, defect: Defect, act: () => void): void {
   const { world, healing } = stage;
   const isPause = healing.rests.isIdle && healing.rests.last !== undefined;
-  if (isPause && world.truth.activeOn(defect.service).size === 0) act();
+  if (isPause && world.truth.activeOn(defect.service).size === 0 && healing.expectsRetry(defect.service))
+    act();
   else if (world.now < defect.until) world.queue.schedule(1000, () => actWhenDown(stage, defect, act));
 }

@@ -4,7 +4,7 @@ import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { sendToNode } from '../clients.ts';
-import { findDc } from '../remote/faults.ts';
+import { findDc, readCibOfDc } from '../remote/faults.ts';
 import type { Excuse } from '../world/verdicts.ts';
 import type { World } from '../world/world.ts';
 import { BrakeChecker } from './brake-checker.ts';
@@ -71,6 +71,13 @@ export class HealingJudge {
       for (const cleanup of cleanups) this.#cleanUp(cleanup);
     }
     return cleanups.map(({ resource, excuse }) => `${resource} waits for a person (${excuse})`);
+  }
+
+  /** Whether the cluster must try to start this service without a person. */
+  expectsRetry(service: string): boolean {
+    const cib = readCibOfDc(this.#world);
+    if (cib === undefined || this.#listCleanups(cib).length > 0) return false;
+    return this.#listGains(cib).some(({ started, interrupts }) => !interrupts && started.includes(service));
   }
 
   /** After the last visit: whether something stays down, because its return would interrupt a service. */

@@ -1,5 +1,6 @@
 /** What a person could gain by a cleanup. Uses the scheduler without `self-heal`, and nothing of the healing itself. */
 import type { Instant } from '../../core/base/time.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import { editOnPaper } from '../../core/rehearsal/paper-edit.ts';
 import { settle } from '../../core/rehearsal/settle.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -8,6 +9,7 @@ import { type Failure, listFailures, listPrimitives } from './failures.ts';
 
 export interface Gain {
   readonly text: string;
+  readonly started: readonly string[];
   /** The cleanup would also stop, move or demote a service. */
   readonly interrupts: boolean;
 }
@@ -39,9 +41,16 @@ export function listGains(original: XmlElement, status: ClusterStatus, now: Inst
       ({ kind, subject }) =>
         kind !== 'Start' && kind !== 'Promote' && !status.resourceById.get(subject)?.flags.fenceDevice,
     );
+    const started = effects.flatMap(({ kind, subject }) =>
+      kind === 'Start' ? stripInstanceNumber(subject) : [],
+    );
     const names = cleared.map(({ resource, node }) => `${resource} on ${node}`).join(', ') || 'nothing';
     return [
-      { text: `after a cleanup of ${names}: ${effects.map(({ text }) => text).join(', ')}`, interrupts },
+      {
+        text: `after a cleanup of ${names}: ${effects.map(({ text }) => text).join(', ')}`,
+        started,
+        interrupts,
+      },
     ];
   };
   const failures = listFailures(status);

@@ -37,13 +37,7 @@ function listPassingFaults(stage: Stage, random: Random): readonly (readonly Acc
   const promoted = copies.filter(({ role }) => role === 'promoted');
   const remotes = world.remoteHosts.filter(({ launcher }) => launcher === undefined);
   const fail = (service: string, action: string, node?: string) => () =>
-    // A promotion is repeated without a pause, up to the `migration-threshold`.
-    breakService(stage, {
-      service,
-      actions: [action],
-      node,
-      durationMs: action === 'promote' ? durationMs / 3 : durationMs,
-    });
+    breakService(stage, { service, actions: [action], node, durationMs });
   const silenceDevices = (): void => {
     for (const service of listDevices(world)) breakService(stage, { service, durationMs });
   };

@@ -1,7 +1,7 @@
 import type { ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
-import type { NodeName } from '../../core/model/names.ts';
+import { type NodeName, stripInstanceNumber } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { isFailedResult } from '../checkers/operations.ts';
@@ -33,7 +33,7 @@ const hasNoWork = (node: SimNode): boolean =>
 
 /**
  * Tells the work of the healing from other work. The cluster is at rest when it has dealt with all faults and requests. Whatever it does
- * from then until the next one, it does to heal itself. A failed start is no new fault: a retry must expect it.
+ * from then until the next one, it does to heal itself. A failed start of a resource that has failed before is no new fault.
  */
 export class Rests extends Checker {
   readonly #world: World;
@@ -104,7 +104,11 @@ export class Rests extends Checker {
     const status = this.#rest?.status;
     // The next success of a failed monitor ends a block.
     const endsBlock = interval > 0 && status && findPrimitive(status, resource)?.flags.blocked;
-    if (isFailedResult(result) ? operation !== 'start' : endsBlock) this.#disturb();
+    const isRetry =
+      operation === 'start' &&
+      status &&
+      listFailures(status).some(failure => failure.resource === stripInstanceNumber(resource));
+    if (isFailedResult(result) ? !isRetry : endsBlock) this.#disturb();
   }
 
   override clientRequested(request: ClientRequest): void {

@@ -1,4 +1,6 @@
 import { stripInstanceNumber } from '../../core/model/names.ts';
+import type { NodeStatus } from '../../core/status/cluster-status.ts';
+import { GUEST_BUNDLE } from '../remote/settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
@@ -72,15 +74,15 @@ export class RetryChecker extends Checker {
     const hasFailed = listFailures(status).some(
       failure => failure.resource === stripInstanceNumber(service) && failure.node === node,
     );
-    // The service of a bundle exists only in its containers, and no guest is ever probed.
-    if (!hasFailed || findPrimitive(status, service)?.launcher !== undefined) return;
-    const isOnMembers = findPrimitive(status, service)?.launched.length !== 0;
+    if (!hasFailed) return;
+    // The service of a bundle exists only in its containers. A machine runs only on members, and the scheduler probes no other guest.
+    const isMachine = findPrimitive(status, service)?.launched.length !== 0;
+    const canRun = ({ kind, name }: NodeStatus): boolean => {
+      if (service === GUEST_BUNDLE.resource) return name === node;
+      return kind === 'cluster' || (kind === 'remote' && !isMachine);
+    };
     const unprobed = status.nodes
-      .filter(
-        ({ online, kind, name }) =>
-          online &&
-          (kind === 'cluster' || (!isOnMembers && this.#world.findRemoteHost(name)?.launcher === undefined)),
-      )
+      .filter(other => other.online && canRun(other))
       .map(({ name }) => name)
       .filter(
         name => !copies.has(`${service} ${name}`) && (this.#probedAt.get(`${service} ${name}`) ?? 0) < since,

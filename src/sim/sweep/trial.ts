@@ -125,7 +125,8 @@ class Trial extends Checker {
     for (const end = begin + MAX_DURATION_MS; problem !== undefined; ) {
       if (cluster.now > end) cluster.fail('settling', problem);
       cluster.queue.runFor(REST_MS / 3);
-      if (cluster.now - this.#lastStepAt < REST_MS || cluster.now < cluster.disturbedUntil) continue;
+      if (cluster.now - this.#lastStepAt < REST_MS || cluster.now < Math.max(cluster.disturbedUntil, begin))
+        continue;
       for (const node of cluster.nodes) if (node.isStopped) node.startSupervisor();
       [problem] = this.#findProblems();
     }
@@ -156,7 +157,9 @@ class Trial extends Checker {
     const parts = [id, cluster.findRemoteHost(id)?.launcher];
     const isNeeded = (service: string): boolean =>
       parts.includes(service) || (id === BUNDLED_SERVICE && service.startsWith('cell-'));
-    const bans = this.#scene?.healing?.leavesSomethingDown === false ? [] : this.#failedStarts;
+    const healing = this.#scene?.healing;
+    if (healing?.leavesSomethingDown) return false;
+    const bans = healing === undefined ? this.#failedStarts : [];
     return MEMBERS.some(
       name =>
         !cluster.nodesInStandby.has(name) &&
