@@ -9,7 +9,7 @@ export interface Difference {
 }
 
 /** Comments, then a line with its continuations. */
-const STATEMENT = /(?:^[ \t]*#.*\n)*^[ \t]*([^#\s](?:.*\\[ \t]*\n)*.*)\n?/gm;
+const STATEMENT = /(?:^[ \t]*#.*\n)*^[ \t]*([^#\s](?:(?=.*\\(?:[ \t]*$|[ \t]+#)|[ \t]*#(?!\w)).*\n)*.*)\n?/gm;
 
 /** The statements by the id of their object. Statements with the same id are joined. */
 export function splitStatements(text: string): ReadonlyMap<string, string> {

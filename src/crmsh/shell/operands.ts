@@ -12,7 +12,7 @@ export function findExtraWord(
     splitOutsideBrackets(usage, '|').length > 1 ? [`{${usage}}`] : splitOutsideBrackets(usage, ' ');
   const positions = parts.filter(part => !removeKeywords(part, words));
   const extraWord = words[positions.reduce((count, part) => count + countWords(part, words[count]), 0)];
-  // The rest of a line in a script can be a comment.
+  // A caller without a shell, such as Ansible's `command`, passes a comment as arguments.
   return extraWord?.startsWith('#') ? undefined : extraWord;
 }
 

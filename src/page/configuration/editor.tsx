@@ -10,6 +10,7 @@ import { classHighlighter } from '@lezer/highlight';
 import { diffLines } from 'diff';
 import { type ReactNode, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from 'react';
 import type { Agent } from '../../core/api/inventory.ts';
+import { beginsComment } from '../../core/crm-language/parse/continued-lines.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
 import { splitStatements } from '../../planning/statements.ts';
 import { backend } from '../data/live.ts';
@@ -19,6 +20,11 @@ const LANGUAGE = StreamLanguage.define({
   token(stream) {
     const isFirst = stream.sol();
     if (stream.match(isFirst ? /^\s*#.*/ : /^\\$/)) return 'comment';
+    const [before, word] = [
+      stream.string.slice(0, stream.pos),
+      /^#\S*/.exec(stream.string.slice(stream.pos))?.[0],
+    ];
+    if (word !== undefined && beginsComment(word, before) && stream.match(/^.*/)) return 'comment';
     if (stream.match(/^=(?:"(?:[^"\\]|\\.)*"|\S*)/)) return 'string';
     if (stream.eatSpace() || !stream.eatWhile(/[^\s=]/)) return null;
     return (isFirst ? KEYWORDS : CLAUSES).includes(stream.current()) || stream.current().startsWith('<')

@@ -1,4 +1,4 @@
-/** Joins the lines that a backslash at their end continues, for `configure load`, scripts and the terminal. */
+/** Joins the lines that a backslash at their end continues, and drops comments at their ends, for `configure load`, scripts and the terminal. */
 
 /** A line, with all lines that continue it. */
 export interface JoinedLine {
@@ -14,6 +14,28 @@ const BUILT_IN_ATTRIBUTE = /^#(?:uname|id|kind|is_dc|cluster-name|site-name|ra-v
 
 const KEYWORD =
   /^(?:params|meta|utilization|attributes|operations|op|op_params|op_meta|rule|and|or|select|to|network|storage|primitive)(?:[\s\\]|$)/;
+
+const XML_STATEMENT = /^(?:\S+\s+)?xml\s+</i;
+
+/** Characters before a `#` that decide whether it begins a comment. */
+const CONTEXT_LENGTH = 300;
+
+/** After these texts, a name or a value must follow. */
+const OPEN_ENDS = [
+  /\srule\s+(?:(?:\$id=\S+|\$?role=\S+|\S+:)\s+)*$/i,
+  /\s(?:and|or|defined|not_defined|(?:\w+:)?(?:lt|gt|lte|gte|eq|ne))\s+$/i,
+  /\sattributes\s+\{[^}]*$/,
+  // Commands such as `node status-attr node1 set #health-disk red`.
+  /\s(?:set(?:\s+\S+)?|(?:attr|status-a)\S*\s+\S+\s+(?:show|delete))\s+$/,
+  // An escaped blank within a word.
+  /\S\\ $/,
+];
+
+/** `word` begins with `#`, and has no quotes around it. */
+export const beginsComment = (word: string, before: string): boolean =>
+  word === '#' || !(/^#(?:health[^=]*|site-name)=/.test(word) || OPEN_ENDS.some(end => end.test(before)));
+
+const endsWithBackslash = (text: string): boolean => text.endsWith('\\') && !text.endsWith('\\\\');
 
 export class LineJoiner {
   #lineNumber = 0;
@@ -38,8 +60,10 @@ export class LineJoiner {
       this.#comments.push(text);
       return undefined;
     }
-    const isContinued = text.endsWith('\\') && !text.endsWith('\\\\');
-    const content = isContinued ? text.slice(0, -1) : text;
+    const code = text.slice(0, this.#findComment(text));
+    // The backslash can be before the comment, or after it.
+    const isContinued = endsWithBackslash(text) || endsWithBackslash(code.trimEnd());
+    const content = endsWithBackslash(code.trimEnd()) ? code.trimEnd().slice(0, -1) : code;
     if (content !== '') this.#append(content, { isIndented: /^\s/.test(line) });
     return isContinued ? undefined : this.finish();
   }
@@ -50,6 +74,19 @@ export class LineJoiner {
     const joined = { text: this.#text, starts: this.#starts, comments: this.#comments };
     [this.#text, this.#starts, this.#comments, this.#quote, this.#lastWord] = ['', [], [], '', ''];
     return joined;
+  }
+
+  /** The position of the comment at the end of a line. XML has comments of its own. */
+  #findComment(text: string): number | undefined {
+    if (!text.includes('#') || XML_STATEMENT.test(`${this.#text.slice(0, CONTEXT_LENGTH)}${text}`))
+      return undefined;
+    let [quote, start] = [this.#quote, 0];
+    for (const { index, 0: word } of text.matchAll(/(?<=\s)#\S*/g)) {
+      [quote, start] = [findOpenQuote(text.slice(start, index), quote), index];
+      const before = `${this.#text.slice(-CONTEXT_LENGTH)} ${text.slice(Math.max(0, index - CONTEXT_LENGTH), index)}`;
+      if (quote === '' && beginsComment(word, before)) return index;
+    }
+    return undefined;
   }
 
   #append(content: string, { isIndented }: { readonly isIndented: boolean }): void {

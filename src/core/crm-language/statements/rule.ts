@@ -164,7 +164,7 @@ function formatRule(rule: XmlElement, { style, referencedIds }: FormatContext): 
 function formatExpression(expression: XmlElement): string {
   const operation = attribute(expression, 'operation') ?? '';
   if (expression.name === 'date_expression') return formatDateExpression(expression, operation);
-  // A name such as #uname needs no quotes, because a comment begins only at the start of a line.
+  // A name such as #uname needs no quotes, because no comment begins in this place.
   const name = quoteIfNeeded(attribute(expression, 'attribute') ?? '').replace(/^"(#[\w.-]+)"$/, '$1');
   const value = attribute(expression, 'value');
   if (value === undefined) return `${operation} ${name}`;
