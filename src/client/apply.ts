@@ -2,10 +2,9 @@
 
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import type { Application } from '../planning/apply/application.ts';
-import type { Plan } from '../planning/plan.ts';
 import type { Risk, RiskKind } from '../planning/risks/risk.ts';
 import type { ProcedureClient } from './procedure.ts';
-import { stopBeforeDeletion } from './stop-before-deletion.ts';
+import { describeRefusal, writeAfterStops } from './stop-before-deletion.ts';
 
 export interface ApplyRequest {
   /** Plans the application for a CIB, with the findings of the schema and of the agents. */
@@ -31,29 +30,20 @@ export async function applyFile(
   client: ProcedureClient,
   { prepare, allowed, isCheck }: ApplyRequest,
 ): Promise<ApplyOutcome> {
-  let planWithStops: Plan | undefined;
   for (let attempt = 1; ; attempt += 1) {
     const { plan, kept, write, stops } = await prepare(await client.readInput());
     const refused = plan.risks.filter(({ kind }) => !allowed.includes(kind));
     const differs = plan.differences.length > 0;
-    const outcome = { changed: planWithStops !== undefined, plan, kept, refused };
+    const outcome = { changed: false, plan, kept, refused };
     if (plan.problems.length > 0) return outcome;
     if (isCheck) return { ...outcome, changed: differs };
     if (refused.length > 0 || write === undefined) return outcome;
     if (client.isInterrupted()) return { ...outcome, failure: 'interrupted' };
     if (attempt > MAX_ATTEMPTS)
       return { ...outcome, failure: 'other clients keep changing the configuration' };
-    if (stops.length > 0) {
-      planWithStops ??= plan;
-      const failure = await stopBeforeDeletion(client, stops);
-      if (failure !== undefined) return { ...outcome, changed: true, failure };
-      continue;
-    }
-    const reply = await client.request(write);
-    if (reply.ok)
-      return { ...outcome, changed: differs, plan: planWithStops ?? plan, provisional: reply.provisional };
-    if (reply.refusal !== 'old-data')
-      return { ...outcome, failure: `the cluster refused the change: ${reply.message}` };
+    const reply = await writeAfterStops(client, write, stops);
+    if (reply.ok) return { ...outcome, changed: differs, provisional: reply.provisional };
+    if (reply.refusal !== 'old-data') return { ...outcome, failure: describeRefusal(reply) };
   }
 }
 

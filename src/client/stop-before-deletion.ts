@@ -1,43 +1,91 @@
-/** Stops the resources that a change is about to delete: see `planning/deletion-stops.ts`. */
+/** Writes a change that deletes running resources: whole, or not at all. See `planning/deletion-stops.ts`. */
 import { formatList } from '../core/base/text.ts';
+import { TRIAL } from '../core/cib/call.ts';
+import { addDeletionRequest, type DeletionRequest } from '../core/cib/deletion-request.ts';
+import { applyPatchset, requireConfiguration } from '../core/cib/patchset/apply.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
-import { type Schedule, schedule } from '../core/scheduler/schedule.ts';
-import { readClusterStatus } from '../core/status/read-cluster-status.ts';
-import { assumeStops, selectActive, selectDueStops } from '../planning/deletion-stops.ts';
-import type { ProcedureClient } from './procedure.ts';
-import { DEFAULT_TIMEOUT_MS, waitFor } from './procedure-runner.ts';
+import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
+import type { ScheduleInput } from '../core/scheduler/schedule.ts';
+import { attribute, element, type XmlElement } from '../core/xml/element.ts';
+import {
+  type Deletion,
+  type DeletionAction,
+  decideDeletion,
+  giveDeletionBack,
+  isCommitted,
+  mergeDeletion,
+} from '../planning/procedures/deletion.ts';
+import { type ProcedureClient, performWrite } from './procedure.ts';
+import { runSteps } from './procedure-runner.ts';
 
-/** Returns why the resources must not be deleted. Only these resources change, so a patchset that deletes them still applies. */
-export async function stopBeforeDeletion(
+type CibRequest = Extract<ClientRequest, { readonly kind: 'cib' }>;
+
+/** With `isAborted`, the message is complete, and not that of the CIB manager. */
+export type ChangeRefusal = Extract<ClientReply, { readonly ok: false }> & { readonly isAborted?: true };
+export type ChangeReply = Extract<ClientReply, { readonly ok: true }> | ChangeRefusal;
+
+export const describeRefusal = ({ isAborted, message }: ChangeRefusal): string =>
+  isAborted ? message : `the cluster refused the change: ${message}`;
+
+const compare = (from: XmlElement, to: XmlElement): XmlElement =>
+  createPatchset(from, to, { withoutVersions: true }) ?? element('diff');
+
+/** With stops, the write must be a patch. */
+export async function writeAfterStops(
   client: ProcedureClient,
-  deletedIds: readonly string[],
-): Promise<string | undefined> {
-  const input = await client.readInput();
-  const ids = selectDueStops(readClusterStatus(input), deletedIds);
-  if (ids.length === 0) return undefined;
-  const patchset = createPatchset(input.cib, assumeStops(input.cib, ids), { withoutVersions: true });
-  const reply = patchset && (await client.request({ kind: 'cib', operation: 'patch', input: patchset }));
-  if (reply?.ok === false) return `the cluster refused to stop ${formatList(ids)}: ${reply.message}`;
-  const problem = await awaitStops(client, ids);
-  return (
-    problem && `${problem}. Nothing was deleted; "crm resource start ${ids.join(' ')}" withdraws the stop`
+  write: ClientRequest,
+  stops: DeletionRequest | undefined,
+): Promise<ChangeReply> {
+  if (stops === undefined || write.kind !== 'cib' || write.input === undefined) return client.request(write);
+  const tryPatchsets = (...patchsets: readonly XmlElement[]): Promise<ClientReply> =>
+    client.request({ ...write, operation: 'query', noChildren: true, input: element(TRIAL, {}, patchsets) });
+  const { cib: before } = await client.readInput();
+  const after = applyPatchset(before, write.input);
+  if ('refusal' in after) return after;
+  const verdict = await tryPatchsets(write.input);
+  if (!verdict.ok) return verdict;
+  const deletion = { before, after, stops };
+  const stopping = addDeletionRequest(before, stops);
+  const steps = await tryPatchsets(
+    compare(before, stopping),
+    compare(stopping, mergeDeletion(stopping, deletion) ?? after),
   );
+  const isDenied = !steps.ok && steps.refusal === 'denied';
+  const canShield = !isDenied && attribute(verdict.output ?? before, 'shields') === 'true';
+  if (canShield || stops.shielded.length === 0) return runDeletion(client, write, deletion);
+  // A single stop needs no order.
+  if (stops.stopped.length + stops.affected.length === 1) return client.request(write);
+  const cause = isDenied ? 'the permission to change their meta attributes' : 'this release on all nodes';
+  const message = `the stop of ${formatList(stops.stopped)} would interrupt ${formatList(stops.shielded)}; to avoid that, the deletion needs ${cause}. Nothing was deleted; delete one resource at a time, the last one first`;
+  return { ok: false, refusal: isDenied ? 'denied' : 'failed', message, isAborted: true };
 }
 
-async function awaitStops(client: ProcedureClient, ids: readonly string[]): Promise<string | undefined> {
-  const { facts, end } = await waitFor(client, {
-    observe: async () => schedule(await client.readInput()),
-    findActivity: present =>
-      selectActive(present.status, ids).length > 0 && isBusy(present)
-        ? `the stop of ${formatList(ids)}`
-        : undefined,
-    timeoutMs: DEFAULT_TIMEOUT_MS,
+async function runDeletion(
+  client: ProcedureClient,
+  write: CibRequest,
+  deletion: Deletion,
+): Promise<ChangeReply> {
+  let success: ClientReply | undefined;
+  const commit = async (request: ClientRequest): Promise<ClientReply> => {
+    const reply = await client.request(request);
+    if (reply.ok) success = reply;
+    return reply;
+  };
+  const { outcome, lines } = await runSteps<ScheduleInput, DeletionAction>(client, {
+    observe: async past => {
+      const input = await client.readInput();
+      if (isCommitted(input.cib, deletion, past)) success ??= { ok: true };
+      return input;
+    },
+    decide: (input, past) => decideDeletion(input, deletion, past),
+    giveBack: (input, past) => giveDeletionBack(input, deletion, past),
+    perform: action => {
+      if (action.kind === 'write') return performWrite(client, action);
+      const request = { ...write, input: requireConfiguration(compare(action.from, action.to), action.from) };
+      return performWrite(action.kind === 'commit' ? { ...client, request: commit } : client, { request });
+    },
+    advice: `Unless the change has arrived, the cluster starts ${formatList(deletion.stops.stopped)} again by itself`,
   });
-  if (end !== undefined) return end.lines.join('; ');
-  const active = selectActive(facts.status, ids);
-  return active.length === 0 ? undefined : `the cluster cannot stop ${formatList(active)}`;
+  const message = [...lines, ...(outcome === 'refused' ? ['Nothing was deleted'] : [])].join('. ');
+  return success ?? { ok: false, refusal: 'failed', message, isAborted: true };
 }
-
-const isBusy = ({ graph, status }: Schedule): boolean =>
-  graph.synapses.some(({ actions }) => actions.some(({ kind }) => kind !== 'pseudo_event')) ||
-  [...status.resourceById.values()].some(({ pendingAction }) => pendingAction !== undefined);

@@ -118,12 +118,6 @@ export function createWrite(cib: XmlElement, changed: XmlElement): ClientRequest
   return patchset && { kind: 'cib', operation: 'patch', input: requireConfiguration(patchset, cib) };
 }
 
-/** The same write for the CIB after the stop of the resources that it deletes. */
-export const rebaseWrite = (write: ClientRequest, cib: XmlElement): ClientRequest =>
-  write.kind === 'cib' && write.input !== undefined
-    ? { ...write, input: requireConfiguration(write.input, cib) }
-    : write;
-
 /** Nothing for a step that is not a single request. */
 export function createRequest({ verb, subject, node }: Step, now: Instant): ClientRequest | undefined {
   if (isTicketVerb(verb)) {

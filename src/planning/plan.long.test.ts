@@ -4,14 +4,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { expectDefined } from '../core/base/assert.ts';
 import { Random } from '../core/base/random.ts';
+import { addDeletionRequest } from '../core/cib/deletion-request.ts';
+import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import { parseTransitionKey } from '../core/operation-history/transition-key.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
 import { Checker } from '../sim/world/checker.ts';
 import { startCluster } from '../testing/simulated-server.ts';
 import type { Change } from './change.ts';
-import { createWrite, rebaseWrite } from './change.ts';
-import { assumeStops } from './deletion-stops.ts';
+import { createWrite } from './change.ts';
 import { Planner } from './planner.ts';
 
 const CHANGES = Number(process.env.PLAN_CHANGES ?? 100);
@@ -104,10 +105,12 @@ test(`for ${CHANGES} random changes, the executors run the actions of the plan`,
       recorder.operations = [];
       const firstTransitions = new Set<number>();
       const readPresent = () => readCib(world.node(0));
-      const stop = createWrite(readPresent(), assumeStops(readPresent(), stops));
-      for (const request of stop === undefined ? [write] : [stop, write]) {
+      const changed = applyPatchset(readPresent(), write.input);
+      for (const cib of stops === undefined
+        ? [changed]
+        : [addDeletionRequest(readPresent(), stops), changed]) {
         const { length } = recorder.operations;
-        assert.ok(cluster.request(world.node(0), rebaseWrite(request, readPresent())).ok);
+        assert.ok(cluster.request(world.node(0), createWrite(readPresent(), cib)).ok);
         settle(cluster);
         firstTransitions.add(recorder.operations[length]?.transition);
       }

@@ -1,9 +1,9 @@
 /** The plan of a change: its difference, its actions, its interruptions, and a token that identifies all of them. */
 
 import { memoize } from '../core/base/memoize.ts';
+import { addDeletionRequest } from '../core/cib/deletion-request.ts';
 import { md5Of } from '../core/cib/digest.ts';
 import { assumeRestart } from '../core/cib/restart-request.ts';
-import { sectionOf } from '../core/cib/sections.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
@@ -30,7 +30,7 @@ import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { listMembers, resolveStep } from './apply-step.ts';
 import { type ChangeProblem, getConfiguration, withConfiguration } from './change.ts';
-import { assumeStops, listDeletedResources, selectDueStops } from './deletion-stops.ts';
+import { planStops } from './deletion-stops.ts';
 import { listChangedObjects } from './intents.ts';
 import { listUncertainties, type Uncertainty } from './primaries.ts';
 import { listRisks } from './risks/check.ts';
@@ -164,22 +164,14 @@ function toProblem({ object, message }: ChangeProblem): ChangeProblem {
   return { object, message };
 }
 
-/** The resources that a change deletes, and that must stop before it. */
-export function listStopsBefore(input: ScheduleInput, changed: XmlElement): readonly string[] {
-  if (sectionOf(input.cib, 'resources') === sectionOf(changed, 'resources')) return [];
-  const deleted = listDeletedResources({ before: input.cib, after: changed });
-  return deleted.length === 0 ? [] : selectDueStops(readClusterStatus(input), deleted);
-}
-
-/** These stops also interrupt the services that depend on a deleted resource in the old configuration. */
 function scheduleAfterStops(
   input: ScheduleInput,
   changed: XmlElement,
   options: PlanOptions,
 ): readonly [Schedule, ...Schedule[]] {
-  const stops = options.deletesAtOnce ? [] : listStopsBefore(input, changed);
-  if (stops.length === 0) return scheduleChange({ ...input, cib: changed }, options);
-  const first = schedule({ ...input, cib: assumeStops(input.cib, stops) });
+  const stops = options.deletesAtOnce ? undefined : planStops(input, changed);
+  if (stops === undefined) return scheduleChange({ ...input, cib: changed }, options);
+  const first = schedule({ ...input, cib: addDeletionRequest(input.cib, stops) });
   return [
     first,
     ...scheduleChange(

@@ -29,12 +29,13 @@ import {
   getConfiguration,
   withConfiguration,
 } from './change.ts';
+import { planStops } from './deletion-stops.ts';
 import type { Departure } from './departures.ts';
 import { describeNode, describeObjects, describeTickets, listOperations, readOptions } from './details.ts';
 import { applyFormEdit, type FormEdit, type OptionKind } from './form-edits.ts';
 import { describeIntents } from './intents.ts';
 import { findPlaces, type Places } from './places.ts';
-import { createFailedPlan, createPlan, listStopsBefore, type PlanOptions, scheduleChange } from './plan.ts';
+import { createFailedPlan, createPlan, type PlanOptions, scheduleChange } from './plan.ts';
 import { decideMove, type MoveQuestion, planProcedure } from './procedures/procedure.ts';
 import type { ProcedureRequest } from './procedures/stage.ts';
 import { findSteps, type Place } from './remedy.ts';
@@ -171,7 +172,7 @@ export class Planner {
     return {
       plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
       write: createWrite(this.#input.cib, cib),
-      stops: listStopsBefore(this.#input, cib),
+      stops: plan.problems.length > 0 ? undefined : planStops(this.#input, cib),
       agents: listAgentChanges(this.#input, cib),
     };
   }

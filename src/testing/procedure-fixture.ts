@@ -57,10 +57,10 @@ export function createProcedureBench(context: TestContext, statements: string, o
   });
   return Object.assign(state, {
     cluster,
-    /** Executes a line, like `crm LINE`. */
-    crm: async (line: string) => {
-      const shell = bench.createShell();
-      Object.assign(shell.session.options, { checkFrequency: 'never' });
+    /** Executes a line, like `crm LINE`. `input` is its standard input. */
+    crm: async (line: string, input?: string, { force = false } = {}) => {
+      const shell = bench.createShell(input);
+      Object.assign(shell.session.options, { checkFrequency: 'never', force });
       shell.session.isSingleCommand = true;
       output = '';
       const ok = await shell.executeLine(line);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
 import type { Connection } from '../client/connection.ts';
+import { listDeletionRequests } from '../core/cib/deletion-request.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
 import type { Notification } from '../core/messages/client.ts';
 import { child, element } from '../core/xml/element.ts';
@@ -26,6 +27,8 @@ import { Sessions } from '../web/sessions.ts';
 export const KEY = 'a-key';
 const SECRET = Buffer.alloc(32, 'secret');
 const SETTLE_MS = 60_000;
+/** Less than the DC waits for the client of a deletion. */
+const DELETION_MS = 25_000;
 const validator = new SchemaValidator();
 
 const AGENTS: Agents = {
@@ -106,7 +109,8 @@ async function runUntilReply(
   let configuration = readConfiguration();
   const reply = send();
   while ((await Promise.race([reply, wait(20)])) === undefined) {
-    if (configuration !== readConfiguration()) simulation.run(SETTLE_MS);
+    const isDeleting = listDeletionRequests(readCib(node) ?? element('cib')).length > 0;
+    if (configuration !== readConfiguration()) simulation.run(isDeleting ? DELETION_MS : SETTLE_MS);
     configuration = readConfiguration();
   }
   return reply;

@@ -1,7 +1,8 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
 
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
-import { stopBeforeDeletion } from '../client/stop-before-deletion.ts';
+import { writeAfterStops } from '../client/stop-before-deletion.ts';
+import type { DeletionRequest } from '../core/cib/deletion-request.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import { createRestartCall } from '../core/cib/restart-request.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
@@ -11,7 +12,7 @@ import { findBoothCommand } from '../core/status/booth.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { formatXml } from '../core/xml/format.ts';
 import type { AgentChanges } from '../planning/agents/changed-agents.ts';
-import { type Change, createRequest, rebaseWrite } from '../planning/change.ts';
+import { type Change, createRequest } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
 import { repeatAsWarnings } from '../planning/risks/risk.ts';
@@ -70,7 +71,7 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   await recordCommit(caller, { plan, steps, reason: options.reason });
   const warnings: (string | undefined)[] = [];
   try {
-    warnings.push(await writeAfterStops(caller, write, stops));
+    warnings.push(await send(caller, write, stops));
     for (const step of steps)
       if (!(await sendToBooth(caller, step)))
         warnings.push(await send(caller, createRequest(step, caller.cluster.clock().now)));
@@ -97,19 +98,6 @@ export function requireToken(plan: Plan, token: string | undefined): void {
     );
 }
 
-async function writeAfterStops(
-  caller: Caller,
-  write: ClientRequest | undefined,
-  stops: readonly string[],
-): Promise<string | undefined> {
-  if (write === undefined || stops.length === 0) return send(caller, write);
-  // Nothing may stop for a change that the cluster then refuses.
-  checkWrite(caller, write);
-  const failure = await stopBeforeDeletion(createWebClient(caller), stops);
-  if (failure !== undefined) throw new ApiError(409, 'failed', failure);
-  return send(caller, rebaseWrite(write, requireCib(caller)));
-}
-
 /** The write of a user who may not use secrets is computed without them. It must not replace them by asterisks. */
 function refuseHiddenValues(caller: Caller, write: ClientRequest | undefined): void {
   if (write?.kind !== 'cib' || write.input === undefined || mayUseSecrets(caller)) return;
@@ -126,14 +114,15 @@ export function checkWrite({ cluster, user, validate }: Caller, write: ClientReq
 
 /** Returns the warning if the change is provisional. */
 async function send(
-  { cluster, user }: Caller,
+  caller: Caller,
   request: ClientRequest | undefined,
+  stops?: DeletionRequest,
 ): Promise<string | undefined> {
   if (request === undefined) return undefined;
-  const reply = await cluster.request(request, user);
+  const reply = await writeAfterStops(createWebClient(caller), request, stops);
   expectSuccess(reply);
   // The notification arrives on the server's own connection, before this reply: the next request sees the change.
-  await cluster.readLocalNode();
+  await caller.cluster.readLocalNode();
   return reply.ok ? reply.provisional : undefined;
 }
 

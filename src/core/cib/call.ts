@@ -28,6 +28,13 @@ export const CIB_CALL = record({
 export type CibCall = TypeOf<typeof CIB_CALL>;
 export type CibOperation = CibCall['operation'];
 
+/**
+ * A query with this element as its input changes nothing, but gets the refusal that the patchsets in it would get, one after the other.
+ * The reply has `shields="true"` if all nodes obey the shields of `deletion-request.ts`. Releases up to 0.4.0 ignore the input.
+ */
+export const TRIAL = 'trial';
+export const MAX_TRIAL_PATCHSETS = 2;
+
 /** A validation error in a CIB. */
 export interface Problem {
   readonly message: string;

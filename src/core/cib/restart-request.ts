@@ -6,23 +6,15 @@
  * - for a whole resource, a set of meta-attributes with a target role, in the resource and in each of its members
  * - for the instances of a clone or bundle on one node, a ban
  */
-import { appendChildren, findPath, updateElementAt } from '../xml/edit.ts';
-import {
-  attribute,
-  childrenNamed,
-  element,
-  idOf,
-  withAttribute,
-  withChildren,
-  type XmlElement,
-} from '../xml/element.ts';
+import { elementAt, findPath, updateElementAt } from '../xml/edit.ts';
+import { attribute, element, idOf, type XmlElement } from '../xml/element.ts';
 import type { CibCall } from './call.ts';
-import { type IdIndex, idIndexOf, resolveReference } from './id-index.ts';
-import { mergeElement } from './merge.ts';
+import { type IdIndex, idIndexOf } from './id-index.ts';
 import { requireConfiguration } from './patchset/apply.ts';
 import { createPatchset } from './patchset/create.ts';
 import { performCall } from './perform-call.ts';
 import { sectionOf } from './sections.ts';
+import { createTemporarySet, deleteTemporarySet, OVERRIDES } from './temporary-sets.ts';
 
 export interface RestartTarget {
   /** Id in the configuration. */
@@ -37,12 +29,10 @@ export interface RestartRequest extends RestartTarget {
 }
 
 const PREFIX = 'cli-restart-';
-/** Tools write `Stopped`: another spelling in a request shows that an administrator has stopped the resource meanwhile. */
-const STOPPED = 'stopped';
 
 const MULTIPLE_INSTANCES: ReadonlySet<string> = new Set(['clone', 'master', 'bundle']);
 
-const listMembers = (parent: XmlElement): readonly XmlElement[] =>
+export const listMembers = (parent: XmlElement): readonly XmlElement[] =>
   parent.children.filter(
     ({ name }) => name === 'primitive' || name === 'group' || MULTIPLE_INSTANCES.has(name),
   );
@@ -92,14 +82,9 @@ export function assumeRestart(cib: XmlElement, target: RestartTarget): XmlElemen
 /** Members get a set, too: their own target role would take precedence. */
 function createStop(resource: XmlElement, ids: IdIndex): XmlElement {
   const id = `${PREFIX}${idOf(resource)}`;
-  // Of sets with equal scores the last one counts. An ACL for the target role alone does not permit a score.
-  const needsScore = [resource, ids.get(attribute(resource, 'template') ?? '') ?? resource]
-    .flatMap(owner => childrenNamed(owner, 'meta_attributes'))
-    .some(set => attribute(resolveReference(set, ids), 'score') !== undefined);
-  const pair = element('nvpair', { id: `${id}.target-role`, name: 'target-role', value: STOPPED });
   return element(resource.name, { id: idOf(resource) }, [
     ...listMembers(resource).map(member => createStop(member, ids)),
-    element('meta_attributes', { id, score: needsScore ? 'INFINITY' : undefined }, [pair]),
+    createTemporarySet(resource, ids, { id, name: 'target-role' }),
   ]);
 }
 
@@ -115,7 +100,7 @@ export function listRestartRequests(cib: XmlElement): readonly RestartRequest[] 
 export function selectRestartStops(cib: XmlElement, { resource, node }: RestartTarget): string {
   if (node !== undefined) return `//rsc_location[@id='${PREFIX}${resource}-on-${node}']`;
   const tag = findLineage(getResources(cib), resource).at(-1)?.name ?? '*';
-  return `//resources//${tag}[@id='${resource}']//nvpair[starts-with(@id,'${PREFIX}') and @value='${STOPPED}']`;
+  return `//resources//${tag}[@id='${resource}']//nvpair[starts-with(@id,'${PREFIX}') and @value='${OVERRIDES['target-role']}']`;
 }
 
 const listStops = (parent: XmlElement): readonly RestartRequest[] =>
@@ -137,27 +122,5 @@ function deleteRequest(cib: XmlElement, { id }: RestartRequest): XmlElement {
     idOf(xml) === id && (xml.name === 'meta_attributes' || xml.name === 'rsc_location');
   const path = findPath(cib, isRequest);
   if (path === undefined) return cib;
-  return updateElementAt(cib, path.slice(0, -1), parent => {
-    const addedPairs = childrenNamed(parent.children.find(isRequest) ?? parent, 'nvpair').filter(
-      pair => idOf(pair) !== `${id}.target-role` || attribute(pair, 'value') !== STOPPED,
-    );
-    const others = parent.children.filter(xml => !isRequest(xml));
-    return addedPairs.reduce(keepPair, withChildren(parent, others));
-  });
-}
-
-/** Moves a pair that a tool has written into the request's set to the ordinary meta-attributes of the resource. */
-function keepPair(resource: XmlElement, pair: XmlElement): XmlElement {
-  const name = attribute(pair, 'name');
-  const sets = childrenNamed(resource, 'meta_attributes').filter(
-    set => idOf(set) !== undefined && childrenNamed(set, 'rule').length === 0,
-  );
-  const findPair = (set: XmlElement) => set.children.find(other => attribute(other, 'name') === name);
-  const set = sets.findLast(findPair) ?? sets.at(-1);
-  const setId = (set && idOf(set)) ?? `${idOf(resource)}-meta_attributes`;
-  const pairId = idOf((set && findPair(set)) ?? element('nvpair')) ?? `${setId}-${name}`;
-  const update = element('meta_attributes', { id: setId }, [withAttribute(pair, 'id', pairId)]);
-  return set === undefined
-    ? appendChildren(resource, update)
-    : mergeElement(resource, element(resource.name, {}, [update]));
+  return updateElementAt(cib, path.slice(0, -1), parent => deleteTemporarySet(parent, elementAt(cib, path)));
 }

@@ -19,6 +19,8 @@ const ABILITIES = {
   'retries-fencing': 4,
   /** A controller keeps the record of a stop during a repeated probe, and its cleanup releases the brake of `self-heal`. */
   heals: 4,
+  /** A DC obeys and supervises the shields of `cib/deletion-request.ts`. */
+  'shields-resources': 4,
 } as const;
 
 export interface PeerProtocols {

@@ -178,18 +178,18 @@ test('a wrong file changes nothing, and its error names the place', async contex
     }
 });
 
-test('a risk needs its own kind, and a deleted resource stops in the order of its group', async context => {
+test('a risk needs its own kind, and the member behind a deleted one continues', async context => {
   const { apply, cluster, readConfiguration } = openCluster(context);
   await apply(SHOP);
   const text = 'primitive front ocf:pacemaker:Dummy; group shop front';
   cluster.runs.length = 0;
   const refusal = await apply(text, '--allow protection');
   assert.equal(refusal.status, 1);
-  assert.match(refusal.errors, /this interrupts front, this stops back.*--allow interruption/);
+  assert.match(refusal.errors, /applied: this stops back.*--allow interruption/);
   const listActions = () => cluster.runs.map(({ action, service }) => `${action} ${service}`);
   assert.deepEqual(listActions(), []);
   assert.equal((await apply(text, '--allow interruption')).status, 0);
-  assert.deepEqual(listActions(), ['stop front', 'stop back', 'start front']);
+  assert.deepEqual(listActions(), ['stop back']);
   assert.doesNotMatch(readConfiguration(), /back|Stopped/);
 });
 

@@ -108,7 +108,7 @@ async function prepare(
   const change = { before: input.cib, after: cib };
   await checkChangedAgents(session, change, 'warning');
   const risks = [...(await listRejections(session, change)), ...plan.risks];
-  return { ...application, plan: { ...plan, risks }, stops: session.usesCibFile ? [] : stops };
+  return { ...application, plan: { ...plan, risks }, stops: session.usesCibFile ? undefined : stops };
 }
 
 async function checkOffline(session: Session, source: Source): Promise<boolean> {

@@ -13,7 +13,7 @@ import { writePrivateFile } from '../../system/private-file.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { confirmChange } from '../shell/side-effects.ts';
-import { stopBeforeDelete } from './stop-before-delete.ts';
+import { sendChange } from './stop-before-delete.ts';
 
 const getShadowFolder = (session: Session): string => findShadowFolder(session.environment);
 
@@ -106,14 +106,18 @@ async function commitShadow(session: Session, operand: string | undefined): Prom
     const cib = reuseEqualBranches(original, withConfiguration(original, configuration));
     session.hasLoadedText = true;
     if (!(await confirmChange(session, { before: original, after: cib, isFromText: true }))) return false;
-    if (!(await stopBeforeDelete(session, { original, cib }))) return false;
-    const reply = await session.request({
+    const write = {
       kind: 'cib',
       operation: 'replace',
       section: 'configuration',
       input: configuration,
-    });
-    return reply.ok || session.error(`the cluster refused the configuration: ${reply.message}`);
+    } as const;
+    return sendChange(
+      session,
+      { original, cib },
+      write,
+      ({ message }) => `the cluster refused the configuration: ${message}`,
+    );
   });
 }
 

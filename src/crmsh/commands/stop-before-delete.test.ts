@@ -1,58 +1,42 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { Checker } from '../../sim/world/checker.ts';
-import { createProcedureBench } from '../../testing/procedure-fixture.ts';
+import { test } from 'node:test';
+import { DELETE, GROUP, startShop } from '../../testing/deletion-fixture.ts';
+import { interruptAt } from '../../testing/procedure-fixture.ts';
 
-const PRIMITIVES = 'primitive volume ocf:pacemaker:Dummy; primitive database ocf:pacemaker:Dummy';
-const GROUP = 'group archive volume database';
+test('the database behind a deleted address continues', async context => {
+  const { cluster, crm, listActions } = startShop(context);
+  assert.equal((await crm(DELETE)).status, 0);
+  cluster.run(5000);
+  assert.deepEqual(listActions(), ['stop address']);
+});
 
-function start(context: TestContext, statements: string) {
-  const bench = createProcedureBench(context, `${PRIMITIVES}; ${statements}`);
-  bench.cluster.durationsMs.set('database stop', 5000).set('volume stop', 2000);
-  return bench;
-}
-
-for (const [statements, command] of [
-  [GROUP, 'delete --force archive database volume'],
-  [`${GROUP}; clone archives archive`, 'delete --force archives archive database volume'],
-  ['order mount-first Mandatory: volume database', 'delete --force volume database'],
-]) {
-  test(`${command} stops the database before its volume, and returns after both`, async context => {
-    const { cluster, crm, readConfiguration } = start(context, statements);
-    const stopTimes = new Map();
-    const watcher = new Checker();
-    watcher.actionStarted = ({ service, action }) =>
-      action === 'stop' && stopTimes.set(service, cluster.world.now);
-    cluster.world.addChecker(watcher);
-    assert.equal((await crm(`configure ${command}`)).status, 0);
-    assert.ok(stopTimes.get('volume') > stopTimes.get('database') + 2000);
-    assert.deepEqual([...cluster.locate('volume'), ...cluster.locate('database')], []);
-    assert.doesNotMatch(readConfiguration(), /volume|database|target-role/);
-  });
-}
-
-test('the members of a deleted group continue', async context => {
-  const { cluster, crm } = start(context, GROUP);
-  assert.equal((await crm('configure delete --force archive')).status, 0);
+test('a database that the new configuration restarts is stopped before its old volume', async context => {
+  const { cluster, crm, before, listActions } = startShop(context, GROUP);
+  assert.equal((await crm('configure load push -', before.replaceAll('volume', 'disk'))).status, 0);
   cluster.run(10_000);
-  assert.deepEqual(cluster.runs, []);
+  assert.deepEqual(listActions(), ['stop database', 'stop volume', 'start disk', 'start database']);
 });
 
-test('nothing is deleted if the stop is blocked', async context => {
-  const { cluster, crm, readConfiguration } = start(context, GROUP);
-  cluster.configure('primitive database ocf:pacemaker:Dummy op stop timeout=1s on-fail=block');
-  const { status, errors } = await crm('configure delete --force volume');
-  assert.equal(status, 1);
-  assert.match(errors, /cannot stop volume. Nothing was deleted; "crm resource start volume"/);
-  assert.match(readConfiguration(), /primitive volume/);
-  assert.deepEqual(cluster.listRuns('volume'), []);
+test('nothing stops for a forced change that the schema refuses', async context => {
+  const { crm, before, listActions, readConfiguration } = startShop(context);
+  const text = `${before.replaceAll('address', 'other')}xml <primitive id="web" class="ocf"/>`;
+  const { errors } = await crm('configure load push -', text, { force: true });
+  assert.match(errors, /the cluster refused the change: Update does not conform/);
+  assert.deepEqual([listActions(), readConfiguration()], [[], before]);
 });
 
-for (const setting of ['maintenance-mode=true', 'stop-orphan-resources=false']) {
-  test(`with ${setting}, a deleted resource continues`, async context => {
-    const { cluster, crm } = start(context, GROUP);
-    cluster.configure(`property ${setting}`);
-    assert.equal((await crm('configure delete --force database')).status, 0);
-    assert.deepEqual(cluster.runs, []);
-  });
-}
+test('after Ctrl-C, the address runs again, and an undo skips the attempt', async context => {
+  const shop = startShop(context);
+  shop.duringStop(() => interruptAt(/^/)(''));
+  assert.match(
+    (await shop.crm(DELETE)).errors,
+    /interrupted. Nothing was deleted, and the stop is withdrawn\n/,
+  );
+  assert.equal(shop.readConfiguration(), shop.before);
+  shop.expectAsBefore();
+  assert.doesNotMatch((await shop.crm('configure changes')).output, /deletion/);
+  assert.match(
+    (await shop.crm('configure changes --all')).output,
+    /requested the stop of address.*withdrew/s,
+  );
+});

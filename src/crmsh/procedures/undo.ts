@@ -14,11 +14,12 @@ import {
   undoDifferences,
 } from '../../planning/procedures/undo.ts';
 import { listRejections } from '../agents/before-write.ts';
+import { sendChange } from '../commands/stop-before-delete.ts';
 import { waitIfRequested } from '../commands/tool.ts';
 import { formatLocalTime } from '../history/local-time.ts';
 import { queryRecord } from '../history/record.ts';
 import { parseOptions } from '../setup/arguments.ts';
-import { printPlan, queryDurations, stopBeforeWrite } from '../shell/plan.ts';
+import { printPlan, queryDurations } from '../shell/plan.ts';
 import type { Session } from '../shell/session.ts';
 import { warnOfRisks } from '../shell/side-effects.ts';
 import { PLAN_OPTION, reportResult, requireLiveCluster, withClient } from './client.ts';
@@ -111,13 +112,7 @@ const takeBack = (session: Session, change: RecordedChange, options: UndoOptions
     ]);
     if (!(await isApproved(session, plan.token, options))) return options.plan === true;
     if (client.isInterrupted()) return reportResult(session, INTERRUPTED);
-    const due = await stopBeforeWrite(session, { original: input.cib, cib: result.cib }, write);
-    if (due === undefined) return false;
-    const reply = await client.request(due);
-    if (!reply.ok) {
-      const hint = reply.refusal === 'old-data' ? '; another client was faster, so repeat the command' : '';
-      return session.error(`the cluster refused the change: ${reply.message}${hint}`);
-    }
+    if (!(await sendChange(session, { original: input.cib, cib: result.cib }, write))) return false;
     session.draft = undefined;
     session.writeLine(`${change.id} is taken back.`);
     return waitIfRequested(session);

@@ -4,20 +4,18 @@
  */
 
 import { diffLines } from 'diff';
-import type { Draft } from '../../core/crm-language/draft.ts';
 import { listDurations } from '../../core/events/durations.ts';
-import type { ClientRequest } from '../../core/messages/client.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import { formatForecast } from '../../core/rehearsal/forecast.ts';
 import { type Durations, isChanging } from '../../core/rehearsal/timeline.ts';
 import { child } from '../../core/xml/element.ts';
-import { createWrite, rebaseWrite } from '../../planning/change.ts';
-import { createPlan, listStopsBefore, type Plan } from '../../planning/plan.ts';
+import { createWrite } from '../../planning/change.ts';
+import { createPlan, type Plan } from '../../planning/plan.ts';
 import type { Difference } from '../../planning/statements.ts';
 import { hostTime } from '../../system/clock.ts';
 import { listRejections } from '../agents/before-write.ts';
-import { stopBeforeDelete } from '../commands/stop-before-delete.ts';
+import { sendChange } from '../commands/stop-before-delete.ts';
 import { waitIfRequested } from '../commands/tool.ts';
 import { type RunCommand, runOnCopy } from './copy.ts';
 import type { Session } from './session.ts';
@@ -52,23 +50,9 @@ export async function planCommand(
     );
   }
   if (write === undefined) return session.error('--token is only for changes of the configuration');
-  const due = await stopBeforeWrite(session, { original: cib, cib: changed }, write);
-  if (due === undefined) return false;
-  const reply = await session.request(due);
-  if (!reply.ok) return session.error(`the cluster refused the change: ${reply.message}`);
+  if (!(await sendChange(session, { original: cib, cib: changed }, write))) return false;
   session.draft = undefined;
   return waitIfRequested(session);
-}
-
-/** Stops the resources that a write deletes. Returns the write for the configuration after that, or nothing after an error. */
-export async function stopBeforeWrite(
-  session: Session,
-  change: Pick<Draft, 'original' | 'cib'>,
-  write: ClientRequest,
-): Promise<ClientRequest | undefined> {
-  if (listStopsBefore({ cib: change.original, ...hostTime() }, change.cib).length === 0) return write;
-  const stopped = (await stopBeforeDelete(session, change)) ? await session.queryCib() : undefined;
-  return stopped && rebaseWrite(write, stopped);
 }
 
 /** The CIB lacks the durations of notifications and of earlier operations. A file, or a user with few rights, has only the CIB. */

@@ -1,12 +1,13 @@
 /** The plan of `apply`. */
 
+import type { DeletionRequest } from '../../core/cib/deletion-request.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import { type ChangeProblem, createWrite } from '../change.ts';
-import { listDeletedResources, selectActive } from '../deletion-stops.ts';
-import { createFailedPlan, createPlan, listStopsBefore, type Plan, type PlanOptions } from '../plan.ts';
+import { listDeletedResources, planStops, selectActive } from '../deletion-stops.ts';
+import { createFailedPlan, createPlan, type Plan, type PlanOptions } from '../plan.ts';
 import { mergeFile } from './merge-file.ts';
 import type { DeclaredFile } from './read-file.ts';
 
@@ -17,7 +18,7 @@ export interface Application {
   /** Without a difference in the plan, it only changes the record. */
   readonly write: ClientRequest | undefined;
   /** These resources must stop before the write. */
-  readonly stops: readonly string[];
+  readonly stops: DeletionRequest | undefined;
 }
 
 export function planApplication(
@@ -35,7 +36,7 @@ export function planApplication(
     kept,
     plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
     write: createWrite(input.cib, cib),
-    stops: listStopsBefore(input, cib),
+    stops: plan.problems.length > 0 ? undefined : planStops(input, cib),
   };
 }
 

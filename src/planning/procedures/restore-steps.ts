@@ -1,22 +1,17 @@
+import { addDeletionRequest, withoutDeletionRequests } from '../../core/cib/deletion-request.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import {
-  attribute,
-  element,
-  idOf,
-  withAttribute,
-  withChildren,
-  type XmlElement,
-} from '../../core/xml/element.ts';
+import { attribute, element, withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import { createWrite } from '../change.ts';
+import { planStops } from '../deletion-stops.ts';
 import { formatNames } from '../names.ts';
-import { createPlan, listStopsBefore } from '../plan.ts';
-import { decideAftermath, type Write, writeChange } from './aftermath.ts';
+import { createPlan } from '../plan.ts';
+import { decideAftermath, type Write } from './aftermath.ts';
 import { type Census, listOutages } from './census.ts';
 import { listServices, type Service } from './copies.ts';
 import { act, type Decision, done, type Past, stop, waitFor } from './decision.ts';
-import { RESTORE_PREFIX } from './holds.ts';
+import { withdrawStops } from './deletion.ts';
 import { describeActivity, findTrouble, listFailureKeys } from './outlook.ts';
 import { hasResources, type Restored, restoreConfiguration } from './restore.ts';
 
@@ -39,6 +34,8 @@ export type RestoreAction =
 
 type Next = Decision<RestoreAction>;
 
+const REQUEST_KEY = 'restore';
+
 /** Agents elect a primary in their monitors, so an idle cluster can still make progress. */
 const MAX_IDLE_MS = 120_000;
 
@@ -50,7 +47,7 @@ export function createRestoredCib(present: XmlElement, saved: XmlElement): Resto
 
 /** The change that a restore would make. The notes of agents are no part of it. */
 function formatDifferences(input: ScheduleInput, saved: XmlElement): string {
-  const cib = requestStops(input.cib, []);
+  const cib = withoutDeletionRequests(input.cib);
   const { differences } = createPlan({ ...input, cib }, restoreConfiguration(cib, saved).cib, {
     isQuick: true,
   });
@@ -75,37 +72,17 @@ export function decideRestore(input: ScheduleInput, goal: RestoreGoal, past: Pas
       kind: 'write',
       request: { kind: 'cib', operation: 'modify', input: element('cib', { 'validate-with': schema }) },
     });
-  const { cib } = restoreConfiguration(input.cib, saved);
+  const { cib } = restoreConfiguration(withoutDeletionRequests(input.cib), saved);
   const request = createWrite(input.cib, cib);
   const restore = act({ kind: 'restore', request } as const, 'restore the configuration');
-  const newer = listStopsBefore(input, cib);
+  const newer = planStops(input, cib);
   if (actions.some(({ kind }) => kind === 'stop-newer')) {
     const activity = describeActivity(present);
-    return activity === undefined || newer.length === 0 ? restore : waitFor(activity);
+    return activity === undefined || newer === undefined ? restore : waitFor(activity);
   }
-  // A deleted resource has no constraints, so the cluster would unmount a file system under its database.
-  const stops = createWrite(input.cib, requestStops(input.cib, newer));
-  return newer.length > 0
-    ? act({ kind: 'stop-newer', request: stops }, `stop ${formatNames(newer)}`)
-    : restore;
-}
-
-/** Replaces the earlier requests. Each is a set of its own, so the settings of the administrator stay. */
-function requestStops(xml: XmlElement, ids: readonly string[]): XmlElement {
-  if (xml.name === 'status') return xml;
-  if (xml.name !== 'primitive' && xml.name !== 'bundle')
-    return withChildren(
-      xml,
-      xml.children.map(part => requestStops(part, ids)),
-    );
-  const id = `${RESTORE_PREFIX}${idOf(xml)}`;
-  const request = element('meta_attributes', { id, score: 'INFINITY' }, [
-    element('nvpair', { id: `${id}.role`, name: 'target-role', value: 'Stopped' }),
-  ]);
-  const others = xml.children.filter(part => idOf(part) !== id).map(part => requestStops(part, ids));
-  // The primitive of a bundle is its last part.
-  const place = others.at(-1)?.name === 'primitive' ? -1 : others.length;
-  return withChildren(xml, ids.includes(idOf(xml) ?? '') ? others.toSpliced(place, 0, request) : others);
+  if (newer === undefined) return restore;
+  const stops = createWrite(input.cib, addDeletionRequest(input.cib, { ...newer, key: REQUEST_KEY }));
+  return act({ kind: 'stop-newer', request: stops }, `stop ${formatNames(newer.stopped)}`);
 }
 
 function awaitServices(present: Schedule, goal: RestoreGoal, { waitedMs }: Past<RestoreAction>): Next {
@@ -146,7 +123,7 @@ export function giveRestoreBack(input: ScheduleInput, goal: RestoreGoal, past: P
       : []),
     RESTORE_ADVICE,
   ];
-  return writeChange(input, requestStops(input.cib, [])) ?? decideAftermath(input, { ...goal, advice }, past);
+  return withdrawStops(input, REQUEST_KEY, past) ?? decideAftermath(input, { ...goal, advice }, past);
 }
 
 /** Some agents promote nothing without a score. The one in the backup may be older than the data, so a person must choose. */

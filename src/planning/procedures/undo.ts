@@ -2,6 +2,7 @@
 
 import { failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { Instant } from '../../core/base/time.ts';
+import { withoutDeletionRequests } from '../../core/cib/deletion-request.ts';
 import { checkReferences } from '../../core/crm-language/check-references.ts';
 import { applyToTable } from '../../core/crm-language/edit/apply-statements.ts';
 import { formatConfiguration } from '../../core/crm-language/format/format-configuration.ts';
@@ -89,11 +90,13 @@ const formatObject = (cib: XmlElement, key: string): string =>
   formatConfiguration(cib, { isIncluded: object => getObjectKey(object) === key });
 
 /** The differences between two saved CIBs. Unlike those in the record, they have the passwords, and no limit. */
-export const listExactDifferences = (before: XmlElement, after: XmlElement): readonly Difference[] =>
-  listChangedObjects(before, after)
+export function listExactDifferences(older: XmlElement, newer: XmlElement): readonly Difference[] {
+  const [before, after] = [withoutDeletionRequests(older), withoutDeletionRequests(newer)];
+  return listChangedObjects(before, after)
     .flatMap(change => change.after ?? change.before ?? [])
     .map(getObjectKey)
     .map(id => ({ id, before: formatObject(before, id), after: formatObject(after, id) }));
+}
 
 export const hasHiddenValues = (differences: readonly Difference[]): boolean =>
   differences.some(({ before, after }) => `${before}${after}`.includes(HIDDEN_VALUE));

@@ -56,7 +56,6 @@ async function applyText(
   const isCheck = options.plan !== undefined;
   readWholeState(caller);
   if (!isCheck) requireWriteAccess(caller, 'resources');
-  let { token } = options;
   const prepare = async ({ cib }: ScheduleInput): Promise<Application> => {
     const prepared = await caller.queryPlanner(cib, 'application', {
       text,
@@ -64,9 +63,7 @@ async function applyText(
     });
     const plan = await completePlan(caller, prepared);
     if (mayUseSecrets(caller)) checkWrite(caller, prepared.write);
-    requireToken(plan, token);
-    // The stops change the plan.
-    if (prepared.stops.length > 0) token = undefined;
+    requireToken(plan, options.token);
     return { ...prepared, plan };
   };
   const allowed = RISK_KINDS.filter(kind => options.allow?.split(',').includes(kind));

@@ -1,5 +1,10 @@
 /** The event for a write that has changed the configuration. Its cost depends on the changed objects alone. */
 
+import {
+  DELETION_PREFIX,
+  listDeletionRequests,
+  withoutDeletionRequests,
+} from '../../cib/deletion-request.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { formatConfiguration } from '../../crm-language/format/format-configuration.ts';
 import { hideValues, SECRECY } from '../../crm-language/format/hidden-values.ts';
@@ -26,11 +31,19 @@ const MAX_DIFFERENCES_SIZE = 64 * 1024;
 interface Side {
   readonly cib: XmlElement;
   readonly objects: ReadonlyMap<string, CrmObject>;
+  /** The resources that are stopped for their deletion. */
+  readonly stopped: readonly string[];
 }
 
 function readSide(sections: readonly XmlElement[]): Side {
-  const cib = element('cib', {}, [element('configuration', {}, sections)]);
-  return { cib, objects: new Map(listObjects(cib).map(object => [getObjectKey(object), object])) };
+  const whole = element('cib', {}, [element('configuration', {}, sections)]);
+  // An undo must not bring the requests back.
+  const cib = withoutDeletionRequests(whole);
+  return {
+    cib,
+    stopped: listDeletionRequests(whole).flatMap(request => request.stopped),
+    objects: new Map(listObjects(cib).map(object => [getObjectKey(object), object])),
+  };
 }
 
 function selectChangedParts(before: XmlElement, after: XmlElement): readonly [Side, Side] {
@@ -62,13 +75,13 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
     const [old, current] = [before.objects.get(key), after.objects.get(key)];
     return old === undefined || current === undefined || !isEqualTree(old.element, current.element);
   });
-  if (keys.length === 0) return undefined;
+  if (keys.length === 0) return describeDeletionRequest(write, before, after);
   const [oldHidden, hidden] = [hideValues(before.cib, SECRECY), hideValues(after.cib, SECRECY)];
   const differences = keys
     .slice(0, keys.length > MAX_DIFFERENCES ? MAX_SUMMARIES : undefined)
     .map(id => ({ id, before: formatStatement(oldHidden, id), after: formatStatement(hidden, id) }));
   const size = differences.reduce((sum, part) => sum + part.before.length + part.after.length, 0);
-  const { identity, origin, isByCluster } = write;
+  const { isByCluster } = write;
   const scores =
     keys.length === 1
       ? describeScores(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''))
@@ -76,11 +89,7 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
   const drop = describeDrop(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''));
   return {
     kind: 'configuration',
-    ...{
-      user: identity.sudoUser ?? identity.user,
-      client: toPrintableLine(identity.name ?? 'unknown'),
-      node: origin,
-    },
+    ...describeWriter(write),
     subjects: keys
       .slice(0, MAX_SUBJECTS)
       .map(key => (after.objects.get(key) ?? before.objects.get(key))?.id ?? key),
@@ -96,9 +105,39 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
       keys.length > MAX_DIFFERENCES || size > MAX_DIFFERENCES_SIZE
         ? []
         : differences.filter(part => part.before + part.after !== ''),
-    ...(isByCluster && { isByCluster }),
     ...(scores.length > 0 && { isScore: true, summaries: scores }),
     ...(isByCluster && drop !== undefined && { isDrop: true, summaries: [drop] }),
+  };
+}
+
+const describeWriter = ({ identity, origin, isByCluster }: ConfigurationWrite) => ({
+  user: identity.sudoUser ?? identity.user,
+  client: toPrintableLine(identity.name ?? 'unknown'),
+  node: origin,
+  ...(isByCluster && { isByCluster }),
+});
+
+function describeDeletionRequest(write: ConfigurationWrite, before: Side, after: Side): Fact | undefined {
+  const subjects = [...before.stopped, ...after.stopped]
+    .filter(id => before.stopped.includes(id) !== after.stopped.includes(id))
+    .slice(0, MAX_SUBJECTS);
+  if (subjects.length === 0) return undefined;
+  const summaries = subjects
+    .slice(0, MAX_SUMMARIES)
+    .map(id =>
+      toPrintableLine(
+        `${after.stopped.includes(id) ? 'requested' : 'withdrew'} the stop of ${id} for its deletion`,
+      ),
+    );
+  // The id of a temporary object: an undo skips the event.
+  const differences = [{ id: `${DELETION_PREFIX}request`, before: '', after: '' }];
+  return {
+    kind: 'configuration',
+    ...describeWriter(write),
+    subjects,
+    verb: 'changed',
+    summaries,
+    differences,
   };
 }
 

@@ -7,6 +7,7 @@ import { ACTION } from '../model/flags.ts';
 import { isGuestNode, type Node } from '../model/node.ts';
 import type { Demand } from '../model/origins.ts';
 import type { Resource } from '../model/resource.ts';
+import { isAroundShield, isShieldedAction } from '../model/shield.ts';
 import { createAction } from './cluster-actions.ts';
 import { canFence, fenceNode } from './fencing.ts';
 
@@ -66,7 +67,10 @@ function applyDemand(action: Action, { optional, demand = 'role' }: ActionSpec):
     !is(action, ACTION.pseudo) &&
     !resource.flags.managed &&
     action.interval === 0;
-  if (isForbidden) setFlag(action, ACTION.optional);
+  if (isAroundShield(action)) setFlag(action, ACTION.alwaysInGraph);
+  if (isShieldedAction(action))
+    setFlag(action, ACTION.optional | ACTION.pseudo | ACTION.runnable | ACTION.alwaysInGraph);
+  else if (isForbidden) setFlag(action, ACTION.optional);
   else if (!optional) requireAction(action, demand);
 }
 

@@ -2,6 +2,7 @@ import type { Action } from './action.ts';
 import { replaceFlags } from './action-counts.ts';
 import { ACTION, has } from './flags.ts';
 import type { Demand, Obstacle } from './origins.ts';
+import { isShieldedAction } from './shield.ts';
 
 export const is = (action: Action, flag: number): boolean => has(action.flags, flag);
 
@@ -15,6 +16,7 @@ export const clearFlag = (action: Action, flag: number): void => {
 
 /** Makes an optional action required, and records why. */
 export function requireAction(action: Action, demand: Demand): void {
+  if (isShieldedAction(action)) return;
   if (!is(action, ACTION.optional)) return;
   clearFlag(action, ACTION.optional);
   action.demand = demand;

@@ -3,6 +3,7 @@ import { is } from '../model/action-state.ts';
 import { ACTION, has, ORDER } from '../model/flags.ts';
 import { isGuestNode } from '../model/node.ts';
 import type { Relation } from '../model/relation.ts';
+import { isShieldedAction } from '../model/shield.ts';
 
 /** Whether an action belongs in the transition graph. */
 export function belongsInGraph(action: Action): boolean {
@@ -11,7 +12,7 @@ export function belongsInGraph(action: Action): boolean {
   if (action.task === 'clear_failcount' && isLastSignOfFailure(action)) return false;
   const { resource, node } = action;
   if (resource !== undefined && !resource.flags.managed && action.task !== 'monitor') {
-    if (action.interval === 0) return false;
+    if (action.interval === 0 && !isShieldedAction(action)) return false;
   }
   if (is(action, ACTION.pseudo) || action.task === 'stonith' || action.task === 'do_shutdown') return true;
   if (node === undefined) return false;

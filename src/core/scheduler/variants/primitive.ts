@@ -49,6 +49,7 @@ import type { Demand } from '../model/origins.ts';
 import { relate } from '../model/relation.ts';
 import type { Resource } from '../model/resource.ts';
 import { recordScores } from '../model/score-records.ts';
+import { isShieldedAction } from '../model/shield.ts';
 import { findCurrentNode, getActiveNodes, isUniqueClone } from '../model/tree.ts';
 import { updateOrderedActions } from '../order/update-actions.ts';
 import { createPrimitiveConstraints } from './primitive-constraints.ts';
@@ -208,7 +209,7 @@ function scheduleStop(resource: Resource, _node: Node | undefined, requested: Ne
     if (resource.assignedNode === undefined) setReason(action, 'node availability', true);
     else if (resource.isRestarting && resource.stopsUnexpected)
       setReason(action, 'being multiply active', true);
-    if (!resource.flags.managed) blockAction(action, 'unmanaged');
+    if (!resource.flags.managed && !isShieldedAction(action)) blockAction(action, 'unmanaged');
     if (resource.flags.needsUnfencing) {
       const unfencing = ensureFencing(resource.cluster, current, { action: 'on', optional: true });
       relate(action, unfencing, ORDER.thenImpliesFirst, 'unfencing-first');

@@ -1,11 +1,13 @@
+import type { ChangeRefusal } from '../../../client/stop-before-deletion.ts';
 import { isExpectedFailure } from '../../../core/base/failure.ts';
+import { withoutDeletionRequests } from '../../../core/cib/deletion-request.ts';
 import { Draft } from '../../../core/crm-language/draft.ts';
 import type { ChangeResult } from '../../../core/crm-language/objects.ts';
 import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import type { Session } from '../../shell/session.ts';
 import { confirmChange } from '../../shell/side-effects.ts';
-import { stopBeforeDelete } from '../stop-before-delete.ts';
+import { sendChange } from '../stop-before-delete.ts';
 import { waitIfRequested } from '../tool.ts';
 
 /** Returns the session's draft and creates it from the current CIB if necessary. Prints an error if this fails. */
@@ -13,7 +15,8 @@ export async function openDraft(session: Session): Promise<Draft | undefined> {
   if (session.draft !== undefined) return session.draft;
   const cib = await session.queryCib();
   if (cib === undefined) return undefined;
-  session.draft = new Draft(cib);
+  // A text that is saved or edited during a deletion must not keep its temporary settings.
+  session.draft = new Draft(withoutDeletionRequests(cib));
   // A plan covers all commits of its script.
   if (!session.options.plan) session.hasLoadedText = false;
   return session.draft;
@@ -65,8 +68,13 @@ export async function commitDraft(
   }
   const change = { before: draft.original, after: draft.cib, isFromText: session.hasLoadedText };
   if (!(await confirmChange(session, change, isForced))) return false;
-  if (!(await stopBeforeDelete(session, draft))) return false;
-  if (!(await sendPatchset(session, patchset, isForced))) return false;
+  const write = {
+    kind: 'cib',
+    operation: 'patch',
+    input: patchset,
+    ...(isForced && { force: true }),
+  } as const;
+  if (!(await sendChange(session, draft, write, describeRefusal))) return false;
   session.draft = undefined;
   return waitIfRequested(session);
 }
@@ -86,18 +94,12 @@ export async function changeConfiguration(
   const patchset = draft.createPatchset();
   if (patchset === undefined) return true;
   if (!(await confirmChange(session, { before: cib, after: result.cib }, isConfirmed))) return false;
-  return (await sendPatchset(session, patchset, false)) && waitIfRequested(session);
+  const reply = await session.request({ kind: 'cib', operation: 'patch', input: patchset });
+  return reply.ok ? waitIfRequested(session) : session.error(describeRefusal(reply));
 }
 
-async function sendPatchset(session: Session, patchset: XmlElement, isForced: boolean): Promise<boolean> {
-  const reply = await session.request({
-    kind: 'cib',
-    operation: 'patch',
-    input: patchset,
-    ...(isForced ? { force: true } : {}),
-  });
-  if (reply.ok) return true;
-  const isConflict = reply.refusal === 'old-data' || reply.refusal === 'failed';
+function describeRefusal({ refusal, message }: ChangeRefusal): string {
+  const isConflict = refusal === 'old-data' || refusal === 'failed';
   const hint = isConflict ? '; another client may have changed the same part of the configuration' : '';
-  return session.error(`the cluster refused the change: ${reply.message}${hint}`);
+  return `the cluster refused the change: ${message}${hint}`;
 }

@@ -21,7 +21,7 @@ export const EDIT_COMMANDS: Readonly<Record<string, Command>> = {
     summary: 'delete objects and the constraints that refer to them',
     hasPlan: true,
     help: `The members of a deleted group or clone are kept, and each of them gets its constraints.
-An active resource is deleted only with --force. The commit then stops it first, with all that depends on it.`,
+An active resource is deleted only with --force. The commit then stops it first; the resources that depended on it continue.`,
     aliases: ['remove', 'rm'],
     run: (session, { words }) => deleteObjects(session, words.slice(1)),
     complete: listIds,

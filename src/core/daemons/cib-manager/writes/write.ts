@@ -2,16 +2,25 @@
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
-import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { addDuration, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
-import { type CibFailure, type CibOutcome, refuse } from '../../../cib/call.ts';
+import {
+  type CibCall,
+  type CibFailure,
+  type CibOutcome,
+  MAX_TRIAL_PATCHSETS,
+  refuse,
+  TRIAL,
+} from '../../../cib/call.ts';
 import type { WriteContext } from '../../../cib/finalize-change.ts';
-import { performCall } from '../../../cib/perform-call.ts';
+import { type Caller, performCall } from '../../../cib/perform-call.ts';
 import { sectionOf } from '../../../cib/sections.ts';
+import { peerCan } from '../../../cluster/protocol.ts';
 import type { CibWriteMessage } from '../../../messages/cib.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import type { NodeName } from '../../../model/names.ts';
 import type { XmlElement } from '../../../xml/element.ts';
+import { element } from '../../../xml/element.ts';
 import { userOf } from '../../client-access.ts';
 import { hostNow, ruleTime } from '../../host-clock.ts';
 import { recordUnsharedChanges } from '../agreement/dropped-changes.ts';
@@ -43,9 +52,9 @@ const MAX_UNSENT = 10_000;
 const CHECK_DELAY = seconds(60);
 
 export function handleRequest(turn: Turn, request: Request): void {
-  const { cib, unsent } = turn.state;
+  const { unsent } = turn.state;
   if (request.body.operation === 'query') {
-    sendReply(turn, request.requester, answerQuery(cib, request, hostNow(turn.env)));
+    sendReply(turn, request.requester, answerQuery(turn, request));
   } else if (unsent.length < MAX_UNSENT) {
     updateState(turn, { unsent: [...unsent, request] });
   } else {
@@ -54,11 +63,28 @@ export function handleRequest(turn: Turn, request: Request): void {
   }
 }
 
-function answerQuery(cib: XmlElement | undefined, { body, identity }: Request, now: Instant): ClientReply {
+function answerQuery(turn: Turn, request: Request): ClientReply {
+  const [{ cib }, { body, identity }, now] = [turn.state, request, hostNow(turn.env)];
   if (cib === undefined)
     return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
+  if (body.input?.name === TRIAL) return answerTrial(turn, request);
   const outcome = performCall(cib, body, { validate: () => [] }, { user: userOf(identity), now });
   return outcome.ok ? { ok: true, ...(outcome.output && { output: outcome.output }) } : outcome;
+}
+
+/** Runs the checks of a write on each patchset of a trial, and discards the result. */
+function answerTrial(turn: Turn, { body, identity }: Request): ClientReply {
+  const caller = { user: userOf(identity), now: hostNow(turn.env) };
+  let cib = getCib(turn);
+  for (const input of body.input?.children.slice(0, MAX_TRIAL_PATCHSETS) ?? []) {
+    const call = { ...body, operation: 'patch', input } as const;
+    const check = checkWrite(cib, () => performWrite(cib, call, { validate: turn.env.validate }, caller));
+    const outcome = check.ok ? check.outcome : check;
+    if (!outcome.ok) return outcome;
+    cib = outcome.cib;
+  }
+  const canShield = turn.state.view.peers.every(peer => peerCan(turn.env, peer, 'shields-resources'));
+  return { ok: true, output: element(TRIAL, { shields: String(canShield) }) };
 }
 
 /** Ends each step: sends the writes that are due in one message. */
@@ -254,12 +280,18 @@ function computeOutcome(turn: Turn, before: XmlElement, { from, write, isValid }
     user: identity.user,
   };
   const validate = isValid ? () => [] : turn.env.validate;
-  let outcome = performCall(before, request, { validate, origin }, { user: userOf(identity), now });
-  const danger =
-    outcome.ok && !request.force && explainUnsafeMaintenanceEnd({ before, after: outcome.cib, now });
-  if (danger) outcome = { ok: false, refusal: 'failed', message: `Maintenance mode cannot end: ${danger}` };
+  const outcome = performWrite(before, request, { validate, origin }, { user: userOf(identity), now });
   outcomes.set(before, outcome);
   return outcome;
+}
+
+function performWrite(before: XmlElement, call: CibCall, context: WriteContext, caller: Caller): CibOutcome {
+  const outcome = performCall(before, call, context, caller);
+  const danger =
+    outcome.ok && !call.force && explainUnsafeMaintenanceEnd({ before, after: outcome.cib, now: caller.now });
+  return danger
+    ? { ok: false, refusal: 'failed', message: `Maintenance mode cannot end: ${danger}` }
+    : outcome;
 }
 
 function recordOutcome(turn: Turn, call: number, outcome: CibOutcome, applied: Partial<PendingWrite>): void {

@@ -55,6 +55,9 @@ export interface DcState {
   /** See `fenced-instances.ts`. */
   readonly fencedInstances: readonly FencedInstance[];
   readonly recheckAt: Instant | undefined;
+  /** See `deletions.ts`. By the key of the request. */
+  readonly deletionDeadlines: ReadonlyMap<string, Instant> | undefined;
+  readonly ignoresShields: boolean;
   /** Inputs of the last attempt to start actions. While they are the same, no further action can start. */
   readonly lastInputs: readonly unknown[];
   /** When a transition without running actions is replaced. */
@@ -131,5 +134,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   retryWriteAt: undefined,
   computing: undefined,
   recheckAt: undefined,
+  deletionDeadlines: undefined,
+  ignoresShields: false,
   lastInputs: [],
 });

@@ -34,7 +34,6 @@ import { readNodeField } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
 import {
   areSameInputs,
-  getCib,
   getDcState,
   getTransition,
   isWriting,
@@ -47,6 +46,7 @@ import {
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
 import { writeClusterProperties, writeRootAttributes } from './cluster-properties.ts';
 import { type DcState, NO_TRANSITION } from './dc-state.ts';
+import { dropEndedShields, endAbandonedDeletions, endUnsafeShields } from './deletions.ts';
 import { dispatchActions } from './dispatch.ts';
 import { dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
@@ -249,7 +249,7 @@ function runScheduler(turn: Turn): void {
     kind: 'compute-transition',
     effect: nextEffect,
     cib: addFencedInstances(
-      addQuorumLoss(turn.state, markOutdatedPeers(turn, getCib(turn))),
+      addQuorumLoss(turn.state, markOutdatedPeers(turn, dropEndedShields(turn))),
       dcState.fencedInstances,
     ),
     now: hostNow(turn.env),
@@ -272,6 +272,10 @@ export function startTransition(turn: Turn, effect: number, { graph, healing }: 
   const { transition, inFlightIds = [] } = dcState.computing;
   updateDcState(turn, { computing: undefined });
   if (dcState.transitionRequest !== undefined) return;
+  if (endUnsafeShields(turn, graph)) {
+    requestTransition(turn, 'the cluster has other work during a deletion');
+    return;
+  }
   const numbered = { ...graph, id: transition };
   const previous = dcState.activeTransition;
   if (previous !== undefined) publishTransition(turn, previous.graph.id, 'incomplete');
@@ -288,6 +292,7 @@ export function startTransition(turn: Turn, effect: number, { graph, healing }: 
   // Held actions have not happened yet.
   const planned = [...listActions(graph.synapses), ...activeTransition.index.actions];
   completeRestarts(turn, planned);
+  endAbandonedDeletions(turn, planned);
   keepPlannedInstances(turn, planned);
   if (healing !== undefined) takeHealingStep(turn, healing);
 }
