@@ -11,6 +11,7 @@ export const RELEASES = {
   '0.1.0': '97dc9e3',
   '0.2.0': '19510635',
   '0.3.0': '046eacae',
+  '0.4.0': 'c8cba41c',
 } as const;
 
 /** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */
@@ -31,7 +32,7 @@ export function buildRelease(commit: string): string {
 
 /** Returns the path of the package. */
 export function buildReleasedPackage(
-  version: '0.1.0' | '0.2.0' | '0.3.0',
+  version: Exclude<keyof typeof RELEASES, 'first'>,
   format: 'deb' | 'rpm' = 'deb',
 ): string {
   const folder = buildRelease(RELEASES[version]);

@@ -43,7 +43,7 @@ export type HostAction = 'start' | 'stop' | 'power-off' | 'power-on' | 'isolate'
 
 export interface Cluster {
   /** Runs the command line of a tool. */
-  runTool(host: string, command: string): Promise<CommandResult>;
+  runTool(host: string, command: string, input?: string): Promise<CommandResult>;
   /** Returns `undefined` if the hosts have no shell. */
   runShell(host: string, script: string): Promise<CommandResult | undefined>;
   /** `start` and `stop` concern the cluster software. `start` also switches a host on. */

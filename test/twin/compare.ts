@@ -1,6 +1,7 @@
 /**
  * Compares a run of this project with the recordings of Pacemaker. Where the two releases differ from each other, the
  * newer one counts. A fact that follows 2.1 is a difference like any other, and needs its row in the manual.
+ * The same holds for the earlier releases of this project, and no service may stop that continued with any of them.
  */
 import type { Observation } from './cluster.ts';
 import { type Facts, readFacts } from './facts.ts';
@@ -30,14 +31,52 @@ export function compareRuns(
   });
   if (recordings.length === 0)
     return [{ step: 0, fact: 'recording of this text of the scenario', pacemaker: {}, ours: '' }];
-  return observations
+  const isOwn = scenario.reference !== undefined;
+  const read = isOwn ? readPromisedFacts : readFacts;
+  const differences = observations
     .flatMap((observation, step) => {
       const references = recordings.map(
-        ({ release, observations }) => [release, readFacts(observations[step])] as const,
+        ({ release, observations }) => [release, read(observations[step])] as const,
       );
-      return compareFacts(step, readFacts(observation), references);
+      return compareFacts(step, read(observation), references);
     })
     .filter(difference => !accepted.some(entry => isAccepted(scenario, difference, entry)));
+  const stops = (isOwn ? recordings : []).flatMap(recording => listNewStops(observations, recording));
+  return [...stops, ...differences];
+}
+
+/** The facts that a script relies on: results of commands, actions on services, and the configuration. */
+function readPromisedFacts(observation: Observation): Facts {
+  const calls = observation.calls.filter(({ action }) => !/^(?:probe|monitor|validate-all)$/.test(action));
+  // The ids and times of changes, the tokens of plans, and measured durations.
+  const mask = (text: string) =>
+    text.replace(/^\w{6}(?: {2}\w{3} +\d+ [\d:]+|(?= is taken))|\b[\da-f]{16}$|about .*/gm, '…');
+  const commands = Object.fromEntries(
+    Object.entries(observation.commands).map(([index, result]) => [
+      index,
+      { ...result, output: mask(result.output) },
+    ]),
+  );
+  const isPromised = (name: string) =>
+    /^(?:step$|command |calls$|order$|cib (?!cib$|status))/.test(name) && !name.includes('dc-version');
+  return new Map([...readFacts({ ...observation, calls, commands })].filter(([name]) => isPromised(name)));
+}
+
+/** No entry can accept these differences. */
+function listNewStops(
+  observations: readonly Observation[],
+  reference: { readonly release: string; readonly observations: readonly Observation[] },
+): readonly Difference[] {
+  const listStops = ({ calls }: Observation) =>
+    calls.flatMap(({ action, subject, node }) => (action === 'stop' ? `stops of ${subject} on ${node}` : []));
+  return observations.flatMap((observation, step) =>
+    [...Map.groupBy(listStops(observation), String)].flatMap(([fact, { length }]) => {
+      const earlier = listStops(reference.observations[step]).filter(other => other === fact).length;
+      return length > earlier
+        ? { step, fact, pacemaker: { [reference.release]: String(earlier) }, ours: String(length) }
+        : [];
+    }),
+  );
 }
 
 function compareFacts(

@@ -8,9 +8,16 @@ import type { Observation } from './cluster.ts';
 import { compareRuns, formatDifferences } from './compare.ts';
 import { drawScenarios } from './draw.ts';
 import { readFacts } from './facts.ts';
-import { type Product, selectOurs, selectPacemaker } from './lab/products.ts';
+import { type Product, selectOurs, selectRelease } from './lab/products.ts';
 import { runOnLabs } from './lab/run-on-labs.ts';
-import { CACHE_FOLDER, loadRecording, RELEASES, type Source, saveRecording } from './recordings.ts';
+import {
+  CACHE_FOLDER,
+  listReferences,
+  loadRecording,
+  RELEASES,
+  type Source,
+  saveRecording,
+} from './recordings.ts';
 import { findReplayObstacle, listUnobserved, replayScenario } from './replay/replay.ts';
 import { listSteps, loadTopics, type Scenario } from './scenario.ts';
 import { digestRealMetadata } from './stand-ins.ts';
@@ -18,15 +25,16 @@ import { digestRealMetadata } from './stand-ins.ts';
 const USAGE = `Usage: npm run twin -- COMMAND [OPTIONS] [TOPIC | SCENARIO | PREFIX* | drawn-SEED[..SEED]]...
 
   list      the scenarios and their recordings
-  record    run Debian's Pacemaker on lab hosts, for the scenarios without a recording
-              --release 2.1|3.0 (default: both)   --again: also for those with one
+  record    run Debian's Pacemaker or an earlier release on lab hosts, for the scenarios without a recording
+              --release ${RELEASES.join('|')} (default: all)   --again: also for those with one
+              --packages FOLDER: has the package of the earlier release (default: build it from git)
   lab       run this project on lab hosts, and compare
               --packages FOLDER: install its packages (default: copy the files of the last "npm run build")
   replay    run this project on the simulator, and compare
   compare   compare the last run again
               --source lab|replay
   show      print the facts of a recording or of the last run
-              --source 2.1|3.0|lab|replay   --fact PATTERN   --raw
+              --source RELEASE|lab|replay   --fact PATTERN   --raw
 
   --labs N  labs side by side (default: 2)
   --all     print all differences of a scenario`;
@@ -100,12 +108,15 @@ function runOnHosts(
 async function record(scenarios: readonly Scenario[]): Promise<void> {
   for (const release of RELEASES.filter(name => (options.release ?? name) === name)) {
     const needed = scenarios.filter(
-      scenario => options.again || loadRecording(scenario, release) === undefined,
+      scenario =>
+        listReferences(scenario).includes(release) &&
+        (options.again || loadRecording(scenario, release) === undefined),
     );
+    if (needed.length === 0) continue;
     await runOnHosts(
       needed,
       release,
-      folder => selectPacemaker(release, folder),
+      folder => selectRelease(release, options.packages, folder),
       (scenario, observations) => {
         const notes = observations.flatMap(({ timeouts, commands }, step) => [
           ...timeouts.map(name => `; step ${step}: timeout for ${name}`),
@@ -131,7 +142,7 @@ async function replay(scenario: Scenario): Promise<void> {
 }
 
 function show(scenario: Scenario): void {
-  const source = (options.source ?? '2.1') as Source;
+  const source = (options.source ?? listReferences(scenario)[0]) as Source;
   const observations = loadRecording(scenario, source)?.observations ?? [];
   if (observations.length === 0) fail(scenario, `nothing is recorded for ${source}`);
   for (const [index, observation] of observations.entries()) {

@@ -3,7 +3,7 @@ import { createPatchset } from '../../src/core/cib/patchset/create.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import type { Call, Cluster, CommandResult, Observation } from './cluster.ts';
 import { editCib, parseDocument } from './configuration.ts';
-import { type Instruction, listHosts, listSteps, type Scenario, type Step } from './scenario.ts';
+import { type Instruction, listHosts, listLines, listSteps, type Scenario, type Step } from './scenario.ts';
 
 const POLL_MS = 700;
 /** At rest, the CIB and the calls have not changed for so long, and the DC is idle. */
@@ -86,7 +86,11 @@ class Run {
     const cluster = this.#cluster;
     switch (verb) {
       case 'tool':
-        return cluster.runTool(host, text);
+        return cluster.runTool(
+          host,
+          text,
+          this.#scenario.input && listLines(this.#scenario.input).join('\n'),
+        );
       case 'shell':
       case 'look':
         return cluster.runShell(host, text);

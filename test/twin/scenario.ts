@@ -5,6 +5,8 @@ import { join } from 'node:path';
 export interface Scenario {
   /** Unique among all topics: lower-case words with hyphens. */
   readonly name: string;
+  /** Compares with the earlier releases of this project in the place of Pacemaker. */
+  readonly reference?: 'own-releases';
   /** The number of members of the cluster: node1, node2, …. Default: 2. */
   readonly nodes?: number;
   /** The number of further hosts, on which `pacemaker-remoted` runs. */
@@ -25,13 +27,15 @@ export interface Scenario {
   readonly isStopped?: true;
   /** Statements of the crm shell, or an element `configuration` that begins with `crm_config`. */
   readonly configuration: string;
+  /** The standard input of the commands among the steps. */
+  readonly input?: string;
   /** One step a line. A line that begins with `+` continues a step, and one with `#` is a comment. */
   readonly steps: string;
 }
 
 /** Accepts the differences for which all given patterns match. A fact that one side lacks has the value `(absent)`. */
 export interface AcceptedDifference {
-  /** The first cell of a row in docs/reference/differences.md or docs/internals/records-and-races.md. */
+  /** The first cell of a row in docs/reference/differences.md or docs/internals/records-and-races.md. Against an own release, a heading. */
   readonly row: string;
   /** Matches `SCENARIO/STEP`, in which STEP is the number of the step. */
   readonly step?: RegExp;
@@ -39,7 +43,7 @@ export interface AcceptedDifference {
   readonly pacemaker?: RegExp;
   readonly ours?: RegExp;
   /** The fact must have the value that it has in this release. */
-  readonly follows?: '2.1';
+  readonly follows?: '2.1' | '0.3.0';
 }
 
 /** The exports of a file in `scenarios/`. */

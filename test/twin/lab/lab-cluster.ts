@@ -34,7 +34,7 @@ const formatWaitForRing = (members: number): string =>
 const leavesCorosyncAlone = (scenario: Scenario): boolean =>
   !scenario.isStopped &&
   scenario.quorum === undefined &&
-  !/@(?:st|power|isolate)|crm_node|crmadmin|^ *crm /m.test(scenario.steps);
+  !/@(?:st|power|isolate)|crm_node|crmadmin|^ *crm (?:cluster|corosync|node delete)/m.test(scenario.steps);
 
 /** With a long token timeout and without real-time priority, because many hosts share the processors. */
 const formatCorosyncConfiguration = (members: readonly string[], quorum = ''): string => `totem {
@@ -161,8 +161,8 @@ export class LabCluster implements Cluster {
     ].join('\n');
   }
 
-  runTool(host: string, command: string): Promise<CommandResult> {
-    return this.#lab.run(host, command);
+  runTool(host: string, command: string, input?: string): Promise<CommandResult> {
+    return this.#lab.run(host, input === undefined ? command : `printf '%s\\n' ${quote(input)} | ${command}`);
   }
 
   runShell(host: string, script: string): Promise<CommandResult> {

@@ -1,7 +1,8 @@
 /** The cluster managers that lab hosts can run, and how a host gets one. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { buildReleasedPackage } from '../../lab/releases.ts';
 import type { Release } from '../recordings.ts';
 
 type Role = 'cluster' | 'remote';
@@ -28,8 +29,16 @@ function findPackage(folder: string, prefix: string): string {
   return resolve(folder, name);
 }
 
+/** An earlier release of this project is built from git, unless `packages` names the folder of its package. */
+export function selectRelease(release: Release, packages: string | undefined, folder: string): Product {
+  if (release === '2.1' || release === '3.0') return selectPacemaker(release, folder);
+  const file =
+    packages === undefined ? buildReleasedPackage(release) : findPackage(packages, `pacemaker-ts_${release}`);
+  return selectOurs(dirname(file), folder, release);
+}
+
 /** Debian's Pacemaker is installed in the root, except for `pacemaker-remote`, which conflicts with it. */
-export function selectPacemaker(release: Release, folder: string): Product {
+function selectPacemaker(release: Release, folder: string): Product {
   const { TWIN_ROOT_3: root3, TWIN_REMOTE_PACKAGES: packages = 'packages' } = process.env;
   const root = release === '2.1' ? '/' : root3;
   if (root === undefined) throw new Error('set TWIN_ROOT_3 to a root file system with Pacemaker 3.0');
@@ -43,12 +52,12 @@ export function selectPacemaker(release: Release, folder: string): Product {
 }
 
 /** Installs the packages of a folder, or else copies the files that they would have from this tree, which must be built. */
-export function selectOurs(packages: string | undefined, folder: string): Product {
+export function selectOurs(packages: string | undefined, folder: string, version = ''): Product {
   const install = async (role: Role) => {
     if (packages !== undefined) {
       const file = join(folder, `${role}.deb`);
       execFileSync('cp', [
-        findPackage(packages, role === 'cluster' ? 'pacemaker-ts_' : 'pacemaker-ts-remote_'),
+        findPackage(packages, `pacemaker-ts${role === 'cluster' ? '' : '-remote'}_${version}`),
         file,
       ]);
       const removal = role === 'remote' ? 'dpkg --remove --force-depends pacemaker && ' : '';

@@ -70,6 +70,7 @@ export class Host {
     words: readonly string[],
     environment: Readonly<Record<string, string>>,
     report: (result: CommandResult) => void,
+    input?: string,
   ): void {
     const { folder, time } = this.world;
     const places = {
@@ -78,7 +79,7 @@ export class Host {
       OCF_ROOT: folder,
     };
     const connection = this.daemon?.clients.connect(words[0] ?? '');
-    void time.track(runTool(words, { ...environment, ...places }, connection).then(report));
+    void time.track(runTool(words, { ...environment, ...places }, connection, input).then(report));
   }
 
   startCorosync(): void {

@@ -11,6 +11,9 @@ import { splitWords, TOOLS } from './tools.ts';
 const HOST_OPTIONS =
   /^--(?:force-\w+|validate|xml-file|xml-pipe|output-to|list-(?:installed|agents|standards))\b/;
 
+/** The other commands of the shell use files, or open connections of their own. */
+const SHELL_COMMANDS = /^crm (?:--force )?(?:configure|resource (?:start|stop|param))\b/;
+
 /** Why the simulator cannot run a scenario, if it cannot. */
 export function findReplayObstacle(scenario: Scenario): string | undefined {
   const instructions = listSteps(scenario).flatMap(step => step.instructions);
@@ -18,7 +21,8 @@ export function findReplayObstacle(scenario: Scenario): string | undefined {
   if (scenario.quorum !== undefined) return 'the simulator does not read corosync.conf';
   for (const { verb, text } of instructions) {
     const [tool = '', ...words] = splitWords(text) ?? [];
-    if (verb === 'tool' && (!TOOLS.includes(tool) || words.some(word => HOST_OPTIONS.test(word))))
+    const isShell = tool === 'crm' && SHELL_COMMANDS.test(text.replace('-f -', scenario.input ?? ''));
+    if (verb === 'tool' && !isShell && (!TOOLS.includes(tool) || words.some(word => HOST_OPTIONS.test(word))))
       return `this command needs a host: ${text}`;
   }
   const realAgent = /\b(?:ocf:(?!twin:|pacemaker:remote\b)|lsb:|systemd:|service:)\S+/.exec(

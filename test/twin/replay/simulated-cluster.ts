@@ -73,7 +73,7 @@ export class SimulatedCluster implements Cluster {
     return this.#events;
   }
 
-  async runTool(name: string, command: string): Promise<CommandResult> {
+  async runTool(name: string, command: string, input?: string): Promise<CommandResult> {
     const host = this.hosts.get(name);
     if (!host?.isOn) return { status: 255, output: '', errors: 'the host is off' };
     let result: CommandResult | undefined;
@@ -81,9 +81,14 @@ export class SimulatedCluster implements Cluster {
     const timer = this.time.queue.schedule(COMMAND_TIMEOUT_MS, () => {
       result = { status: 124, output: '', errors: '' };
     });
-    host.runTool(splitWords(command) ?? [], {}, value => {
-      result = value;
-    });
+    host.runTool(
+      splitWords(command) ?? [],
+      {},
+      value => {
+        result = value;
+      },
+      input,
+    );
     await this.time.runUntil(() => result !== undefined);
     timer.run = undefined;
     return result as CommandResult;

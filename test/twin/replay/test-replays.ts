@@ -29,12 +29,13 @@ export async function findDifferences(
 
 export function testReplays(scenarios: readonly Scenario[]): void {
   for (const scenario of scenarios) {
-    test(`${scenario.name} runs as on Pacemaker`, {
+    test(`${scenario.name} runs as on ${scenario.reference ? 'the earlier releases' : 'Pacemaker'}`, {
       skip: findReplayObstacle(scenario) ?? false,
     }, async context => {
       const { observations } = await replayScenario(scenario);
       const differences = compare(scenario, observations);
       assert.ok(differences.length === 0, formatDifferences(scenario, differences));
+      if (scenario.reference !== undefined) return;
       const { faults, summary } = await checkAdvice(scenario, observations);
       context.diagnostic(summary);
       assert.ok(faults.length === 0, faults.join('\n'));

@@ -35,7 +35,9 @@ export async function runTool(
   [name = '', ...args]: readonly string[],
   environment: Readonly<Record<string, string>>,
   connection: Connection | undefined,
+  input?: string,
 ): Promise<CommandResult> {
+  if (name === 'crm') return (await import('./shell.ts')).runShell(args, environment, connection, input);
   if (!TOOLS.includes(name)) throw new Error(`a replay must not run ${name}: it would use this machine`);
   const { tool } = await import(`../../../src/tools/${name.replace('_', '-')}.ts`);
   const [output, errors]: string[][] = [[], []];
