@@ -144,8 +144,12 @@ Worker.prototype.postMessage = function (request) {
 
 testOnHosts('a change that crashes each DC fences nobody, and can be undone', 2, async hosts => {
   await hosts.writeFile('/etc/bug.cjs', BUG);
-  await hosts.executeOnAll(`chmod 644 /etc/bug.cjs
-    echo 'option --require=/etc/bug.cjs' >>/usr/lib/pacemaker-ts/scripts/daemon-options`);
+  await hosts.executeOnAll('chmod 644 /etc/bug.cjs');
+  // The package is not installed yet.
+  await hosts.writeFile(
+    '/etc/systemd/system/pacemaker.service.d/bug.conf',
+    `[Service]\nExecStartPre=/bin/sh -c 'echo option --require=/etc/bug.cjs >>/usr/lib/pacemaker-ts/scripts/daemon-options'\n`,
+  );
   await startCluster(hosts);
   const readHealth = () => hosts.execute('node1', 'crm_mon -1 --include=health');
   await hosts.execute('node1', 'crm_attribute -t rsc_defaults -n poison -v 1');
