@@ -71,7 +71,8 @@ interface Procedure {
 
 const SECRET = '/var/lib/pacemaker/lrm/secrets/web/passwd';
 
-const hasAllVotes = (trial: Trial): boolean => trial.names.every(name => trial.host(name).runsDevice);
+const hasAllVotes = (trial: Trial): boolean =>
+  trial.names.every(name => !trial.host(name).isUp || trial.host(name).runsDevice);
 
 const drill = (words: string): Procedure => ({
   line: `cluster drill ${words}`,

@@ -135,7 +135,9 @@ export class Trial extends ProcedureSite {
           this.host(name).defect === 'crash' ? [] : `${name} was fenced without need`,
         ),
         ...(lost.includes('note') ? ['a confirmed change is lost'] : []),
+        // In the maintenance mode of an administrator, the cluster must not fence.
         ...(this.readStatus()?.quorate &&
+        !this.choices.has('maintenance') &&
         configuration.includes('stonith:') &&
         this.readStatus().nodes.some(node => node.unclean)
           ? ['a recovery has not ended']

@@ -43,6 +43,14 @@ for (const [line, pattern] of [
     assert.deepEqual(site.cluster.locate('web'), ['b']);
   });
 
+test('a drill that is interrupted before the monitor has run still lets its service return', async () => {
+  const site = new ProcedureSite();
+  site.host('a').defect = 'start';
+  injectAfter(site, /^kill /, 'interruption');
+  assert.equal((await site.crm('cluster drill service web')).status, 130);
+  assert.deepEqual(site.cluster.locate('web'), ['b']);
+});
+
 test('a roll outlasts a hang-up, and after its end the same command begins a new one', async () => {
   const site = new ProcedureSite();
   injectAfter(site, /^run:/, 'hang-up');

@@ -8,9 +8,16 @@ import { decideAftermath, getPatience, type Write } from './aftermath.ts';
 import { listOutages, takeCensus } from './census.ts';
 import { listServices } from './copies.ts';
 import { act, type Decision, done, type Past, stop, waitAtMost, waitFor } from './decision.ts';
-import { type Drill, type DrillContext, describeFault, planDrill, requireRecovery } from './drill.ts';
+import {
+  type Drill,
+  type DrillContext,
+  describeFault,
+  findNotice,
+  planDrill,
+  requireRecovery,
+} from './drill.ts';
 import { listLocations } from './holds.ts';
-import { describeActivity, findNodeOf, findTrouble, listFailureKeys } from './outlook.ts';
+import { describeActivity, findMaintenance, findNodeOf, findTrouble, listFailureKeys } from './outlook.ts';
 import { beginProcedure } from './procedure.ts';
 import type { SwitchoverRequest } from './stage.ts';
 
@@ -182,12 +189,24 @@ export function giveDrillBack(facts: DrillFacts, goal: DrillGoal, past: Past<Dri
   const isDown = listOutages(present.status, census).length > 0 && describeActivity(present) === undefined;
   const next =
     endFault(situation) ??
+    awaitMonitor(situation) ??
     (isDown ? reviveNode(situation) : undefined) ??
     decideAftermath(input, { census, timeoutMs, advice: listLeftovers(situation) }, past);
   // The failover is proven, although the node is not back.
   const isProven =
     past.attempts.some(({ action }) => action.kind === 'report') && findNewTrouble(situation) === undefined;
   return (next.kind === 'done' && isProven && allowFailure(once(situation, { kind: 'record' }))) || next;
+}
+
+/** Until its monitor has run, a killed service looks well, and its failover can still fail. */
+function awaitMonitor({ drill, events, present, past }: Situation): Next | undefined {
+  const isUnnoticed =
+    drill.kind === 'service' &&
+    past.attempts[0]?.result.kind !== 'failed' &&
+    findNotice(drill, events) === undefined &&
+    findMaintenance(present.status, drill.node) === undefined;
+  const patienceMs = getPatience(2 * (drill.prediction.noticing ?? 0));
+  return isUnnoticed ? waitAtMost(past, `the monitor of ${drill.subject}`, patienceMs) : undefined;
 }
 
 /** No other node can run a service, so it must return to the node of the fault. */
@@ -210,7 +229,7 @@ function listLeftovers(situation: Situation): readonly string[] {
   const { node, kind, subject } = drill;
   const succeeded = past.attempts.flatMap(({ action, result }) => (result.kind === 'ok' ? action.kind : []));
   const isFenced = events.some(event => event.kind === 'fencing' && event.node === node && !event.failure);
-  const { online, unclean } = present.status.nodeByName.get(node) ?? {};
+  const { online, unclean, pending } = present.status.nodeByName.get(node) ?? {};
   const start = `"crm cluster start ${node}" lets it join`;
   const lines: string[] = [];
   if (kind === 'service' && !succeeded.includes('cleanup'))
@@ -220,6 +239,7 @@ function listLeftovers(situation: Situation): readonly string[] {
   if (isFencedAgain(situation))
     lines.push(`keep ${node} offline until it is repaired ("crm cluster disable ${node}"); then ${start}`);
   else if (!online || unclean) lines.push(`${node} is offline; ${start}`);
+  else if (pending) lines.push(`${node} has not joined yet; if it stays offline, ${start}`);
   else if (kind !== 'service' && !isFenced && !succeeded.includes('report'))
     lines.push(`${node} may still be fenced; if it stays offline, ${start}`);
   return lines;

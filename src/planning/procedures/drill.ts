@@ -198,7 +198,7 @@ export function requireRecovery(
   return lines.length > 0 ? stop('the drill has failed', ...lines) : undefined;
 }
 
-const findNotice = (
+export const findNotice = (
   { kind, node, subject }: Drill,
   events: readonly ClusterEvent[],
 ): ClusterEvent | undefined =>

@@ -118,6 +118,9 @@ export function giveRestoreBack(input: ScheduleInput, goal: RestoreGoal, past: P
     ...listServices(status).flatMap(service =>
       down.includes(service.id) ? adviseOnPrimary(service, { ...input, cib: goal.saved }) : [],
     ),
+    ...status.nodes
+      .filter(({ kind, online, unclean }) => kind === 'cluster' && (!online || unclean))
+      .map(({ name }) => `${name} is offline; "crm cluster start ${name}" lets it join`),
     ...(isWritten && goal.confirmed
       ? ['"crm configure undo" brings the configuration from before back']
       : []),
