@@ -36,7 +36,8 @@ function listOwners(
  * unforeseen must stop. Returns whether they end; the graph is then invalid.
  */
 export function endUnsafeShields(turn: Turn, graph: TransitionGraph): boolean {
-  const cib = getCib(turn);
+  const { cib } = turn.state;
+  if (cib === undefined) return false;
   const requests = listDeletionRequests(cib);
   const shielded = requests.flatMap(request => request.shielded);
   const { ignoresShields } = getDcState(turn);
@@ -59,7 +60,8 @@ export const dropEndedShields = (turn: Turn): XmlElement =>
 
 /** `actions` are those of a transition for the present configuration. */
 export function endAbandonedDeletions(turn: Turn, actions: readonly GraphAction[]): void {
-  const [cib, { deletionDeadlines }, { now }] = [getCib(turn), getDcState(turn), turn.env];
+  const [{ cib }, { deletionDeadlines }, { now }] = [turn.state, getDcState(turn), turn.env];
+  if (cib === undefined) return;
   const requests = listDeletionRequests(cib);
   if (requests.length === 0 && deletionDeadlines === undefined) return;
   const busy = new Set(listOwners(cib, actions, [...ENDING_OPERATIONS, 'start', 'promote']));
