@@ -116,6 +116,76 @@ for (const [title, before, after, expected] of [
     'primitive old Dummy; location drbd-fence-by-handler-r1 old -inf: ash',
     '',
   ],
+  [
+    'a member that leaves a group with target-role=Stopped',
+    'group g db web meta target-role=Stopped',
+    'group g db meta target-role=Stopped',
+    'operator-state web',
+  ],
+  [
+    'a member that leaves a group with is-managed=false',
+    'group g db web meta is-managed=false',
+    'group g db meta is-managed=false',
+    'operator-state web',
+  ],
+  [
+    'a member that leaves a group with maintenance=true',
+    'group g db web meta maintenance=true',
+    'group g db meta maintenance=true',
+    'operator-state web',
+  ],
+  [
+    'a member that moves between stopped groups',
+    'group g db web meta target-role=Stopped',
+    'group g db meta target-role=Stopped; group h web meta target-role=Stopped',
+  ],
+  [
+    'a member that overrides the stop of its group',
+    'group g db web meta target-role=Stopped',
+    'group g db web meta target-role=Stopped; primitive db Dummy meta target-role=Started',
+    'operator-state db',
+  ],
+  [
+    'an instance that overrides a demotion',
+    'clone stores store meta promotable=true target-role=Unpromoted',
+    'clone stores store meta promotable=true target-role=Unpromoted; primitive store ocf:pacemaker:Stateful meta target-role=Promoted',
+    'operator-state store',
+  ],
+  [
+    'a resource that overrides an unmanaged default',
+    'rsc_defaults d: is-managed=false',
+    'rsc_defaults d: is-managed=false; primitive db Dummy meta is-managed=true',
+    'operator-state db',
+  ],
+  [
+    'a member that moves before a stopped one',
+    'primitive db Dummy meta target-role=Stopped; group g db web',
+    'primitive db Dummy meta target-role=Stopped; group g web db',
+    'operator-state g',
+  ],
+  [
+    'a deleted order after a stopped resource',
+    'primitive db Dummy meta target-role=Stopped; order o Mandatory: db web',
+    'primitive db Dummy meta target-role=Stopped',
+    'operator-state web',
+  ],
+  [
+    'a renamed stopped resource',
+    'primitive old systemd:shop meta target-role=Stopped',
+    'primitive new systemd:shop',
+    'operator-state new',
+  ],
+  [
+    'another service in the place of a stopped one',
+    'primitive old systemd:shop meta target-role=Stopped',
+    'primitive new systemd:mail',
+  ],
+  [
+    'a member that leaves a banned group',
+    'group g db web; location cli-ban-g-on-ash g -inf: ash',
+    'group g db; location cli-ban-g-on-ash g -inf: ash',
+    'operator-state web',
+  ],
   ['an ended ban', BAN, '', 'operator-state cli-ban-db-on-ash'],
   ['a parameter with the name of a switch', 'primitive db Dummy params standby=on', ''],
 ])
@@ -128,6 +198,7 @@ test('the risks of a step leave out the state that it ends on purpose', () => {
   const listFor = (before, verb, subject) =>
     listRisks(`rsc_defaults resource-stickiness=9; ${before}`, { steps: [{ verb, subject }] });
   assert.deepEqual(listFor('node 1: ash attributes standby=on', 'online', 'ash'), []);
+  assert.deepEqual(listFor('group g db web; rsc_defaults target-role=Stopped', 'start', 'g'), []);
   assert.deepEqual(listFor(BAN, 'clear', 'db'), []);
   assert.deepEqual(listFor('location cli-prefer-db db inf: ash', 'clear', 'db'), []);
   assert.deepEqual(listFor('', 'stop', 'db'), ['interruption db']);

@@ -10,6 +10,7 @@ import type { XmlElement } from '../../core/xml/element.ts';
 import { getConfiguration } from '../change.ts';
 import type { Step, Verb } from '../steps.ts';
 import { compareConfigurations } from './comparison.ts';
+import { listEscapedStates } from './effective-state.ts';
 import { listLostProtections } from './protections.ts';
 import { dropIntended, type Risk } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
@@ -28,10 +29,12 @@ export function listRisks(
   const risks = [...listGrants(input, changed, steps), ...listDistantStops(input, steps)];
   if (getConfiguration(input.cib) !== getConfiguration(changed)) {
     const comparison = compareConfigurations(input, changed);
+    const ended = listEndedStates(comparison);
     risks.push(
       ...listLostProtections(comparison),
       ...listRewoundNotes(comparison),
-      ...listEndedStates(comparison),
+      ...ended,
+      ...listEscapedStates(comparison, ended),
     );
   }
   for (const { resource, durationMs } of interruptions)
