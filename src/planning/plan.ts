@@ -7,6 +7,7 @@ import { assumeRestart } from '../core/cib/restart-request.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
+import { listChangedSecrets } from '../core/crm-language/format/hidden-values.ts';
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
 import type { Effect } from '../core/rehearsal/effects.ts';
@@ -248,10 +249,14 @@ function appendActions(
 /** Secrets are hidden: if only a password has changed, both texts are the same. */
 function listDifferences(cib: XmlElement, changed: XmlElement): readonly Difference[] {
   if (getConfiguration(cib) === getConfiguration(changed)) return [];
-  const keys = new Set(
-    listChangedObjects(cib, changed).flatMap(({ before, after }) =>
-      [before ?? [], after ?? []].flat().map(getObjectKey),
+  const objects = listChangedObjects(cib, changed);
+  const secrets = new Map(
+    objects.flatMap(({ before, after }) =>
+      before && after ? [[getObjectKey(after), listChangedSecrets(before.element, after.element)]] : [],
     ),
+  );
+  const keys = new Set(
+    objects.flatMap(({ before, after }) => [before ?? [], after ?? []].flat().map(getObjectKey)),
   );
   const format = (document: XmlElement) =>
     splitStatements(
@@ -262,6 +267,7 @@ function listDifferences(cib: XmlElement, changed: XmlElement): readonly Differe
     id,
     before: before.get(id) ?? '',
     after: after.get(id) ?? '',
+    ...(secrets.get(id)?.length ? { changedSecrets: secrets.get(id) } : {}),
   }));
 }
 

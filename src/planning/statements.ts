@@ -6,6 +6,8 @@ export interface Difference {
   readonly id: string;
   readonly before: string;
   readonly after: string;
+  /** In a plan: the names of the hidden values that change, if there are any. */
+  readonly changedSecrets?: readonly string[] | undefined;
 }
 
 /** Comments, then a line with its continuations. */

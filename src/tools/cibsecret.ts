@@ -2,11 +2,12 @@ import { formatInputProblem } from '../core/base/encoding.ts';
 import { lookUp } from '../core/base/table.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
+import { SECRET_MARK } from '../core/model/secrets.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { hostTime } from '../system/clock.ts';
 import { readInputFile, STANDARD_INPUT } from '../system/input-file.ts';
-import { SECRET_MARK, type SecretStore } from '../system/secrets/secret-store.ts';
+import type { SecretStore } from '../system/secrets/secret-store.ts';
 import { tool as resourceTool } from './crm-resource.ts';
 import { defineCommand, type OptionValues } from './shared/command-line.ts';
 import {

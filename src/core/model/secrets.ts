@@ -3,6 +3,9 @@ import { escapePattern } from '../base/text.ts';
 
 export const HIDDEN_VALUE = '******';
 
+/** The value in the CIB of a parameter that `cibsecret` keeps on the nodes. */
+export const SECRET_MARK = 'lrm://';
+
 /** A value is secret if its name contains one of these. */
 export const SECRET_WORDS =
   'passw|passphrase|secret|token|community|authorization|webhook_header|(api|access|private|auth|shared)[_-]?key';

@@ -106,6 +106,62 @@ for (const [title, first, byHand, second, expected] of [
     `# generated today; ${A} params y=2 x=1`,
     `${A} params x=1 y=2`,
   ],
+  [
+    'keeps a cibsecret',
+    `${A} params passwd=p`,
+    `${A} params passwd="lrm://"`,
+    `${A} params passwd=q x=1`,
+    `${A} params passwd="lrm://" x=1`,
+  ],
+  [
+    'keeps a cibsecret that the file drops',
+    `${A} params user=u`,
+    `${A} params user="lrm://"`,
+    A,
+    `${A} params user="lrm://"`,
+  ],
+  [
+    'corrects a changed interval',
+    `${A} op monitor interval=5s`,
+    `${A} op monitor interval=7s enabled=false`,
+    `${A} op monitor interval=5s`,
+    `${A} op monitor interval=5s enabled=false`,
+  ],
+  [
+    'corrects an interval that both sides have changed',
+    `${A} op monitor interval=5s`,
+    `${A} op monitor interval=7s`,
+    `${A} op monitor interval=9s`,
+    `${A} op monitor interval=9s`,
+  ],
+  [
+    'corrects the interval of a monitor that is new in the file',
+    A,
+    `${A} op monitor interval=7s`,
+    `${A} op monitor interval=5s`,
+    `${A} op monitor interval=5s`,
+  ],
+  [
+    'corrects the interval of a monitor that has lost its depth',
+    `${A} op monitor interval=60s OCF_CHECK_LEVEL=10`,
+    `${A} op monitor interval=7s`,
+    `${A} op monitor interval=60s OCF_CHECK_LEVEL=10`,
+    `${A} op monitor interval=60s OCF_CHECK_LEVEL=10`,
+  ],
+  [
+    'keeps a further monitor when it changes its own',
+    `${A} op monitor interval=5s`,
+    `${A} op monitor interval=7s op monitor interval=5s`,
+    `${A} op monitor interval=9s`,
+    `${A} op monitor interval=7s op monitor interval=9s`,
+  ],
+  [
+    'keeps the monitors for another role and depth',
+    `${A} op monitor interval=5s`,
+    `${A} op monitor interval=3s role=Promoted op monitor interval=60s OCF_CHECK_LEVEL=10 op monitor interval=7s`,
+    `${A} op monitor interval=5s`,
+    `${A} op monitor interval=3s role=Promoted op monitor interval=60s OCF_CHECK_LEVEL=10 op monitor interval=5s`,
+  ],
   ['records an id with two dashes', `${A}; primitive b---c Dummy`, '', A, A],
   [
     'follows a shared set',
@@ -214,6 +270,7 @@ const PAIR = `node ash; node elm; primitive power stonith:fence_apc params pcmk_
 primitive store ocf:pacemaker:Stateful; clone db store meta promotable=true; ${A}; colocation c inf: a db:Promoted
 primitive gateway ocf:pacemaker:ping params host_list=g; clone gateways gateway
 location connected a rule -inf: not_defined pingd or pingd lte 0; rsc_ticket t east: a`;
+const OLD_PAIR = PAIR.replace('Promoted', 'Master');
 
 test('without a cluster, the exit status shows whether the services of a file survive each node', async context => {
   const { createShell, takeOutput, takeErrors } = createBench(context, {
@@ -225,6 +282,12 @@ test('without a cluster, the exit status shows whether the services of a file su
     [`${PAIR}; location l db role=Promoted -inf: elm`, false, /without ash: a, the primary of db down/],
     [PAIR.replace('"ash elm"', 'elm'), false, /ash cannot be fenced/],
     [`${PAIR}; order o Mandatory: a ghost`, false, /ERROR: .*ghost/],
+    [OLD_PAIR.replace('node ash', 'node ash:normal'), true, /all run.*schema pacemaker-2.10/s],
+    [
+      `${OLD_PAIR}; xml <acl_user id="u"><read id="r" xpath="/cib"/></acl_user>`,
+      true,
+      /schema pacemaker-1.3/,
+    ],
     [A, false, /too few nodes/],
   ]) {
     const shell = createShell(toLines(text));
@@ -327,4 +390,28 @@ test('an export has an unknown property only if it is among the options of the c
   const text = exportFile(createCib('property site=east\nproperty notes: last=n1'));
   assert.match(text, /site=east/);
   assert.doesNotMatch(text, /last=/);
+});
+
+test('a file beyond a limit is refused with its line', () => {
+  for (const [parameters, limit] of [
+    [`x=${'y'.repeat(9e6)}`, /4194304 characters/],
+    ['x=y '.repeat(2e5), /200000 words/],
+  ]) {
+    const [problem] = merge(createCib(''), `node n; ${A} params ${parameters}; node m`).problems;
+    assert.equal(problem.line, 2);
+    assert.match(problem.message, limit);
+  }
+});
+
+test('a plan names the changed secrets and an ignored one, without their values', async context => {
+  const { createShell, takeOutput, takeErrors } = createBench(context);
+  const apply = async (parameters: string): Promise<string> => {
+    assert.ok(await createShell(`${A} params token=same ${parameters}`).executeLine('apply -'));
+    return takeOutput() + takeErrors();
+  };
+  assert.doesNotMatch(await apply('passwd=hunter1 url="ftp://me:hunter1@host" psk="lrm://"'), /secret/);
+  const output = await apply('passwd=hunter2 url="ftp://me:hunter2@host" psk=hunter3');
+  assert.match(output, /\+ \t# changed secret: passwd, url\n/);
+  assert.match(output, /ignored: params psk of a \(cibsecret/);
+  assert.doesNotMatch(output, /hunter/);
 });

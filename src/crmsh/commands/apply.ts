@@ -4,10 +4,12 @@ import { type ApplyOutcome, type ApplyRequest, applyFile, listRefusedKinds } fro
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import { formatList } from '../../core/base/text.ts';
 import { emptyCib } from '../../core/cib/empty.ts';
+import { NEWEST_SCHEMA } from '../../core/cib/schema/versions.ts';
 import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import { withAttribute } from '../../core/xml/element.ts';
 import { planApplication } from '../../planning/apply/application.ts';
-import { exportFile } from '../../planning/apply/merge-file.ts';
+import { exportFile, mergeFile } from '../../planning/apply/merge-file.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
 import { createFailedPlan, type Plan, type PlanOptions } from '../../planning/plan.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
@@ -114,8 +116,27 @@ async function prepare(
 async function checkOffline(session: Session, source: Source): Promise<boolean> {
   // Only a cluster has the hidden values.
   const text = source.text.replaceAll(HIDDEN_VALUE, 'hidden');
-  const { plan, cib } = await prepare(session, { cib: emptyCib(), ...hostTime() }, { text });
+  const schema = await findSchema(session, text);
+  if (schema !== NEWEST_SCHEMA)
+    session.warn(
+      `${source.name}: only a cluster with the schema ${schema} or an older one accepts this syntax`,
+    );
+  const { plan, cib } = await prepare(session, { cib: emptyCib({ schema }), ...hostTime() }, { text });
   return reportFindings(session, source, plan) && sweepNodes(session, cib, 'node');
+}
+
+/** The last schemas with a syntax that the next one has dropped. */
+const OLD_SCHEMAS = ['pacemaker-2.10', 'pacemaker-1.3'];
+
+/** A file does not name the schema of its cluster. Returns the newest one with the fewest errors. */
+async function findSchema(session: Session, text: string): Promise<string> {
+  const { cib } = mergeFile(emptyCib(), { text, findProvider: type => findDefaultProvider(session, type) });
+  let best = { schema: NEWEST_SCHEMA, errors: (await session.validate(cib)).length };
+  for (const schema of best.errors === 0 ? [] : OLD_SCHEMAS) {
+    const errors = (await session.validate(withAttribute(cib, 'validate-with', schema))).length;
+    if (errors < best.errors) best = { schema, errors };
+  }
+  return best.schema;
 }
 
 /** Returns whether there is no error. */

@@ -95,8 +95,11 @@ export function printPlan(
 
 const formatEffect = ({ text, reason }: Effect): string => `* ${text}${reason === '' ? '' : ` (${reason})`}`;
 
-const formatDifference = ({ before, after }: Difference): readonly string[] =>
-  diffLines(before, after).flatMap(({ value, added, removed }) =>
+const formatDifference = ({ before, after, changedSecrets }: Difference): readonly string[] =>
+  diffLines(
+    before,
+    changedSecrets ? `${after}\t# changed secret: ${changedSecrets.join(', ')}\n` : after,
+  ).flatMap(({ value, added, removed }) =>
     value
       .trimEnd()
       .split('\n')

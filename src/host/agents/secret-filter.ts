@@ -1,8 +1,7 @@
 /** Keeps passwords out of logs and exit reasons, which more people can read than the parameters of a resource. */
 
 import { basename } from 'node:path';
-import { hideInOutput, isSecret } from '../../core/model/secrets.ts';
-import { SECRET_MARK } from '../../system/secrets/secret-store.ts';
+import { hideInOutput, isSecret, SECRET_MARK } from '../../core/model/secrets.ts';
 
 type Parameters = Readonly<Record<string, string>>;
 export type SecretFilter = (text: string) => string;

@@ -24,6 +24,7 @@ import { isEqualTree, reuseEqualBranches } from '../../core/xml/edit.ts';
 import { attribute, idOf, withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import type { ChangeProblem } from '../change.ts';
 import { hideSecrets } from '../secrets.ts';
+import { restoreIntervals } from './intervals.ts';
 import { type MergeRules, mergeObject } from './merge-object.ts';
 import {
   describePath,
@@ -41,6 +42,7 @@ import {
 } from './parts.ts';
 import { type Declaration, type DeclaredFile, readDeclaration } from './read-file.ts';
 import { type ApplyRecord, readApplyRecord, withApplyRecord } from './record.ts';
+import { isStoredSecret, keepStoredSecrets } from './stored-secrets.ts';
 
 interface MergedFile {
   /** With the new record. With problems, the unchanged CIB. */
@@ -74,11 +76,16 @@ export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
   const newRecord = new Map(file.objects.map(object => [getObjectKey(object), listRecordedPaths(object)]));
   const dropped = [...record.keys()].flatMap(key => (newRecord.has(key) ? [] : (table.get(key) ?? [])));
   for (const object of dropped) dropObject(merge, object);
-  for (const object of file.objects) putObject(merge, object);
+  const ignored = [...file.ignored];
+  for (const written of file.objects) {
+    const { object, paths } = keepStoredSecrets(written, table.get(getObjectKey(written)));
+    ignored.push(...paths.map(path => `${describePath(object, path)} (cibsecret has the value)`));
+    putObject(merge, object);
+  }
   const problems = dropped.flatMap(object => releaseReferences(table, object));
   if (problems.length > 0) return { cib, problems, kept: [], ignored: [] };
   const merged = reuseEqualBranches(cib, withApplyRecord(table.toCib(), newRecord));
-  return { cib: merged, problems, kept: listKept(merged, newRecord), ignored: file.ignored };
+  return { cib: merged, problems, kept: listKept(merged, newRecord), ignored };
 }
 
 /** Such an object only holds parts, of which others can have written some. */
@@ -136,10 +143,10 @@ function mergePresent(
   // A value in another set could override the file's.
   const newPaths = new Set(listParts(desired).flatMap(spot => (isRecorded(spot) ? [] : spot.path)));
   const isOwned = (spot: Spot): boolean =>
-    isRecorded(spot) ||
-    newPaths.has(spot.path) ||
+    (!isStoredSecret(spot) && (isRecorded(spot) || newPaths.has(spot.path))) ||
     (spot.element.name === MEMBER_REFERENCE && members.has(idOf(spot.element) ?? ''));
-  const merged = mergeObject(desired, current, { isOwned, recordedPaths, referencedIds, renew });
+  const retimed = restoreIntervals(desired, toSpot({ ...present, element: current }), recordedPaths);
+  const merged = mergeObject(desired, retimed, { isOwned, recordedPaths, referencedIds, renew });
   return isEqualTree(merged, current) ? present.element : merged;
 }
 

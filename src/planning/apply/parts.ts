@@ -169,3 +169,17 @@ export const hasParts = (parent: XmlElement): boolean =>
 /** `params ip of web` */
 export const describePath = ({ kind, id }: CrmObject, path: string): string =>
   `${(kind === 'node' ? path.replace(/^params\//, '') : path).replace(/(?<!:\/?)\/\.?|^\./g, ' ').trim()} of ${id}`;
+
+export function replaceParts(
+  parent: XmlElement,
+  replacements: ReadonlyMap<XmlElement, XmlElement>,
+): XmlElement {
+  if (replacements.size === 0) return parent;
+  return (
+    replacements.get(parent) ??
+    withChildren(
+      parent,
+      parent.children.map(part => replaceParts(part, replacements)),
+    )
+  );
+}

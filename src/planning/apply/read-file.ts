@@ -31,6 +31,7 @@ import {
 import { type ChangeProblem, describeSyntaxProblem, getConfiguration, withConfiguration } from '../change.ts';
 import { hasNodeStates } from '../paper-start.ts';
 import { isTemporaryObject } from '../procedures/holds.ts';
+import { findSizeProblem } from './file-size.ts';
 import {
   describePath,
   dropComments,
@@ -62,6 +63,8 @@ export function readDeclaration(
   cib: XmlElement,
   file: DeclaredFile,
 ): Declaration | { readonly problems: readonly ChangeProblem[] } {
+  const excess = findSizeProblem(file.text);
+  if (excess !== undefined) return { problems: [excess] };
   const table = new ObjectTable(dropRestartRequests(cib));
   const parsed = parseFile(table, file);
   const statements = nameSets(table, parsed.statements);

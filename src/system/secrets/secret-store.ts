@@ -3,15 +3,14 @@
  * value is in a file of this host that only root can read: `FOLDER/RESOURCE/PARAMETER`. Its digest is in `PARAMETER.sign`.
  * Folder and format are those of Pacemaker.
  */
+
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { md5Of } from '../../core/cib/digest.ts';
+import { SECRET_MARK } from '../../core/model/secrets.ts';
 import { replaceFileSync } from '../replace-file.ts';
-
-/** The value in the CIB of a parameter whose value is in the store. */
-export const SECRET_MARK = 'lrm://';
 
 interface SecretName {
   readonly resource: string;

@@ -107,7 +107,17 @@ export const CHANGE = z.strictObject({
   steps: z.array(STEP).max(100).optional(),
 });
 
-export const DIFFERENCES = z.array(z.strictObject({ id: z.string(), before: z.string(), after: z.string() }));
+export const DIFFERENCES = z.array(
+  z.strictObject({
+    id: z.string(),
+    before: z.string(),
+    after: z.string(),
+    changedSecrets: z
+      .array(z.string())
+      .optional()
+      .describe('In a plan: the names of the hidden values that change'),
+  }),
+);
 
 const ACTION = z.strictObject({
   key: z.string(),

@@ -118,3 +118,21 @@ function insertSecrets(value: string, oldValue: string): string | undefined {
     return secret === HIDDEN_VALUE ? oldSecret : secret;
   });
 }
+
+/** The names of the secrets that both versions of an element have, with different values. */
+export function listChangedSecrets(before: XmlElement, after: XmlElement): readonly string[] {
+  const readSecrets = ({ element }: PlacedValue): readonly string[] => {
+    const value = attribute(element, 'value') ?? '';
+    return isSecret(attribute(element, 'name') ?? '') ? [value] : listSecrets(value);
+  };
+  const indexSecrets = (parent: XmlElement) =>
+    Map.groupBy(
+      listValues(parent).filter(value => readSecrets(value).length > 0),
+      ({ element }) => attribute(element, 'name') ?? element.name,
+    );
+  const describe = (values: readonly PlacedValue[]): string => JSON.stringify(values.map(readSecrets));
+  const old = indexSecrets(before);
+  return [...indexSecrets(after)].flatMap(([name, values]) =>
+    describe(old.get(name) ?? values) === describe(values) ? [] : name,
+  );
+}

@@ -72,23 +72,24 @@ function splitLine({ text, starts }: JoinedLine, words: Word[]): SyntaxProblem |
   let word: string | undefined;
   let quote = '';
   for (let i = 0; i < text.length; i += 1) {
-    const character = text[i] as string;
+    const piece = readPiece(text, i);
     const next = text[i + 1];
     // A word has the line in which it begins.
     line = word === undefined ? findLine(i) : line;
+    i += piece.length - 1;
     if (quote !== '') {
-      if (character === quote) quote = '';
-      else if (character === '\\' && quote === '"' && (next === '"' || next === '\\')) {
+      if (piece === quote) quote = '';
+      else if (piece === '\\' && quote === '"' && (next === '"' || next === '\\')) {
         word += next;
         i += 1;
-      } else word += character;
-    } else if (character === '"' || character === "'") {
-      quote = character;
+      } else word += piece;
+    } else if (piece === '"' || piece === "'") {
+      quote = piece;
       word ??= '';
-    } else if (character === '\\' && next !== undefined) {
+    } else if (piece === '\\' && next !== undefined) {
       word = (word ?? '') + next;
       i += 1;
-    } else if (!/\s/.test(character)) word = (word ?? '') + character;
+    } else if (!/\s/.test(piece)) word = (word ?? '') + piece;
     else if (word !== undefined) {
       words.push({ text: word, line });
       word = undefined;
@@ -99,6 +100,14 @@ function splitLine({ text, starts }: JoinedLine, words: Word[]): SyntaxProblem |
   }
   if (word !== undefined) words.push({ text: word, line });
   return undefined;
+}
+
+const PLAIN_RUN = /[^\s"'\\]+/y;
+
+/** One special character, or all plain ones in a row: each piece that is appended to a word takes 32 bytes. */
+function readPiece(text: string, offset: number): string {
+  PLAIN_RUN.lastIndex = offset;
+  return PLAIN_RUN.exec(text)?.[0] ?? text.charAt(offset);
 }
 
 /** The function returns the line of an offset. The offsets of its calls must not decrease. */
