@@ -55,3 +55,17 @@ test('no agent runs for the plan of a user without write access to resources', a
   await call('POST plan', { body });
   assert.ok(mock.callCount() > 0);
 });
+
+test('the API refuses a file whose new route is rejected, but runs no agent that may need root', async context => {
+  const { call, services } = await startServer(context);
+  context.mock.method(services.agents, 'list', async () => ['ocf:test:Echo', 'ocf:heartbeat:Route']);
+  const route = 'primitive net ocf:heartbeat:Route params device=eht0';
+  const { body } = await call('POST apply', { body: `${route}\nprimitive echo ocf:test:Echo` });
+  assert.equal(body.code, 'risk');
+  assert.deepEqual(
+    body.problems.map(({ object }) => object),
+    ['net'],
+  );
+  const elsewhere = await call('POST apply?plan', { body: `${route}\nlocation l net -inf: pannier` });
+  assert.deepEqual(elsewhere.body.refused, []);
+});

@@ -6,7 +6,7 @@ import {
   type ChangedPrimitive,
   createRejection,
   describeMissingAlertAgent,
-  MAX_VALIDATIONS,
+  selectValidations,
 } from '../planning/agents/changed-agents.ts';
 import { findMetadataProblems, formatAgent, suggestName } from '../planning/agents/metadata-checks.ts';
 import type { Primitive } from '../planning/agents/primitives.ts';
@@ -37,11 +37,12 @@ export async function checkAgents(
       if (!known.includes(message)) problems.push({ object: primitive.id, message });
   }
   const installed = primitives.length === 0 ? [] : await agents.list();
-  const restarted = primitives.filter(
-    ({ primitive, needsValidation }) => needsValidation && installed.includes(formatAgent(primitive.agent)),
+  const testable = primitives.filter(
+    ({ primitive, firstStart }) =>
+      firstStart?.isPortable !== false && installed.includes(formatAgent(primitive.agent)),
   );
   const rejections = await Promise.all(
-    restarted.slice(0, MAX_VALIDATIONS).map(part => validate(agents, part)),
+    selectValidations(testable, { isRoot: false }).map(part => validate(agents, part)),
   );
   return { risks: rejections.flat(), warnings: problems };
 }
@@ -67,12 +68,14 @@ async function createCheck(agents: Agents, name: string): Promise<Check> {
   return primitive => findMetadataProblems(primitive, metadata.root).map(({ message }) => message);
 }
 
-async function validate(agents: Agents, { primitive, old }: ChangedPrimitive): Promise<readonly Risk[]> {
+async function validate(agents: Agents, change: ChangedPrimitive): Promise<readonly Risk[]> {
+  const { primitive, old, firstStart } = change;
   // The values of the primitive itself come last.
   const run = ({ id, agent, values }: Primitive) =>
     agents.validate({ id, agent: formatAgent(agent), parameters: Object.fromEntries(values) });
   const { ok, message } = await run(primitive);
   // An agent can reject all parameters on this host, or without root.
-  const isRejected = !ok && old !== undefined && (await run(old)).ok;
-  return isRejected ? [createRejection(primitive, message)] : [];
+  const isRejected =
+    !ok && (old === undefined ? message.includes(firstStart?.evidence ?? '') : (await run(old)).ok);
+  return isRejected ? [createRejection(change, message)] : [];
 }

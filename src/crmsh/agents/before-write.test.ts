@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { formatXml } from '../../core/xml/format.ts';
+import { applyChange } from '../../planning/change.ts';
 import { startOnPaper } from '../../testing/paper-cluster.ts';
 import { createBench } from '../../testing/shell-fixture.ts';
+import { createTestSession } from '../../testing/test-session.ts';
+import { listRejections } from './before-write.ts';
 
 const CLUSTER = `node 1: node1
 primitive web ocf:pacemaker:Dummy params fake=good
@@ -75,4 +78,43 @@ test('a new alert gets a warning if its agent is missing or no program', async c
   }
   assert.ok(await crm('configure', 'alert', 'present', '/bin/sh'));
   assert.equal(takeErrors(), '');
+});
+
+const answer = (status: number, text = '') => ({
+  status,
+  output: `Operation validate for net (ocf:heartbeat:Route) returned ${status} (text)\n${text}`,
+  errors: '',
+});
+const NO_DEVICE = answer(5, 'no device eht0');
+const NO_SSH = { status: 255, output: '', errors: 'no route' };
+const AFTER_ADDRESS = 'primitive ip IPaddr2\norder o Mandatory: ip net';
+
+for (const [title, here, onNode2, statements, isRisk] of [
+  ['both hosts reject it', NO_DEVICE, NO_DEVICE, 'location ban net -inf: node1', true],
+  ['it starts on this host, which rejects it', NO_DEVICE, answer(0), 'location ban net -inf: node2', true],
+  ['its own node accepts it', NO_DEVICE, answer(0), '', false],
+  ['only this host answers, and may run it', NO_DEVICE, NO_SSH, '', true],
+  ['only this host answers, and may not run it', NO_DEVICE, NO_SSH, 'location ban net -inf: node1', false],
+  ['the agent lacks the action', answer(3), answer(3), '', false],
+  ['the agent gives no answer', { status: 1, output: '', errors: 'Timed Out' }, NO_SSH, '', false],
+  ['it lacks its device behind a new address', NO_DEVICE, NO_DEVICE, AFTER_ADDRESS, true],
+  ['it lacks its gateway behind a new address', answer(5, 'no gateway'), NO_SSH, AFTER_ADDRESS, false],
+] as const)
+  test(`a new route is ${isRisk ? 'a' : 'no'} risk if ${title}`, async () => {
+    const nodeList = `nodelist {\n${[1, 2].map(i => `node {\nname: node${i}\nnodeid: ${i}\nring0_addr: node${i}\n}\n`).join('')}}\n`;
+    const { session } = createTestSession(async ({ script, host }) => {
+      if (script.includes('--resource=net')) return host === 'node2' ? onNode2 : here;
+      return { status: 0, output: script.startsWith('uname') ? 'node1' : nodeList, errors: '' };
+    });
+    const { cib: before, now } = startOnPaper(`${CLUSTER}\nnode 2: node2`, Date.now());
+    const update = `primitive net Route params device=eht0\nlocation home net 9: node2\n${statements}`;
+    const { cib: after, problems } = applyChange(before, { update }, now);
+    assert.deepEqual(problems, []);
+    const risks = await listRejections(session, { before, after });
+    assert.match(risks.map(({ message }) => message).join(), isRisk ? /^net is new.*no device eht0$/s : /^$/);
+  });
+
+test('this host does not judge a new route in a CIB file', async context => {
+  const { createShell, takeErrors } = openCluster(context, { runCommand: async () => NO_DEVICE });
+  assert.ok(await createShell('primitive net Route params device=eht0').executeLine('apply -'), takeErrors());
 });

@@ -7,6 +7,7 @@ import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
 import type { Risk } from '../risks/risk.ts';
+import { type FirstStart, findFirstStarts } from './first-start.ts';
 import { listPrimitives, type Primitive } from './primitives.ts';
 
 export interface ChangedPrimitive {
@@ -15,6 +16,8 @@ export interface ChangedPrimitive {
   readonly old: Primitive | undefined;
   /** It runs, and gets new parameters or another OCF agent. */
   readonly needsValidation: boolean;
+  /** For a new one that its agent can judge. */
+  readonly firstStart: FirstStart | undefined;
 }
 
 export interface AgentChanges {
@@ -24,7 +27,19 @@ export interface AgentChanges {
 }
 
 /** Each one starts a process, and a parameter of a group or a template can change many resources. */
-export const MAX_VALIDATIONS = 10;
+const MAX_VALIDATIONS = 10;
+/** Each new resource can have a typing error of its own. */
+const MAX_NEW_VALIDATIONS = 50;
+
+export const selectValidations = (
+  primitives: readonly ChangedPrimitive[],
+  { isRoot }: { readonly isRoot: boolean },
+): readonly ChangedPrimitive[] => [
+  ...primitives.filter(({ needsValidation }) => needsValidation).slice(0, MAX_VALIDATIONS),
+  ...primitives
+    .filter(({ firstStart }) => firstStart && (isRoot || !firstStart.needsRoot))
+    .slice(0, MAX_NEW_VALIDATIONS),
+];
 
 export const listAgentChanges = (input: ScheduleInput, changed: XmlElement): AgentChanges => ({
   primitives: listChangedPrimitives(input, changed),
@@ -43,10 +58,19 @@ function listChangedPrimitives(input: ScheduleInput, after: XmlElement): readonl
     nodes.flatMap(node => node.activeResources.map(({ id }) => stripInstanceNumber(id))),
   );
   const describe = ({ agent, values }: Primitive): string => JSON.stringify([agent, values]);
+  const firstStarts = findFirstStarts(
+    { ...input, cib: after },
+    changed.filter(({ id }) => !oldById.has(id)),
+  );
   return changed.map(primitive => {
     const old = oldById.get(primitive.id);
     const isRestarted = old !== undefined && active.has(old.id) && describe(old) !== describe(primitive);
-    return { primitive, old, needsValidation: isRestarted && primitive.agent.standard === 'ocf' };
+    return {
+      primitive,
+      old,
+      needsValidation: isRestarted && primitive.agent.standard === 'ocf',
+      firstStart: firstStarts.get(primitive.id),
+    };
   });
 }
 
@@ -63,8 +87,10 @@ function listNewAlertAgents(before: XmlElement, after: XmlElement): AgentChanges
 export const describeMissingAlertAgent = (path: string): string =>
   `the alert agent ${path} is not an executable file on this host`;
 
-export const createRejection = ({ id, values }: Primitive, output: string): Risk => ({
-  kind: 'rejection',
-  object: id,
-  message: `${id} is running, and may not start again: its agent rejects the new parameters:\n${hideInOutput(output, values)}`,
-});
+export function createRejection({ primitive: { id, values }, old }: ChangedPrimitive, output: string): Risk {
+  const danger =
+    old === undefined
+      ? 'is new, and may fail to start and to stop, which gets its node fenced: its agent rejects the parameters'
+      : 'is running, and may not start again: its agent rejects the new parameters';
+  return { kind: 'rejection', object: id, message: `${id} ${danger}:\n${hideInOutput(output, values)}` };
+}
