@@ -401,6 +401,7 @@ test('a file beyond a limit is refused with its line', () => {
     assert.equal(problem.line, 2);
     assert.match(problem.message, limit);
   }
+  assert.equal(merge(createCib(''), 'node n; '.repeat(15_001)).problems[0].line, 15_001);
 });
 
 test('a plan names the changed secrets and an ignored one, without their values', async context => {

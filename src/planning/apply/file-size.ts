@@ -1,18 +1,29 @@
 /** The limits of a file for `apply`. The merge and the plan of a larger one would exhaust the memory of a small host. */
 
+import type { ParsedStatement } from '../../core/crm-language/parse/parse-configuration.ts';
+import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
 import type { ChangeProblem } from '../change.ts';
 
 const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 /** 100 for each resource of the largest supported cluster. */
 const MAX_FILE_WORDS = 200_000;
+const MAX_FILE_STATEMENTS = 15_000;
+
+const describeExcess = (limit: string): string =>
+  `the file is too large: in this line it exceeds the limit of ${limit}`;
 
 /** Has the line in which the text exceeds a limit. */
 export function findSizeProblem(text: string): ChangeProblem | undefined {
   const describe = (offset: number, limit: string): ChangeProblem => ({
     line: text.slice(0, offset).split('\n').length,
-    message: `the file is too large: in this line it exceeds the limit of ${limit}`,
+    message: describeExcess(limit),
   });
   if (text.length > MAX_FILE_LENGTH) return describe(MAX_FILE_LENGTH, `${MAX_FILE_LENGTH} characters`);
   const [excess] = text.matchAll(/\S+/g).drop(MAX_FILE_WORDS);
   return excess && describe(excess.index, `${MAX_FILE_WORDS} words`);
+}
+
+export function checkStatementCount(statements: readonly ParsedStatement[]): readonly SyntaxProblem[] {
+  const line = statements[MAX_FILE_STATEMENTS]?.line;
+  return line === undefined ? [] : [{ line, message: describeExcess(`${MAX_FILE_STATEMENTS} statements`) }];
 }

@@ -31,7 +31,7 @@ import {
 import { type ChangeProblem, describeSyntaxProblem, getConfiguration, withConfiguration } from '../change.ts';
 import { hasNodeStates } from '../paper-start.ts';
 import { isTemporaryObject } from '../procedures/holds.ts';
-import { findSizeProblem } from './file-size.ts';
+import { checkStatementCount, findSizeProblem } from './file-size.ts';
 import {
   describePath,
   dropComments,
@@ -68,7 +68,11 @@ export function readDeclaration(
   const table = new ObjectTable(dropRestartRequests(cib));
   const parsed = parseFile(table, file);
   const statements = nameSets(table, parsed.statements);
-  const problems = [...parsed.problems, ...checkSubjects(cib, table, statements)];
+  const problems = [
+    ...parsed.problems,
+    ...checkStatementCount(statements),
+    ...checkSubjects(cib, table, statements),
+  ];
   if (problems.length === 0)
     problems.push(...applyToTable(table, statements, { method: 'edit', isModern: hasModernSchema(cib) }));
   if (problems.length > 0) return { problems: problems.map(describeSyntaxProblem) };
