@@ -416,3 +416,10 @@ test('a plan names the changed secrets and an ignored one, without their values'
   assert.match(output, /ignored: params psk of a \(cibsecret/);
   assert.doesNotMatch(output, /hunter/);
 });
+
+test('a new name for a running resource needs only the permission to interrupt it', async context => {
+  const { apply } = openCluster(context);
+  await apply(SHOP);
+  const { status, errors } = await apply(SHOP.replaceAll('back', 'rear'), '--allow interruption');
+  assert.equal(status, 0, errors);
+});
