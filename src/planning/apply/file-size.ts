@@ -19,8 +19,12 @@ export function findSizeProblem(text: string): ChangeProblem | undefined {
     message: describeExcess(limit),
   });
   if (text.length > MAX_FILE_LENGTH) return describe(MAX_FILE_LENGTH, `${MAX_FILE_LENGTH} characters`);
-  const [excess] = text.matchAll(/\S+/g).drop(MAX_FILE_WORDS);
-  return excess && describe(excess.index, `${MAX_FILE_WORDS} words`);
+  let count = 0;
+  for (const { index } of text.matchAll(/\S+/g)) {
+    count += 1;
+    if (count > MAX_FILE_WORDS) return describe(index, `${MAX_FILE_WORDS} words`);
+  }
+  return undefined;
 }
 
 export function checkStatementCount(statements: readonly ParsedStatement[]): readonly SyntaxProblem[] {
