@@ -60,7 +60,7 @@ test('the API refuses a file whose new route is rejected, but runs no agent that
   const { call, services } = await startServer(context);
   context.mock.method(services.agents, 'list', async () => ['ocf:test:Echo', 'ocf:heartbeat:Route']);
   const route = 'primitive net ocf:heartbeat:Route params device=eht0';
-  const { body } = await call('POST apply', { body: `${route}\nprimitive echo ocf:test:Echo` });
+  const { body } = await call('POST apply', { body: `${route}\nprimitive echo ocf:test:Echo params wort=x` });
   assert.equal(body.code, 'risk');
   assert.deepEqual(
     body.problems.map(({ object }) => object),

@@ -12,7 +12,7 @@ primitive mounted Filesystem
 primitive shop Dummy
 location home mounted 100: elm
 property stonith-enabled=false`;
-const DB = 'primitive new mysql';
+const DB = 'primitive new mysql params log=/log';
 const ROUTE = 'primitive new Route params device=eth0';
 const DISK = 'primitive disk Filesystem';
 
@@ -33,6 +33,8 @@ for (const [title, statements, expected] of [
   ['a service on a disk that moves', `${DB}; group g mounted new; location l g -inf: elm`, 'nowhere'],
   ['a service with an optional order', `${DISK}; ${DB}; clone c disk; order o Optional: c new`, 'nowhere'],
   ['a route behind a new tunnel', `primitive vpn systemd:openvpn; ${ROUTE}; group g vpn new`, 'nowhere'],
+  ['a service without parameters', 'primitive new mysql', 'nowhere'],
+  ['nginx', 'primitive new nginx params port=80', 'nowhere'],
   ['a stopped service', `${DB} meta target-role=Stopped`, 'nowhere'],
   ['a promotable clone', `${DB}; clone c new meta promotable=true`, 'nowhere'],
   [

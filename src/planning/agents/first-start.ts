@@ -38,8 +38,8 @@ export interface FirstStart {
 const NETWORK_AGENTS = /^(?:IPaddr2?|Route)$/;
 /** These provide nothing that another agent could look for. */
 const INERT_AGENTS = /^(?:Dummy|Stateful|Delay|MailTo|ping)$/;
-/** `controld` reads the cluster's present configuration, and `remote` is no program. */
-const UNTESTABLE_AGENTS = /^(?:controld|remote)$/;
+/** `controld` reads the cluster's present configuration, `nginx` rejects its own default URL, and `remote` is no program. */
+const UNTESTABLE_AGENTS = /^(?:controld|nginx|remote)$/;
 
 interface Outlook {
   readonly status: ClusterStatus;
@@ -68,7 +68,7 @@ export function findFirstStarts(
 const isTestable = ({ agent, values }: Primitive): boolean =>
   agent.standard === 'ocf' &&
   !UNTESTABLE_AGENTS.test(agent.type) &&
-  (values.length > 0 || !INERT_AGENTS.test(agent.type)) &&
+  values.length > 0 &&
   !values.some(([, value]) => value === SECRET_MARK);
 
 const reverse = (tie: Tie): Tie => ({ ...tie, dependent: tie.required, required: tie.dependent });

@@ -66,7 +66,13 @@ export function forceResourceAction(
     );
   }
   if (!context.values.force) rejectActiveClone(selected, action);
+  // An agent such as Route rejects a clone without these values, which the cluster passes to each action.
+  const clone = action === 'validate-all' ? getRootResource(resource).clone : undefined;
   const parameters = {
+    ...(clone && {
+      'CRM_meta_clone-max': String(clone.max),
+      'CRM_meta_clone-node-max': String(clone.nodeMax),
+    }),
     ...Object.fromEntries(readParameters(context.status, resource, undefined)),
     ...Object.fromEntries([...resource.meta].map(([name, value]) => [`CRM_meta_${name}`, value])),
   };
