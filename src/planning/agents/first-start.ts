@@ -38,8 +38,8 @@ export interface FirstStart {
 const NETWORK_AGENTS = /^(?:IPaddr2?|Route)$/;
 /** These provide nothing that another agent could look for. */
 const INERT_AGENTS = /^(?:Dummy|Stateful|Delay|MailTo|ping)$/;
-/** `controld` reads the cluster's present configuration, `nginx` rejects its own default URL, and `remote` is no program. */
-const UNTESTABLE_AGENTS = /^(?:controld|nginx|remote)$/;
+/** `controld` reads the cluster's present configuration, `nginx` and `rsyncd` reject their own defaults, and `remote` is no program. */
+const UNTESTABLE_AGENTS = /^(?:controld|nginx|rsyncd|remote)$/;
 
 interface Outlook {
   readonly status: ClusterStatus;
