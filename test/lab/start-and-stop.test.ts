@@ -13,6 +13,8 @@ testOnHosts('the marks of start, stop and restart', 2, async hosts => {
   const assertNoMark = async host =>
     assert.doesNotMatch(await hosts.execute(host, 'cibadmin --query'), /<procedure/);
   await hosts.allowSsh();
+  // The mark needs a login within 3 s, also on a busy machine.
+  await hosts.writeFile('/etc/ssh/ssh_config.d/quick.conf', 'KexAlgorithms curve25519-sha256\n');
   await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
   await hosts.execute('node1', 'crm cluster init -y -N node1 -N node2');
   await hosts.execute(
