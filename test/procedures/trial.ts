@@ -102,7 +102,7 @@ export class Trial extends ProcedureSite {
     const misses = isLate ? [] : [...listMisses(), ...this.listDown().map(id => `${id} is down`)];
     this.cluster.run(REST_SECONDS * 1000);
     const configuration = this.readConfiguration();
-    const hasTraces = /cli-(?:roll|drain|switchover|restore)/.test(configuration);
+    const hasTraces = /cli-(?:roll|drain|switchover|delete)/.test(configuration);
     const isShown = this.listShown().length > 0;
     if (hasTraces ? !isShown : isShown && result?.status === 0)
       this.#concealments.push(`at the end, the health has ${isShown ? 'a' : 'no'} procedure`);
