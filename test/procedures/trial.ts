@@ -135,9 +135,9 @@ export class Trial extends ProcedureSite {
           this.host(name).defect === 'crash' ? [] : `${name} was fenced without need`,
         ),
         ...(lost.includes('note') ? ['a confirmed change is lost'] : []),
-        // In the maintenance mode of an administrator, the cluster must not fence.
+        // In maintenance mode, which none of these procedures chooses, the cluster must not fence.
         ...(this.readStatus()?.quorate &&
-        !this.choices.has('maintenance') &&
+        !this.readStatus().options.maintenanceMode &&
         configuration.includes('stonith:') &&
         this.readStatus().nodes.some(node => node.unclean)
           ? ['a recovery has not ended']
