@@ -15,3 +15,6 @@ export const isDaemonNote = (name: string): boolean =>
 
 /** The constraint with which DRBD keeps the primary away from an outdated replica. */
 export const isAgentConstraint = (id: string): boolean => id.startsWith('drbd-fence-by-handler-');
+
+/** Agents whose permanent promotion score vouches for the data of a node, and that cannot withdraw it while the node is absent. */
+export const hasPerishableScore = (type: string | undefined): boolean => type === 'pgsqlms';

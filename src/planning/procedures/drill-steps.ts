@@ -1,6 +1,8 @@
 /** The next step of a drill: the fault, the wait for the recovery, the report, and the restoration. */
 import type { ClusterEvent } from '../../core/events/event.ts';
+import { hasPerishableScore } from '../../core/model/agent-notes.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
+import { hasPart } from '../../core/report/status/resource-properties.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { FailedOperation } from '../../core/status/cluster-status.ts';
 import { idOf } from '../../core/xml/element.ts';
@@ -230,7 +232,12 @@ function listLeftovers(situation: Situation): readonly string[] {
   const succeeded = past.attempts.flatMap(({ action, result }) => (result.kind === 'ok' ? action.kind : []));
   const isFenced = events.some(event => event.kind === 'fencing' && event.node === node && !event.failure);
   const { online, unclean, pending } = present.status.nodeByName.get(node) ?? {};
-  const start = `"crm cluster start ${node}" lets it join`;
+  const outdated = present.status.resources.find(root =>
+    hasPart(root, ({ agent }) => hasPerishableScore(agent?.type)),
+  );
+  const repair =
+    outdated === undefined ? '' : `after its data of ${outdated.id} are replaced by a copy of the primary, `;
+  const start = `${repair}"crm cluster start ${node}" lets it join`;
   const lines: string[] = [];
   if (kind === 'service' && !succeeded.includes('cleanup'))
     lines.push(`"crm resource cleanup ${subject} ${node}" deletes the failure of ${subject}`);

@@ -142,6 +142,7 @@ function adviseOnPrimary({ id, kind, copies }: Service, backup: ScheduleInput): 
   if (best === undefined) return [];
   return [
     `the agent of ${id} has chosen no primary. At the time of the backup, its choice was ${best.node}`,
+    `after a failover or switchover since then, ${best.node} can lack confirmed changes: choose the node that was the primary last`,
     `if ${best.node} still has the newest data, "crm node attribute ${best.node} set ${best.name} 1" has it promoted`,
   ];
 }

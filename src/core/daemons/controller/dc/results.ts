@@ -36,6 +36,7 @@ import type { CibChange } from './cib-changes.ts';
 import type { DcState } from './dc-state.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
 import { handleChangedNotes } from './healing.ts';
+import { deleteOutdatedScores } from './outdated-scores.ts';
 import { dependsOn, nodeOf } from './queues.ts';
 import { abortTransition, requestTransition } from './transition-requests.ts';
 
@@ -120,6 +121,7 @@ function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void
       completeAction(turn, running.id, { failed: false });
     return;
   }
+  deleteOutdatedScores(turn, node, record);
   const description = `${record.operationKey} on ${node}`;
   const action = findOrderedAction(dcState, key);
   const ignored = isFailureIgnored(action);
