@@ -50,6 +50,7 @@ const PROGRAMS: readonly Program[] = [
   ...daemons.map(name => ({ name, source: createEntryPoint(`./src/programs/${name}.ts`) })),
   { name: 'scheduler-worker', source: `import './src/host/scheduler/scheduler-worker.ts';` },
   { name: 'planner-worker', source: `import './src/programs/planner-worker.ts';` },
+  { name: 'postgresql-agent', source: `import './src/tools/postgresql-agent.ts';` },
   { name: 'crm', source: `import './src/crmsh/main.ts';` },
   { name: 'pacemaker-demo', source: `import './src/demo/main.ts';` },
   { name: 'fence-bus', source: `import './src/demo/fence-bus.ts';` },
@@ -169,7 +170,7 @@ function saveCompiledCode(): void {
     writeFileSync(file, run('cibadmin', '--empty').stdout);
     run('crm', 'configure', 'load', 'update', join(ROOT, 'docs/examples', EXAMPLE));
     run('crm_simulate', '-L', '--in-place', '--node-up=n1', '--node-up=n2');
-    for (const { name } of [...tools, { name: 'crm' }]) {
+    for (const { name } of [...tools, { name: 'crm' }, { name: 'postgresql-agent' }]) {
       runNode([
         join(ROOT, 'scripts/save-compiled-code.cjs'),
         join(DIST, `${name}.cjs`),

@@ -11,7 +11,15 @@ const ALWAYS =
   );
 
 /** Each takes more than ten minutes, so they run only before a release. */
-const CAMPAIGNS = ['matrix', 'night', 'database-crashes', 'false-alarms', 'interrupted-upgrade', 'stalls'];
+const CAMPAIGNS = [
+  'matrix',
+  'night',
+  'database-crashes',
+  'false-alarms',
+  'interrupted-upgrade',
+  'stalls',
+  'postgresql',
+];
 
 const toJob = (file: string): Job => ({ name: file, files: [file], timeoutMinutes: 120 });
 

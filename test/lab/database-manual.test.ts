@@ -1,5 +1,5 @@
 /**
- * Runs the commands of `docs/operating/replicated-database.md` while a client writes, causes failures, and compares the history with
+ * Runs the commands of `docs/operating/pgsqlms.md` while a client writes, causes failures, and compares the history with
  * what the client has seen.
  */
 import assert from 'node:assert/strict';
@@ -29,7 +29,7 @@ const skip = findObstacle() ?? (hasAgent ? false : 'PostgreSQL 15 or resource-ag
 test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
   const hosts = await Hosts.start(4);
   const cluster = new Cluster(hosts, 3);
-  const parts = readParts('operating/replicated-database.md', NODES);
+  const parts = readParts('operating/pgsqlms.md', NODES);
   const findPart = (pattern: RegExp) =>
     parts.find(({ commands }) => commands.some(line => pattern.test(line)));
   const runPart = async (part, names = part.hosts) => {

@@ -8,9 +8,11 @@ export function readCommands(page: string): readonly string[] {
 }
 
 /** The same, in the parts that begin with a comment such as `# on node1`. The hosts have no package archive. */
-export function readParts(page: string, nodes: readonly string[]) {
+export const readParts = (page: string, nodes: readonly string[]) => splitParts(readCommands(page), nodes);
+
+export function splitParts(lines: readonly string[], nodes: readonly string[]) {
   const parts: { hosts: readonly string[]; commands: string[] }[] = [];
-  for (const line of readCommands(page)) {
+  for (const line of lines) {
     if (line.startsWith('# on ')) parts.push({ hosts: line.match(/node\d/g) ?? nodes, commands: [] });
     else if (!line.startsWith('apt-get')) parts.at(-1)?.commands.push(line);
   }

@@ -1,10 +1,11 @@
-/** Runs the commands of `docs/operating/postgresql-two-nodes.md` while a client writes. */
+/** Runs the commands of `pgsqlms-two-nodes.txt`, the life of a database under pgsqlms, while a client writes. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
-import { readParts } from './manual.ts';
+import { readParts, splitParts } from './manual.ts';
 import { AGENT, CREATE_RUN_FOLDER, DATA, DatabaseClient, findPrimary, SLOW_MS } from './postgresql.ts';
 
 const NODES = ['node1', 'node2'];
@@ -27,7 +28,7 @@ async function setUp(hosts: Hosts, cluster: Cluster): Promise<void> {
     'node1',
     'crm_attribute -n load-threshold -v 1000%; crm_resource -r power -p pcmk_delay_base -v node2:5s',
   );
-  for (const part of readParts('operating/replicated-database.md', NODES)) {
+  for (const part of readParts('operating/pgsqlms.md', NODES)) {
     if (part.commands.some(line => line.includes('switchover'))) return;
     const names = part.hosts.filter(name => NODES.includes(name));
     await Promise.all(names.map(name => hosts.execute(name, ['set -e', ...part.commands].join('\n'))));
@@ -40,7 +41,8 @@ testOnHosts(
   async (hosts, context) => {
     const cluster = new Cluster(hosts, 2);
     const client = new DatabaseClient(hosts, 'node3');
-    const guide = readParts('operating/postgresql-two-nodes.md', NODES).flatMap(part =>
+    const text = readFileSync(new URL('pgsqlms-two-nodes.txt', import.meta.url), 'utf8');
+    const guide = splitParts(text.trim().split('\n'), NODES).flatMap(part =>
       part.commands.map(command => ({ names: part.hosts, command })),
     );
     const run = async (host: string, command: string, status = 0): Promise<string> => {

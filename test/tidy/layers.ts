@@ -19,6 +19,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/status',
     'core/transition',
   ],
+  'core/postgresql': ['core/base', 'core/xml', 'core/cib'],
   'core/cluster': ['core/base', 'core/model'],
   'core/corosync': ['core/base', 'core/model', 'core/cluster'],
   'core/injection': [
@@ -111,6 +112,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/report',
     'core/operation-history',
     'core/corosync',
+    'core/postgresql',
     'core/events',
     // Only the pure rules by which the fencer selects devices.
     'core/daemons',
@@ -151,8 +153,9 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   client: ['core/*', 'system', 'planning'],
   host: ['core/*', 'system'],
   sim: ['core/*', 'client'],
-  tools: ['core/*', 'system', 'client', 'host'],
-  crmsh: ['core/*', 'system', 'client', 'planning', 'tools'],
+  postgresql: ['core/*', 'system', 'client'],
+  tools: ['core/*', 'system', 'client', 'host', 'postgresql'],
+  crmsh: ['core/*', 'system', 'client', 'planning', 'postgresql', 'tools'],
   web: ['core/*', 'system', 'client', 'planning'],
   page: ['core/*', 'planning'],
   playground: ['core/*', 'client', 'planning', 'page', 'sim'],

@@ -20,6 +20,7 @@ import { attribute, childrenNamed } from '../xml/element.ts';
 import { lacksPrimary, listMissingMembers } from './expectations.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
 import { findInternalErrors } from './internal-errors.ts';
+import { findDatabaseProblems } from './postgresql.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import { findFencedFailures, findRetries, isBarring, recommendHealing } from './retries.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
@@ -41,6 +42,7 @@ export const PROBLEM_KINDS = [
   'fenced-failure',
   'lost-redundancy',
   'replica-not-ready',
+  'database-copy',
   'missing-vote',
   'running-procedure',
   'unfinished-procedure',
@@ -120,6 +122,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findStalledActions(input.status),
     ...(listUnreachable(input).length > 0 ? [] : findLostRedundancy(input.status)),
     ...(input.isSimulated ? [] : findWeaknesses(input.status)),
+    ...(input.isSimulated ? [] : findDatabaseProblems(input.status)),
     ...findFencingSettings(input),
     ...findForgottenSettings(input),
   ].map(problem => ({ subject: '', details: '', command: '', since: null, ...problem }));

@@ -17,6 +17,7 @@ import {
   lacksPrimary,
   listMissingMembers,
 } from './expectations.ts';
+import { describeCopies } from './postgresql.ts';
 import { findAwaitedTicket } from './tickets.ts';
 
 /** State of a resource on a node. `unknown`: the node is lost or has not probed the resource, so it may be active. */
@@ -88,7 +89,7 @@ function createRow(input: RowInput): ResourceRow {
   const { id, parent, instances } = input;
   const [first] = instances as readonly [ResourceStatus];
   const cells = getCells(input);
-  const { state, remark = '' } = judgeRow(input, cells);
+  const { state, remark = describeCopies(instances) } = judgeRow(input, cells);
   return { id, parent, kind: first.kind, agent: formatAgent(first), state, remark, cells };
 }
 

@@ -1,6 +1,7 @@
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
+import { SETUP, TAKEOVER } from '../postgresql/templates.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { commitDraft, reportProblems } from './configure/commit.ts';
@@ -8,20 +9,38 @@ import { loadStatements } from './configure/load.ts';
 
 const RUN_USAGE = 'SCRIPT [PARAMETER=VALUE …]';
 
+const DATABASE_SCRIPTS = { postgresql: SETUP, 'postgresql-takeover': TAKEOVER };
+const SCRIPTS: typeof TEMPLATES = { ...TEMPLATES, ...DATABASE_SCRIPTS };
+
+const isDatabaseScript = (name = ''): boolean => Object.hasOwn(DATABASE_SCRIPTS, name);
+
+const parseValues = (words: readonly string[]): Record<string, string> =>
+  Object.fromEntries(words.map(word => word.split(/=(.*)/s)));
+
 /** Fills the template with the values on the command line. */
-export function createStatements([name = '', ...words]: readonly string[]): string | Failure {
-  const template = lookUp(TEMPLATES, name);
+export function createStatements(
+  [name = '', ...words]: readonly string[],
+  templates = TEMPLATES,
+): string | Failure {
+  const template = lookUp(templates, name);
   if (template === undefined)
-    return failWith(`unknown script "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`);
-  const pairs = words.map(word => /^([\w-]+)=(.*)$/s.exec(word));
-  if (pairs.includes(null)) return failWith(`usage: ${RUN_USAGE}`);
-  const values = Object.fromEntries(pairs.map(pair => [pair?.[1], pair?.[2]]));
-  const filled = fillTemplate(name, template, values);
+    return failWith(`unknown script "${name}"; valid: ${Object.keys(templates).join(', ')}`);
+  if (!words.every(word => /^[\w-]+=/.test(word))) return failWith(`usage: ${RUN_USAGE}`);
+  const filled = fillTemplate(name, template, parseValues(words));
   return filled.ok ? filled.text : filled;
 }
 
+async function runOnHosts(session: Session, [name = '', ...words]: readonly string[]): Promise<boolean> {
+  if (words.some(word => word.startsWith('--token')))
+    return session.error(`the plan of ${name} has no token`);
+  const pairs = words.filter(word => word !== '--plan');
+  if (session.accept(createStatements([name, ...pairs], SCRIPTS)) === undefined) return false;
+  const { runDatabaseScript } = await import('../postgresql/run-script.ts');
+  return runDatabaseScript(session, name, parseValues(pairs), { isPlan: words.includes('--plan') });
+}
+
 function listScripts(session: Session, isBare: boolean): boolean {
-  const scripts = Object.entries(TEMPLATES);
+  const scripts = Object.entries(SCRIPTS);
   if (isBare) for (const [name] of scripts) session.writeLine(name);
   else {
     for (const category of new Set(scripts.map(([, template]) => template.category))) {
@@ -34,10 +53,12 @@ function listScripts(session: Session, isBare: boolean): boolean {
 }
 
 function showScript(session: Session, name = ''): boolean {
-  const template = lookUp(TEMPLATES, name);
+  const template = lookUp(SCRIPTS, name);
   if (template === undefined) return session.error(`unknown script "${name}"; "script list" lists all`);
   session.writeLine(`${name}: ${template.summary}\n\nParameters:`);
-  session.writeLine(`  ${'id'.padEnd(14)} id of the resource (default: ${name})`);
+  session.writeLine(
+    `  ${'id'.padEnd(14)} id of the resource (default: ${isDatabaseScript(name) ? 'postgresql' : name})`,
+  );
   for (const [key, { help, default: value, isOptional }] of Object.entries(template.parameters)) {
     const kind = isOptional ? 'optional' : value === undefined ? 'required' : `default: ${value}`;
     session.writeLine(`  ${key.padEnd(14)} ${help} (${kind})`);
@@ -47,8 +68,8 @@ function showScript(session: Session, name = ''): boolean {
 
 const completeScript = (_: Session, words: readonly string[]): readonly string[] => {
   const [, name = ''] = words;
-  if (words.length === 1) return Object.keys(TEMPLATES);
-  return Object.keys(lookUp(TEMPLATES, name)?.parameters ?? {}).map(key => `${key}=`);
+  if (words.length === 1) return Object.keys(SCRIPTS);
+  return Object.keys(lookUp(SCRIPTS, name)?.parameters ?? {}).map(key => `${key}=`);
 };
 
 export const SCRIPT_LEVEL: Level = {
@@ -74,7 +95,8 @@ export const SCRIPT_LEVEL: Level = {
       summary: 'show the configuration that a script would create',
       hasPlan: true,
       run: (session, { words: [, ...words] }) => {
-        const text = session.accept(createStatements(words));
+        if (isDatabaseScript(words[0])) return runOnHosts(session, [...words, '--plan']);
+        const text = session.accept(createStatements(words, SCRIPTS));
         if (text !== undefined) session.write(text);
         return text !== undefined;
       },
@@ -84,8 +106,10 @@ export const SCRIPT_LEVEL: Level = {
       usage: RUN_USAGE,
       summary: 'configure a service',
       hasPlan: true,
+      operandsWithOwnPlan: Object.keys(DATABASE_SCRIPTS),
       run: async (session, { words: [, ...words] }) => {
-        const text = session.accept(createStatements(words));
+        if (isDatabaseScript(words[0])) return runOnHosts(session, words);
+        const text = session.accept(createStatements(words, SCRIPTS));
         if (text === undefined) return false;
         const problems = await loadStatements(session, text);
         const ok = problems !== undefined && reportProblems(session, problems);

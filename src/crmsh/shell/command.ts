@@ -22,6 +22,8 @@ export interface Command {
    * itself. An abbreviation that also fits another command means that one.
    */
   readonly isProcedure?: boolean;
+  /** With one of these as its first operand, the command also prints its plan itself. */
+  readonly operandsWithOwnPlan?: readonly string[];
   /** More paragraphs for `help COMMAND`. */
   readonly help?: string;
   /** Words that `usage` does not show, such as those that only crmsh needs. Any other extra word is an error. */

@@ -4,9 +4,13 @@ import { loadLevel, ROOT } from './levels.ts';
 /** Whether the words name a command that reads `--plan` itself, from the innermost of the open levels. */
 export async function hasOwnPlan(openLevels: readonly string[], words: readonly string[]): Promise<boolean> {
   let level = openLevels.at(-1) ?? ROOT;
-  for (const word of words) {
+  for (const [i, word] of words.entries()) {
     const match = findCommand(await loadLevel(level), word);
-    if (match.kind !== 'level') return match.kind === 'command' && match.command.isProcedure === true;
+    if (match.kind === 'none') return false;
+    if (match.kind === 'command') {
+      const { isProcedure = false, operandsWithOwnPlan = [] } = match.command;
+      return isProcedure || operandsWithOwnPlan.includes(words[i + 1] ?? '');
+    }
     level = match.name;
   }
   return false;

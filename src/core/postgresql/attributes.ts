@@ -1,0 +1,38 @@
+/** The node attributes that the agent for PostgreSQL writes. */
+
+export const AGENT = { provider: 'pacemaker', type: 'PostgreSQL' } as const;
+
+export const nameAttributes = (resource: string) => ({
+  score: `master-${resource}`,
+  /** For people: a `Condition`, and after a colon its details. */
+  state: `${resource}-state`,
+  /** The newest folder that a repair has kept. */
+  kept: `${resource}-kept`,
+  /** A `Report` as JSON. It changes with each monitor, so it is private: it is not in the CIB, and causes no transition. */
+  report: `${resource}-report`,
+});
+
+type Condition =
+  | 'primary'
+  | 'synchronous standby'
+  | 'standby'
+  | 'starting'
+  | 'stopped'
+  /** There is no primary, and this copy cannot become it. */
+  | 'waiting'
+  | 'repairing'
+  /** The agent cannot do its work. It tries again. */
+  | 'hindered'
+  /** The data conflict with those of the primary. */
+  | 'conflict';
+
+/** The details of a strict primary without a standby. */
+export const COMMITS_WAIT = 'commits wait for a standby';
+
+export const formatState = (condition: Condition, details?: string): string =>
+  details ? `${condition}: ${details}` : condition;
+
+export function parseState(text: string): { readonly condition: string; readonly details: string } {
+  const [condition = '', ...details] = text.split(': ');
+  return { condition, details: details.join(': ') };
+}

@@ -1,0 +1,133 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isExpectedFailure } from '../base/failure.ts';
+import {
+  advanceMark,
+  chooseCourse,
+  planPromotion,
+  planReplication,
+  type Report,
+  type View,
+} from './decision.ts';
+import { type Position, parseHistory, toMark } from './position.ts';
+import { listRecordedNodes } from './record.ts';
+
+/** The second timeline leaves the first at the byte 256. */
+const first = (lsn: number): Position => ({ system: '7', ...parseHistory(1, ''), lsn });
+const second = (lsn: number, stamp = 'x'): Position => ({
+  system: '7',
+  ...parseHistory(2, `1\t0/100\tno recovery target specified\n# promotion ${stamp}\n`),
+  lsn,
+});
+const record = (primary: string, standby?: string, generation = 5) => ({
+  system: '7',
+  generation,
+  primary,
+  standby,
+});
+const copy = (node: string, facts: Partial<Report> = {}): Report => ({
+  node,
+  state: 'standby',
+  position: first(200),
+  ...facts,
+});
+const look = (view: Partial<View>): View => ({
+  record: record('a', 'b'),
+  local: copy('a'),
+  peers: [],
+  absent: [],
+  ...view,
+});
+
+function describe(steps: ReturnType<typeof planPromotion>): string {
+  if (isExpectedFailure(steps)) return steps.message;
+  return steps
+    .map(step =>
+      step.kind === 'write'
+        ? `write ${step.record.generation} ${listRecordedNodes(step.record)}`
+        : Object.values(step).join(' ').trim(),
+    )
+    .join('; ');
+}
+
+for (const [title, view, expected] of [
+  [
+    'the recorded standby, beside unconfirmed WAL',
+    { local: copy('b'), peers: [copy('a', { position: first(300) })] },
+    /^write 6 b; wait-for; promote$/,
+  ],
+  ['a node outside the record', { local: copy('c') }, /only a or b/],
+  ['a node without the mark of a peer', { peers: [copy('c', { mark: first(201) })] }, /confirmed on c/],
+  ['a node without its own mark', { local: copy('a', { mark: first(201) }) }, /confirmed on a/],
+  [
+    'a primary that has less than its standby',
+    { peers: [copy('b', { position: first(201) })] },
+    /b has changes/,
+  ],
+  ['another database', { record: { ...record('a'), system: '8' } }, /another database/],
+  ['without a record, beside an absent node', { record: undefined, absent: ['b'] }, /of b are unknown/],
+  ['without a record, beside a recovery', { record: undefined, peers: [copy('b')] }, /of b are unknown/],
+  [
+    'without a record, beside newer data',
+    { record: undefined, peers: [copy('b', { isAtEnd: true, position: second(300) })] },
+    /b has changes/,
+  ],
+  [
+    'without a record, with the newest data',
+    { record: undefined, peers: [copy('b', { isAtEnd: true })] },
+    /^write 1 a/,
+  ],
+] as const)
+  test(`promotion: ${title}`, () => assert.match(describe(planPromotion(look(view))), expected));
+
+for (const [title, present, awaited, wanted, expected] of [
+  ['nothing changes on an ordinary day', record('a', 'b'), 'b', 'b', ''],
+  ['a standby enters last', record('a'), undefined, 'b', 'wait-for b; catch-up b; write 6 a,b'],
+  ['a standby leaves first', record('a', 'b'), 'b', 'c', 'write 6 a; wait-for c'],
+  ['a reading does not release the commits', record('a'), 'b', undefined, 'write 6 a; wait-for'],
+  ['a reading does not change the standby', record('a'), 'b', 'c', 'write 6 a; wait-for c'],
+  [
+    'a standby for which commits have not waited leaves',
+    record('a', 'b'),
+    undefined,
+    'b',
+    'write 6 a; wait-for b',
+  ],
+  ['a restored record is replaced', record('b', 'a', 2), 'b', 'b', 'write 5 a; wait-for b'],
+  ['the record of a successor stays', record('b'), 'b', undefined, 'the record names b as the primary'],
+] as const)
+  test(`replication: ${title}`, () =>
+    assert.equal(
+      describe(planReplication(look({ record: present }), { system: '7', generation: 4, awaited, wanted })),
+      expected,
+    ));
+
+for (const [title, facts, expected] of [
+  ['at the fork', { position: first(256) }, 'follow'],
+  ['past the last report of the primary', { position: second(900) }, 'follow'],
+  ['past the fork', { position: first(257), mark: first(256) }, 'rewind 256'],
+  ['with a mark past the fork', { position: first(257), mark: first(257) }, 'conflict'],
+  ['past the fork during its recovery', { position: first(257), state: 'starting' }, 'wait'],
+  ['past the fork that does not start', { position: first(257), state: 'stopped' }, 'copy 256'],
+  ['on a twin of the timeline', { position: second(300, 'y') }, 'copy 256'],
+  ['that needs deleted WAL', { position: first(99), isAtEnd: true }, 'copy'],
+  ['that still applies old WAL', { position: first(99) }, 'follow'],
+  ['of another database', { position: { ...first(1), system: '8' } }, 'conflict'],
+  ['without data', { position: undefined, state: 'empty' }, 'copy'],
+] as const)
+  test(`a copy ${title}: ${expected}`, () => {
+    const peers = [copy('a', { state: 'primary', position: second(400), oldestLsn: 100 })];
+    const course = chooseCourse(look({ local: copy('b', facts), peers }));
+    assert.equal('fork' in course ? `${course.kind} ${course.fork}` : course.kind, expected);
+    assert.equal(chooseCourse(look({ local: copy('b', facts), peers, record: record('c') })).kind, 'wait');
+  });
+
+test('a mark moves only forward, within the WAL of its copy', () => {
+  const move = (mark: Position, confirmed: Position) =>
+    advanceMark(copy('a', { position: second(400), mark: toMark(mark) }), confirmed)?.lsn;
+  assert.deepEqual(
+    [first(99), second(400), second(401)].map(confirmed => move(first(100), confirmed)),
+    [100, 400, 100],
+  );
+  assert.equal(move(first(300), second(400)), 300);
+});

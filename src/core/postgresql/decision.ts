@@ -1,0 +1,179 @@
+/**
+ * The decisions of the agent for PostgreSQL. docs/internals/postgresql.md has the reasons, and test/models checks them.
+ *
+ * 1. Only a node in the record is promoted.
+ * 2. The record changes before the server does. Only a confirmed write of the same action counts, and never a reading.
+ * 3. A standby enters the record last, and leaves it first.
+ * 4. Each start is one of a standby: only the step `promote` lets a server accept writes.
+ * 5. No node is promoted that lacks the mark of a present node, and no node is repaired behind its own mark.
+ */
+import { type Failure, failWith } from '../base/failure.ts';
+import {
+  findFork,
+  hasAmbiguousTimeline,
+  holds,
+  type Mark,
+  type Position,
+  toMark,
+  withoutEnd,
+} from './position.ts';
+import { type DatabaseRecord, listRecordedNodes } from './record.ts';
+
+/** The facts that each node publishes about its copy. */
+export interface Report {
+  readonly node: string;
+  /** `empty`: no usable data. `starting`: the server accepts no connections yet. */
+  readonly state: 'stopped' | 'empty' | 'repairing' | 'starting' | 'standby' | 'primary';
+  /** The copy has at least this WAL, and has applied it. */
+  readonly position?: Position | undefined;
+  /** The server has applied all its WAL, and gets no more. */
+  readonly isAtEnd?: boolean;
+  /** Of a standby: its disk is not full. */
+  readonly hasRoom?: boolean;
+  /** Up to here, the node has held confirmed commits. */
+  readonly mark?: Mark | undefined;
+  /** Of a primary: the first byte of WAL that it still has. */
+  readonly oldestLsn?: number;
+  /** Of a primary: where its standbys connect. */
+  readonly address?: Address;
+}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface View {
+  /** A reading: it can be outdated, or show a write that will be dropped. */
+  readonly record: DatabaseRecord | undefined;
+  readonly local: Report;
+  /** The other nodes that are present. */
+  readonly peers: readonly Report[];
+  /** The cluster nodes without a report. */
+  readonly absent: readonly string[];
+}
+
+/** The agent performs steps in their order, and drops the rest when one is not confirmed. */
+export type Step =
+  /** A compare-and-set against the record of the view. */
+  | { readonly kind: 'write'; readonly record: DatabaseRecord }
+  /** Commits wait for this standby from now on. */
+  | { readonly kind: 'wait-for'; readonly standby: string | undefined }
+  /** Confirmed when commits wait for this standby alone, and it has flushed all WAL up to that moment. */
+  | { readonly kind: 'catch-up'; readonly standby: string }
+  | { readonly kind: 'promote' };
+
+export function planPromotion(view: View): readonly Step[] | Failure {
+  const { record, local } = view;
+  if (record !== undefined && !listRecordedNodes(record).includes(local.node))
+    return failWith(`only ${listRecordedNodes(record).join(' or ')} is known to have all commits`);
+  if (local.position === undefined) return failWith(`${local.node} has not recovered its data yet`);
+  const obstacle = findMissingData(view, local.position);
+  if (obstacle !== undefined) return failWith(obstacle);
+  const generation = (record?.generation ?? 0) + 1;
+  return [
+    { kind: 'write', record: { system: local.position.system, generation, primary: local.node } },
+    { kind: 'wait-for', standby: undefined },
+    { kind: 'promote' },
+  ];
+}
+
+const isFullyKnown = ({ state, isAtEnd }: Report): boolean =>
+  state === 'empty' || (state === 'standby' && isAtEnd === true);
+
+function findMissingData({ record, local, peers, absent }: View, position: Position): string | undefined {
+  const marked = [...peers, local].find(({ mark }) => !holds(position, mark));
+  if (marked !== undefined) return `${local.node} lacks commits that were confirmed on ${marked.node}`;
+  if (record === undefined) {
+    // Only a comparison of all disks can replace the record.
+    const unknown = [...absent, ...peers.flatMap(peer => (isFullyKnown(peer) ? [] : peer.node))];
+    if (unknown.length > 0)
+      return `the cluster has no record of the primary, and the data of ${unknown.join(', ')} are unknown`;
+  } else if (record.system !== position.system) return `${local.node} has another database than the cluster`;
+  // A standby has more than its primary only after a restore. Its mark can lack the last seconds.
+  const rivals = peers.filter(({ node }) => record === undefined || node === record.standby);
+  const newer = rivals.find(peer => !holds(position, peer.position));
+  return newer && `${newer.node} has changes that ${local.node} lacks`;
+}
+
+interface PrimaryFacts {
+  readonly system: string;
+  /** Of the write that has promoted this primary. */
+  readonly generation: number;
+  /** The standby for which commits wait. */
+  readonly awaited: string | undefined;
+  /** The standby for which they should wait. */
+  readonly wanted: string | undefined;
+}
+
+/** Brings the record and a running primary to the wanted standby. */
+export function planReplication({ record, local }: View, facts: PrimaryFacts): readonly Step[] | Failure {
+  const { system, awaited, wanted } = facts;
+  if (record !== undefined && record.system !== system)
+    return failWith('the record is that of another database');
+  const isRecorded = record?.primary === local.node;
+  // An older record comes from a restore, and is replaced. A newer one comes from a successor.
+  if (record !== undefined && !isRecorded && record.generation >= facts.generation)
+    return failWith(`the record names ${record.primary} as the primary`);
+  const generation = Math.max(record?.generation ?? 0, facts.generation) + 1;
+  const write = (standby?: string): Step => ({
+    kind: 'write',
+    record: { system, generation, primary: local.node, standby },
+  });
+  if (isRecorded && record.standby === wanted && awaited === wanted) return [];
+  // This write is needed even if the record shows no standby: an unanswered entry of the awaited one can still arrive.
+  if (!isRecorded || record.standby !== undefined || wanted === undefined || (awaited ?? wanted) !== wanted)
+    return [write(), { kind: 'wait-for', standby: wanted }];
+  return [{ kind: 'wait-for', standby: wanted }, { kind: 'catch-up', standby: wanted }, write(wanted)];
+}
+
+type RunningPrimary = Report & { readonly position: Position };
+
+export const findPrimary = ({ record, peers }: View): RunningPrimary | undefined =>
+  peers.find(
+    (peer): peer is RunningPrimary =>
+      peer.state === 'primary' && peer.node === record?.primary && peer.position?.system === record.system,
+  );
+
+export interface Repair {
+  readonly kind: 'rewind' | 'copy';
+  readonly primary: RunningPrimary;
+  /** The primary lacks the local WAL from this byte on, so that is kept first. */
+  readonly fork?: number;
+}
+
+export type Course =
+  | { readonly kind: 'wait' }
+  | { readonly kind: 'follow'; readonly primary: RunningPrimary }
+  /** A person decides. */
+  | { readonly kind: 'conflict'; readonly reason: string }
+  | Repair;
+
+/** How a node that is not the primary gets the primary's data. */
+export function chooseCourse(view: View): Course {
+  const { state, position, mark, isAtEnd } = view.local;
+  const primary = findPrimary(view);
+  if (primary === undefined) return { kind: 'wait' };
+  const source = withoutEnd(primary.position);
+  if (position !== undefined && position.system !== source.system)
+    return { kind: 'conflict', reason: `it has another database than ${primary.node}` };
+  if (!holds(source, mark))
+    return { kind: 'conflict', reason: `it has confirmed commits that ${primary.node} lacks` };
+  if (state === 'empty') return { kind: 'copy', primary };
+  if (position === undefined) return { kind: 'wait' };
+  const fork = findFork(position, source);
+  const hasGap = fork < (primary.oldestLsn ?? 0);
+  if (holds(source, position))
+    return { kind: isAtEnd && (hasGap || state === 'starting') ? 'copy' : 'follow', primary };
+  if (state === 'starting' && !isAtEnd) return { kind: 'wait' };
+  // Before the end of a recovery, the files can have changes that pg_rewind would not find in the WAL.
+  const canRewind = state === 'standby' && !hasGap && !hasAmbiguousTimeline(position, source);
+  return { kind: canRewind ? 'rewind' : 'copy', primary, fork };
+}
+
+/** The mark moves only forward, and only within the WAL of the copy. Each later primary must hold `confirmed`. */
+export function advanceMark({ position, mark }: Report, confirmed: Mark | undefined): Mark | undefined {
+  if (position === undefined || confirmed === undefined) return mark;
+  const isForward = confirmed.lsn > (mark?.lsn ?? -1) && holds(position, mark) && holds(position, confirmed);
+  return isForward ? toMark(confirmed) : mark;
+}

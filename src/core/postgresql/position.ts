@@ -1,0 +1,79 @@
+/** Places in the write-ahead log (WAL) of PostgreSQL. Each promotion begins a timeline, so the logs of all copies form a tree. */
+
+interface Timeline {
+  readonly id: number;
+  /** The byte at which it leaves its parent. */
+  readonly begin: number;
+  /** A random text from its promotion. After a restore, two nodes can begin the same id at the same byte. */
+  readonly stamp?: string;
+}
+
+/** The WAL of one copy. */
+export interface Position {
+  /** The system identifier, which `initdb` chooses. */
+  readonly system: string;
+  /** Oldest first. */
+  readonly ancestors: readonly Timeline[];
+  readonly timeline: Timeline;
+  readonly lsn: number;
+}
+
+/** One place in the tree. */
+export type Mark = Omit<Position, 'ancestors'>;
+
+export const toMark = ({ system, timeline, lsn }: Mark): Mark => ({ system, timeline, lsn });
+
+const listTimelines = ({ ancestors, timeline }: Position): readonly Timeline[] => [...ancestors, timeline];
+
+const isSameTimeline = (left: Timeline, right: Timeline): boolean =>
+  left.id === right.id &&
+  left.begin === right.begin &&
+  (left.stamp === undefined || right.stamp === undefined || left.stamp === right.stamp);
+
+/** The byte at which the copy leaves the timeline; -1 if it has never been on it. */
+function findEnd(position: Position, timeline: Timeline): number {
+  const timelines = listTimelines(position);
+  const i = timelines.findIndex(other => isSameTimeline(other, timeline));
+  return i < 0 ? -1 : (timelines[i + 1]?.begin ?? position.lsn);
+}
+
+/** Whether the copy has all WAL up to the mark. */
+export const holds = (position: Position, mark: Mark | undefined): boolean =>
+  mark === undefined || (position.system === mark.system && findEnd(position, mark.timeline) >= mark.lsn);
+
+/** A running primary has all WAL of its timeline, also that after its last report. */
+export const withoutEnd = (position: Position): Position => ({ ...position, lsn: Number.POSITIVE_INFINITY });
+
+/** The byte up to which two copies of one database agree. */
+export const findFork = (left: Position, right: Position): number =>
+  Math.max(0, ...listTimelines(left).map(line => Math.min(findEnd(left, line), findEnd(right, line))));
+
+/** `pg_rewind` takes two timelines with the same id for one. */
+export const hasAmbiguousTimeline = (left: Position, right: Position): boolean =>
+  listTimelines(left).some(line =>
+    listTimelines(right).some(other => line.id === other.id && !isSameTimeline(line, other)),
+  );
+
+/** `16/B374D848` as a number of bytes. */
+export function parseLsn(text: string): number {
+  const [high = '', low = ''] = text.split('/');
+  return Number.parseInt(high, 16) * 2 ** 32 + Number.parseInt(low, 16);
+}
+
+/** A comment in a history file. PostgreSQL copies it to the standbys, and into the files of later timelines. */
+export const STAMP_PREFIX = '# promotion ';
+
+/** Reads the history file of the timeline `id`. Each line has an ancestor, and the byte at which that has ended. */
+export function parseHistory(id: number, text: string): Pick<Position, 'ancestors' | 'timeline'> {
+  const ancestors: Timeline[] = [];
+  let timeline: Timeline = { id, begin: 0 };
+  for (const line of text.split('\n')) {
+    const [, parent, end] = /^\s*(\d+)\s+(\w+\/\w+)/.exec(line) ?? [];
+    if (end !== undefined) {
+      ancestors.push({ ...timeline, id: Number(parent) });
+      timeline = { id, begin: parseLsn(end) };
+    } else if (line.startsWith(STAMP_PREFIX))
+      timeline = { ...timeline, stamp: line.slice(STAMP_PREFIX.length) };
+  }
+  return { ancestors, timeline };
+}

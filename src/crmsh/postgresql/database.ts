@@ -1,0 +1,167 @@
+/** The database that a script is about: in the CIB, and on the hosts. */
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
+import { sectionOf } from '../../core/cib/sections.ts';
+import { readNodes } from '../../core/corosync/configuration.ts';
+import { findNodeByName } from '../../core/model/names.ts';
+import { AGENT, nameAttributes } from '../../core/postgresql/attributes.ts';
+import { createRecordWrite, type DatabaseRecord, readRecord } from '../../core/postgresql/record.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { attribute, child, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
+import type { HostFacts, SetupJob } from '../../postgresql/setup.ts';
+import { hostTime } from '../../system/clock.ts';
+import { findProjectFolder } from '../../system/project-folder.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import { findHostFailure, runOnHost } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../shell/session.ts';
+
+export type Values = Readonly<Record<string, string>>;
+
+export interface Host extends ClusterHost {
+  /** The standbys connect over the first link of Corosync. */
+  readonly address: string;
+}
+
+export type Copy = Host & HostFacts;
+
+export interface Database {
+  readonly id: string;
+  /** The id of the primitive. */
+  readonly server: string;
+  /** Absent before the first run. */
+  readonly parameters: Values | undefined;
+  readonly status: ClusterStatus;
+  readonly record: DatabaseRecord | undefined;
+  readonly hosts: readonly Host[];
+  /** The nodes of `primary=` and `replace=`. */
+  readonly primary: string | undefined;
+  readonly replaced: readonly string[];
+}
+
+export const readPairs = (primitive: XmlElement): Values =>
+  Object.fromEntries(
+    childrenNamed(primitive, 'instance_attributes').flatMap(set =>
+      set.children.map(pair => [attribute(pair, 'name'), attribute(pair, 'value')]),
+    ),
+  );
+
+const getProperties = ({ cib }: ClusterStatus): XmlElement => sectionOf(cib, 'crm_config') ?? cib;
+
+export async function readDatabase(session: Session, values: Values): Promise<Database | Failure> {
+  if (session.usesCibFile)
+    return failWith(
+      'this script changes the hosts, so it needs the running cluster; give --plan as its last word',
+    );
+  const reply = await session.request({ kind: 'cib', operation: 'query' });
+  if (!reply.ok || reply.output === undefined)
+    return failWith(reply.ok ? 'the cluster has no CIB' : reply.message);
+  const status = readClusterStatus({ cib: reply.output, ...hostTime() });
+  if (!status.quorate) return failWith('the cluster has no quorum');
+  const document = await readCorosyncConfiguration(session);
+  if (isExpectedFailure(document)) return document;
+  const nodes = readNodes(document);
+  const hosts = (await findClusterHosts(session, nodes)).map((host, i) => ({
+    ...host,
+    address: nodes[i]?.addresses.get(0) ?? host.name,
+  }));
+  const { id = 'postgresql', primary, replace = '' } = values;
+  const replaced = replace.match(/[^,\s]+/g) ?? [];
+  const resolve = (name: string | undefined) =>
+    name === undefined ? undefined : findNodeByName(hosts, name)?.name;
+  const unknown = [primary, ...replaced].find(name => name !== undefined && resolve(name) === undefined);
+  if (unknown !== undefined) return failWith(`there is no node "${unknown}"`);
+  const clone = status.resourceById.get(id)?.xml;
+  const primitive = clone && child(clone, 'primitive');
+  if (clone !== undefined && (primitive && attribute(primitive, 'type')) !== AGENT.type)
+    return failWith(`${id} is no clone of ocf:${AGENT.provider}:${AGENT.type}; choose another id with id=`);
+  const server = (primitive && idOf(primitive)) ?? `${id}-server`;
+  return {
+    id,
+    server,
+    parameters: primitive && readPairs(primitive),
+    status,
+    record: readRecord(getProperties(status), server),
+    hosts,
+    primary: resolve(primary),
+    replaced: replaced.flatMap(name => resolve(name) ?? []),
+  };
+}
+
+/** The job is the input of the command, because it can have the password. */
+export async function runSetup(
+  session: Session,
+  hosts: readonly Host[],
+  createJob: (host: Host) => SetupJob,
+): Promise<readonly Copy[] | Failure> {
+  const script = `${quoteForShell(join(findProjectFolder(), 'bin/launch'))} postgresql-agent setup`;
+  const results = await Promise.all(
+    hosts.map(host =>
+      runOnHost(session, host, { script, input: JSON.stringify(createJob(host)), timeoutSeconds: 600 }),
+    ),
+  );
+  return (
+    findHostFailure(hosts, results, 'set up PostgreSQL') ??
+    results.map(({ output }, i) => ({ ...hosts[i], ...JSON.parse(output) }))
+  );
+}
+
+/** Fails if the record has changed since it was read. */
+export async function recordPrimary(
+  session: Session,
+  { status, server, record }: Database,
+  { name, position }: Copy,
+): Promise<true | Failure> {
+  const next = {
+    system: position?.system ?? '',
+    generation: record?.generation ? record.generation + 1 : 0,
+    primary: name,
+  };
+  const reply = await session.request({
+    kind: 'cib',
+    ...createRecordWrite(getProperties(status), server, next),
+  });
+  const problem = reply.ok ? reply.provisional : reply.message;
+  return (
+    problem === undefined ||
+    failWith(`the new record of the primary is not confirmed; repeat the command (${problem})`)
+  );
+}
+
+export const describeReplacement = ({ name, pgdata }: Copy): string =>
+  `${name}: replace ${pgdata} by a copy of the primary; the old folder is kept in ${pgdata}.cluster`;
+
+const WATCH_SECONDS = 180;
+
+/** Prints the states of the copies until all are ready. A long copy continues after the command. */
+export async function watchCopies(session: Session, { server, status }: Database): Promise<true | Failure> {
+  const serving = status.nodes.filter(
+    ({ kind, online, standby }) => kind === 'cluster' && online && !standby,
+  );
+  const states = new Map<string, string>(serving.map(({ name }) => [name, 'stopped']));
+  const areAll = (pattern: RegExp): boolean =>
+    [...states.values()].every(state => pattern.test(state)) &&
+    [...states.values()].some(state => state.startsWith('primary'));
+  for (let second = 0; second < WATCH_SECONDS; second += 1) {
+    const reply = await session.request({
+      kind: 'attribute',
+      operation: 'query',
+      name: nameAttributes(server).state,
+      node: 'all',
+    });
+    for (const entry of (reply.ok && reply.output?.children) || []) {
+      const [node = '', state = 'stopped'] = [attribute(entry, 'host'), attribute(entry, 'value')];
+      if ((states.get(node) ?? state) === state) continue;
+      states.set(node, state);
+      session.writeLine(`${node}: ${state}`);
+    }
+    if (areAll(states.size === 1 ? /^primary/ : /^(?:primary|(?:synchronous )?standby)$/)) return true;
+    await (session.io.clock?.sleep ?? wait)(1000);
+  }
+  if (!areAll(/^(?!stopped|hindered|conflict|.*not connected)/))
+    return failWith('not all copies are ready; "crm cluster health" has the reasons');
+  session.writeLine('The standbys continue to catch up: see "crm cluster health".');
+  return true;
+}

@@ -1,0 +1,50 @@
+/** `crm script run postgresql-takeover`: a person promotes a copy that the agent refuses. */
+import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
+import { holds } from '../../core/postgresql/position.ts';
+import { listRecordedNodes } from '../../core/postgresql/record.ts';
+import type { Session } from '../shell/session.ts';
+import { type Database, describeReplacement, recordPrimary, runSetup, watchCopies } from './database.ts';
+import { listTakeoverObstacles } from './obstacles.ts';
+
+export async function takeOver(
+  session: Session,
+  database: Database,
+  isPlan: boolean,
+): Promise<boolean | Failure> {
+  const { id, parameters, status, record, primary = '', replaced } = database;
+  if (parameters === undefined) return failWith(`there is no database ${id}; name its clone with id=`);
+  const lost = status.nodes.find(({ unclean }) => unclean);
+  if (lost !== undefined) return failWith(`${lost.name} is not fenced yet, and can still be the primary`);
+  const isOnline = (name: string): boolean => status.nodeByName.get(name)?.online === true;
+  const copies = await runSetup(
+    session,
+    database.hosts.filter(({ name }) => isOnline(name)),
+    () => parameters,
+  );
+  if (isExpectedFailure(copies)) return copies;
+  const target = copies.find(({ name }) => name === primary);
+  const offline = [primary, ...replaced].find(name => !isOnline(name));
+  if (target === undefined || offline !== undefined) return failWith(`${offline ?? primary} is offline`);
+  const refusal = failWithAny(listTakeoverObstacles(database, target, copies));
+  if (refusal !== undefined) return refusal;
+  const holders = record === undefined ? 'another node' : listRecordedNodes(record).join(' or ');
+  session.writeLine(
+    `${primary} becomes the primary. Each commit that was confirmed on ${holders}, and that ${primary} lacks, is lost.`,
+  );
+  if (target.lastCommit)
+    session.writeLine(`The last commit that ${primary} has applied is from ${target.lastCommit}.`);
+  const lacksOwnMark = target.position !== undefined && !holds(target.position, target.mark);
+  if (lacksOwnMark) session.writeLine(`${primary} has held newer commits than its present data have.`);
+  const givenUp = copies.filter(({ name }) => replaced.includes(name));
+  for (const copy of givenUp) session.writeLine(describeReplacement(copy));
+  if (isPlan) return true;
+  if (!(await session.confirm('Accept that loss')))
+    return failWith('nothing was changed; "crm --force" accepts the loss');
+  // The record is first: that write fails if a node has been promoted meanwhile.
+  if (!session.accept(await recordPrimary(session, database, target))) return false;
+  const changed = await runSetup(session, [...givenUp, ...(lacksOwnMark ? [target] : [])], host => ({
+    ...parameters,
+    givesUp: host === target ? 'mark' : 'data',
+  }));
+  return isExpectedFailure(changed) ? changed : watchCopies(session, database);
+}

@@ -1,0 +1,36 @@
+/** The scripts for PostgreSQL. Unlike the others, they also change the hosts, so only the shell has them. */
+import type { Template } from '../../core/crm-language/recipes/templates.ts';
+
+const REPLACE = {
+  help: 'nodes whose data may be replaced by a copy, with commas between them',
+  isOptional: true,
+} as const;
+
+export const SETUP: Template = {
+  category: 'Database',
+  summary: 'a replicated PostgreSQL on all nodes, with an address that follows its primary',
+  parameters: {
+    ip: { help: 'IP address for the clients; required at the first run', isOptional: true },
+    primary: { help: 'node that has the data; required at the first run', isOptional: true },
+    replace: REPLACE,
+    cidr_netmask: { help: 'length of the network part, such as 24', isOptional: true },
+    strict: { help: 'true: commits wait while there is no standby', isOptional: true },
+    pgdata: { help: 'data folder, if the installation has several or an unusual one', isOptional: true },
+    bindir: { help: 'folder of the programs, if it is an unusual one', isOptional: true },
+  },
+  text: `primitive {id}-server ocf:pacemaker:PostgreSQL params pgdata={pgdata} bindir={bindir} strict={strict} \\
+  op start timeout=60s op stop timeout=120s op promote timeout=600s op demote timeout=180s op notify timeout=60s \\
+  op monitor interval=2s timeout=60s role=Promoted op monitor interval=3s timeout=60s role=Unpromoted
+clone {id} {id}-server meta promotable=true notify=true self-heal=true
+primitive {id}-address ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true self-heal=true \\
+  op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
+colocation {id}-address-with-primary inf: {id}-address {id}:Promoted
+order {id}-address-after-promotion Mandatory: {id}:promote {id}-address:start`,
+};
+
+export const TAKEOVER: Template = {
+  category: 'Database',
+  summary: 'promote a copy of PostgreSQL that can lack commits',
+  parameters: { primary: { help: 'node to promote' }, replace: REPLACE },
+  text: '',
+};

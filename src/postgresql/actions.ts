@@ -1,0 +1,234 @@
+/** The actions of the agent. Each returns an exit status of OCF, or throws the reason of its failure. */
+import { uptime } from 'node:os';
+import { describeError } from '../core/base/failure.ts';
+import { OCF } from '../core/model/operation-status.ts';
+import { formatState } from '../core/postgresql/attributes.ts';
+import { chooseCourse } from '../core/postgresql/decision.ts';
+import type { Context } from './context.ts';
+import { getSidePath, hasSideFile, hasUsableData, isDiskFull, readControl } from './data-folder.ts';
+import { moveDurably } from './files.ts';
+import { promoteServer, reportPrimary, tendPrimary } from './primary.ts';
+import { ProgramTimeout } from './programs.ts';
+import { readServerFacts } from './queries.ts';
+import { endRepair, isRepairing } from './repair-process.ts';
+import { publishStop, reportWithoutServer, SCORES } from './reports.ts';
+import {
+  findPostmaster,
+  hasStandbySignal,
+  listServerProcesses,
+  startServer,
+  stopServer,
+  usesAgentSettings,
+  writeStandbySignal,
+} from './server.ts';
+import { observeStandby, setSource, tendStandby } from './standby.ts';
+
+/** A server that neither answers nor refuses a connection for this time has failed. */
+const HANG_SECONDS = 60;
+/** An announced stop that has not happened by then was cancelled. */
+const LEAVING_SECONDS = 60;
+
+const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
+
+/** For work whose failure is no failure of the action. */
+async function attempt(work: () => unknown): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    process.stderr.write(`${describeError(error)}\n`);
+  }
+}
+
+/** A refused connection, a slow query or a silent cluster is no reason to restart the database. The next monitor tries again. */
+async function tend(
+  context: Context,
+  options: { readonly mayRepair?: boolean; readonly successor?: string | undefined } = {},
+): Promise<void> {
+  const { run, cluster } = context;
+  try {
+    if (isRepairing(context)) {
+      await cluster.read();
+      const report = { ...reportWithoutServer(context), state: 'repairing' } as const;
+      await cluster.publish({
+        report,
+        score: SCORES.never,
+        state: run.read('progress') ?? formatState('repairing'),
+      });
+    } else
+      await (isPromoted(context) ? tendPrimary(context, options.successor) : tendStandby(context, options));
+    run.update({ silentSince: undefined });
+  } catch (error) {
+    await attempt(() =>
+      run.update({
+        silentSince: error instanceof ProgramTimeout ? (run.state?.silentSince ?? uptime()) : undefined,
+      }),
+    );
+    await attempt(() => cluster.publish({ state: formatState('hindered', describeError(error)) }));
+  }
+}
+
+/** Data that do not start after a rewind need a copy. Returns whether these are such data. */
+function rejectRewind({ instance, run }: Context): boolean {
+  if (!hasSideFile(instance, 'rewound')) return false;
+  moveDurably(getSidePath(instance, 'rewound'), getSidePath(instance, 'unusable'));
+  run.update({ expectsServer: false });
+  return true;
+}
+
+/** Starts no server on data that wait for a copy. */
+async function launch(context: Context): Promise<void> {
+  const { instance, run, cluster } = context;
+  if (!hasUsableData(instance)) return run.update({ expectsServer: false });
+  const [control, reading] = [readControl(instance), await cluster.read()];
+  if ((reading.record?.system ?? control.position.system) !== control.position.system)
+    throw new Error(`${instance.data} has another database than the cluster`);
+  if (isDiskFull(instance)) throw new Error(`the disk of ${instance.data} is full`);
+  run.update({ expectsServer: true, hasCrashed: !control.isShutDown });
+  try {
+    await startServer(context, control);
+  } catch (error) {
+    if (
+      !rejectRewind(context) &&
+      chooseCourse({ ...reading, ...observeStandby(context, reading) }).kind !== 'copy'
+    )
+      throw error;
+    run.update({ expectsServer: false });
+  }
+}
+
+async function start(context: Context): Promise<number> {
+  if (context.run.state === undefined || !(isRepairing(context) || findPostmaster(context.instance))) {
+    await shutDown(context);
+    await launch(context);
+  }
+  await tend(context);
+  return OCF.ok;
+}
+
+async function shutDown(context: Context): Promise<void> {
+  const { instance, run } = context;
+  const wasPromoted = isPromoted(context);
+  await endRepair(context);
+  if (wasPromoted && findPostmaster(instance))
+    await attempt(() => reportPrimary(context, readServerFacts(instance, 2000)));
+  await stopServer(instance, context.timeoutMs / 2);
+  // A start by hand is then one of a standby, too.
+  if (wasPromoted) await attempt(() => hasUsableData(instance) && writeStandbySignal(instance));
+  run.clear();
+}
+
+async function stop(context: Context): Promise<number> {
+  await shutDown(context);
+  await attempt(() => publishStop(context));
+  return OCF.ok;
+}
+
+async function promote(context: Context): Promise<number> {
+  const { run, instance } = context;
+  if (!run.state?.expectsServer || findPostmaster(instance) === undefined)
+    throw new Error('the agent has started no server here');
+  if (!isPromoted(context)) await promoteServer(context);
+  await tend(context);
+  return OCF.ok;
+}
+
+/** A primary becomes a standby only by a restart. After a failure, a stop follows in its place. */
+async function demote(context: Context): Promise<number> {
+  const { instance } = context;
+  if (findPostmaster(instance) === undefined || isDiskFull(instance)) return stop(context);
+  if (isPromoted(context) || !hasStandbySignal(instance)) await shutDown(context);
+  return start(context);
+}
+
+/** Withdraws the score, so that the recovery promotes another node. */
+async function fail(context: Context, status: number, reason?: string): Promise<number> {
+  if (reason !== undefined) process.stderr.write(`ocf-exit-reason:${reason}\n`);
+  await attempt(() => publishStop(context));
+  return status;
+}
+
+async function monitor(context: Context): Promise<number> {
+  const { instance, run } = context;
+  const isProbe = !Number(context.readMeta('interval'));
+  if (run.state?.expectsServer === false && !isProbe && !isRepairing(context)) await resume(context);
+  const { state } = run;
+  if (findPostmaster(instance) !== undefined) {
+    const isPrimary = isPromoted(context) || !hasStandbySignal(instance);
+    if (state === undefined && isProbe) return fail(context, isPrimary ? OCF.runningPromoted : OCF.ok);
+    const problem = await findFailure(context, isPrimary);
+    if (problem !== undefined)
+      return fail(context, isPrimary ? OCF.failedPromoted : OCF.unknownError, problem);
+  } else if (state === undefined || (state.expectsServer && !rejectRewind(context))) {
+    const hasOrphans = isProbe && listServerProcesses(instance).length > 0;
+    return fail(
+      context,
+      hasOrphans ? OCF.unknownError : OCF.notRunning,
+      state && `PostgreSQL has ended: see ${instance.log}`,
+    );
+  }
+  await tend(context, { mayRepair: !isProbe });
+  return isPromoted(context) ? OCF.runningPromoted : OCF.ok;
+}
+
+/** After a repair, with or without success. */
+async function resume(context: Context): Promise<void> {
+  const { run, instance, cluster } = context;
+  await endRepair(context);
+  run.update({ repair: undefined, expectsServer: findPostmaster(instance) !== undefined });
+  if (!run.state?.expectsServer && (await cluster.isManaged().catch(() => false))) await launch(context);
+}
+
+async function findFailure(context: Context, isPrimary: boolean): Promise<string | undefined> {
+  const { instance, run, cluster } = context;
+  const { state } = run;
+  if (state === undefined || !usesAgentSettings(context))
+    return 'PostgreSQL was started outside of the cluster';
+  if (isPrimary && !isPromoted(context)) return 'PostgreSQL was promoted outside of the cluster';
+  if (uptime() > (state.silentSince ?? uptime()) + HANG_SECONDS)
+    return `PostgreSQL has not answered for ${HANG_SECONDS} s`;
+  if (!isPrimary || !isDiskFull(instance)) return undefined;
+  // Without a successor, a primary that can still read is better than none.
+  const reading = await cluster.read().catch(() => undefined);
+  const hasSuccessor = reading?.peers.some(
+    ({ node, hasRoom }) => node === reading.record?.standby && hasRoom,
+  );
+  return hasSuccessor ? `the disk of ${instance.data} is full` : undefined;
+}
+
+async function notify(context: Context): Promise<number> {
+  const { run, instance, readMeta } = context;
+  const event = `${readMeta('notify_type')}-${readMeta('notify_operation')}`;
+  const listNodes = (operation: string): readonly string[] =>
+    readMeta(`notify_${operation}_uname`).match(/\S+/g) ?? [];
+  const postmaster = findPostmaster(instance);
+  if (!run.state?.expectsServer || postmaster === undefined || !usesAgentSettings(context)) return OCF.ok;
+  if (!isPromoted(context)) {
+    // A standby follows the next primary only after a comparison of their data.
+    if (event === 'pre-promote') await attempt(() => setSource(context, undefined));
+    if (event.startsWith('post') && hasStandbySignal(instance)) await tend(context);
+  } else if (event === 'pre-demote') {
+    const [successor] = listNodes('promote');
+    // A primary that has failed must not get its score back.
+    if (successor !== undefined && (await findFailure(context, true)) === undefined)
+      await tend(context, { successor });
+  } else if (event.endsWith('stop') && !listNodes('stop').includes(context.node)) {
+    run.update({
+      leaving:
+        event === 'pre-stop' ? { nodes: listNodes('stop'), until: uptime() + LEAVING_SECONDS } : undefined,
+    });
+    await tend(context);
+  }
+  return OCF.ok;
+}
+
+export const ACTIONS: Readonly<Record<string, (context: Context) => Promise<number>>> = {
+  start,
+  stop,
+  monitor,
+  promote,
+  demote,
+  notify,
+  // The next monitor applies `strict`.
+  'reload-agent': async () => OCF.ok,
+  'validate-all': async () => OCF.ok,
+};

@@ -1,0 +1,127 @@
+/** The entry of the agent: from its arguments and variables to an action. docs/internals/postgresql.md describes the whole. */
+import { readFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import type { Connection } from '../client/connection.ts';
+import { type Environment, type OpenResult, openConnection } from '../client/open.ts';
+import { describeError } from '../core/base/failure.ts';
+import { lookUp } from '../core/base/table.ts';
+import { seconds } from '../core/base/time.ts';
+import { parseBoolean } from '../core/model/boolean.ts';
+import { OCF } from '../core/model/operation-status.ts';
+import { attribute } from '../core/xml/element.ts';
+import { awaitAs } from './account.ts';
+import { ACTIONS } from './actions.ts';
+import { Cluster } from './cluster.ts';
+import { findInstance, type Instance } from './instance.ts';
+import type { RepairJob } from './repair.ts';
+import { RunFolder } from './run-state.ts';
+
+type Problem = readonly [status: number, reason: string];
+
+/** Connects at the first request: a stop also works without a cluster. */
+function connectLazily(environment: Environment): Connection['request'] {
+  let opened: OpenResult | undefined;
+  const loadWriteContext = async () => ({ validate: () => [] });
+  return request =>
+    awaitAs('root', async () => {
+      opened ??= await openConnection({
+        environment,
+        name: 'PostgreSQL',
+        timeout: seconds(15),
+        loadWriteContext,
+      });
+      return opened.ok
+        ? opened.connection.request(request)
+        : { ok: false, refusal: 'not-connected', message: opened.message };
+    });
+}
+
+function validate({ programs }: Instance, action: string, environment: Environment): Problem | undefined {
+  const read = (name: string): string => environment[`OCF_RESKEY_${name}`] ?? '';
+  if (parseBoolean(read('strict') || 'false') === undefined)
+    return [OCF.notConfigured, 'the parameter strict must be true or false'];
+  if (programs === '')
+    return [
+      OCF.notInstalled,
+      'the program postgres is missing: install PostgreSQL, or correct the parameter bindir',
+    ];
+  // A start by hand has no meta attributes of the clone.
+  if (action !== 'start' || read('CRM_meta_on_node') === '') return undefined;
+  const isFit =
+    parseBoolean(read('CRM_meta_notify')) &&
+    read('CRM_meta_promoted_max') === '1' &&
+    !parseBoolean(read('CRM_meta_globally_unique'));
+  return isFit
+    ? undefined
+    : [
+        OCF.notConfigured,
+        'the resource must be in a clone with promotable=true, notify=true and one primary',
+      ];
+}
+
+async function findNodeName(request: Connection['request']): Promise<string> {
+  const reply = await request({ kind: 'controller', operation: 'who-am-i' });
+  return (reply.ok && reply.output && attribute(reply.output, 'node')) || hostname();
+}
+
+/** Tests pass their own cluster as `request`. */
+export async function runAction(
+  name: string,
+  environment: Environment,
+  request = connectLazily(environment),
+): Promise<number | Problem> {
+  const action = lookUp(ACTIONS, name);
+  if (action === undefined) return [OCF.unimplemented, `unknown action "${name}"`];
+  const { OCF_RESKEY_pgdata: pgdata, OCF_RESKEY_bindir: bindir, OCF_RESKEY_user: user } = environment;
+  const instance = findInstance({ pgdata, bindir, user });
+  if (typeof instance === 'string') {
+    if (name === 'stop' || name === 'monitor') return name === 'stop' ? OCF.ok : OCF.notRunning;
+    return [pgdata?.startsWith('/') ? OCF.notInstalled : OCF.notConfigured, instance];
+  }
+  const problem =
+    name === 'start' || name === 'validate-all' ? validate(instance, name, environment) : undefined;
+  if (problem !== undefined) return problem;
+  const readMeta = (key: string): string => environment[`OCF_RESKEY_CRM_meta_${key}`] ?? '';
+  const resource = (environment.OCF_RESOURCE_INSTANCE ?? 'undefined').replace(/:\d+$/, '');
+  const node = readMeta('on_node') || (await findNodeName(request));
+  const context = {
+    instance,
+    node,
+    readMeta,
+    run: new RunFolder(join(environment.HA_RSCTMP ?? '/run/resource-agents', `PostgreSQL-${resource}`)),
+    cluster: new Cluster({
+      request,
+      resource,
+      node,
+      isFile: Boolean(environment.CIB_file || environment.CIB_shadow),
+    }),
+    isStrict: parseBoolean(environment.OCF_RESKEY_strict ?? '') === true,
+    timeoutMs: Number(readMeta('timeout')) || 60_000,
+  };
+  return awaitAs(instance.account, () => action(context));
+}
+
+/** `repair` and `setup` are no actions of OCF. They read their job from the standard input. */
+async function runCommand(name: string, environment: Environment): Promise<number | Problem> {
+  if (name === 'repair') {
+    const [job, { performRepair }] = [
+      JSON.parse(readFileSync(0, 'utf8')) as RepairJob,
+      await import('./repair.ts'),
+    ];
+    await awaitAs(job.instance.account, () => performRepair(job));
+  } else if (name === 'setup') {
+    const { performSetup } = await import('./setup.ts');
+    process.stdout.write(JSON.stringify(await performSetup(JSON.parse(readFileSync(0, 'utf8')))));
+  } else return runAction(name, environment);
+  return OCF.ok;
+}
+
+export async function runAgent(name: string, environment: Environment): Promise<number> {
+  const result = await runCommand(name, environment).catch(
+    (error): Problem => [OCF.unknownError, describeError(error)],
+  );
+  if (typeof result === 'number') return result;
+  process.stderr.write(`${name === 'setup' ? '' : 'ocf-exit-reason:'}${result[1]}\n`);
+  return result[0];
+}

@@ -1,0 +1,115 @@
+/** The facts on the disk of a copy. None needs a running server. */
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  type Mark,
+  type Position,
+  parseHistory,
+  parseLsn,
+  STAMP_PREFIX,
+} from '../core/postgresql/position.ts';
+import { listFolder, MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
+import type { Instance } from './instance.ts';
+import { runProgram } from './programs.ts';
+
+/**
+ * Files beside the data. `replace`: a person has given up the data and the mark. `unusable`: a rewind has begun, or has failed.
+ * `rewound`: the server has not accepted a connection since the end of a rewind.
+ */
+type SideFile = 'mark' | 'pgpass' | 'address' | 'replace' | 'unusable' | 'rewound';
+
+export const getSidePath = ({ side }: Instance, name: SideFile): string => join(side, name);
+export const hasSideFile = (instance: Instance, name: SideFile): boolean =>
+  existsSync(getSidePath(instance, name));
+
+export function writeSideFile(instance: Instance, name: SideFile, text = ''): void {
+  mkdirSync(instance.side, { recursive: true, mode: 0o700 });
+  writeDurably(getSidePath(instance, name), text);
+}
+
+export const hasUsableData = (instance: Instance): boolean =>
+  listFolder(instance.data).length > 0 &&
+  !hasSideFile(instance, 'replace') &&
+  !hasSideFile(instance, 'unusable');
+
+/** No copy holds this mark, so a person decides. */
+const DAMAGED_MARK: Mark = { system: 'unknown', timeline: { id: 0, begin: 0 }, lsn: 0 };
+
+export function readMark(instance: Instance): Mark | undefined {
+  const text = hasSideFile(instance, 'replace') ? undefined : readText(getSidePath(instance, 'mark'));
+  if (text === undefined) return undefined;
+  try {
+    const mark: Mark = JSON.parse(text);
+    return mark.timeline.id > 0 && mark.lsn >= 0 ? mark : DAMAGED_MARK;
+  } catch {
+    return DAMAGED_MARK;
+  }
+}
+
+const getHistoryPath = ({ data }: Instance, timeline: number): string =>
+  join(data, 'pg_wal', `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`);
+
+export const readTimelines = (instance: Instance, timeline: number) =>
+  parseHistory(timeline, readText(getHistoryPath(instance, timeline)) ?? '');
+
+export function stampTimeline(instance: Instance, timeline: number): void {
+  const path = getHistoryPath(instance, timeline);
+  const text = readText(path);
+  if (text !== undefined)
+    writeDurably(path, `${text}${STAMP_PREFIX}${Math.random().toString(36).slice(2, 10)}\n`, 0o640);
+}
+
+export interface Control {
+  /** The WAL can go further. */
+  readonly position: Position;
+  readonly isShutDown: boolean;
+  readonly segmentBytes: number;
+  /** A standby does not run with lower values of these settings. */
+  readonly limits: Readonly<Record<string, number>>;
+}
+
+export function readControl(instance: Instance): Control {
+  const text = runProgram(instance, ['pg_controldata', instance.data]);
+  if (text.includes('WARNING'))
+    throw new Error(`the control file in ${instance.data} is damaged, or of another version`);
+  const read = (label: string): string => new RegExp(`^${label}: *(.*)`, 'm').exec(text)?.[1] ?? '';
+  const checkpoint = parseLsn(read('Latest checkpoint location'));
+  const recovered = parseLsn(read('Minimum recovery ending location'));
+  const timeline = Number(
+    read(recovered > checkpoint ? "Min recovery ending loc's timeline" : "Latest checkpoint's TimeLineID"),
+  );
+  const readLimit = (name: string): number => Number(read(`${name} setting`));
+  return {
+    position: {
+      system: read('Database system identifier'),
+      ...readTimelines(instance, timeline),
+      lsn: Math.max(checkpoint, recovered),
+    },
+    isShutDown: read('Database cluster state').startsWith('shut down'),
+    segmentBytes: Number(read('Bytes per WAL segment')),
+    limits: {
+      max_connections: readLimit('max_connections'),
+      max_worker_processes: readLimit('max_worker_processes'),
+      max_wal_senders: readLimit('max_wal_senders'),
+      max_prepared_transactions: readLimit('max_prepared_xacts'),
+      max_locks_per_transaction: readLimit('max_locks_per_xact'),
+    },
+  };
+}
+
+/** The files of the WAL, each with the position of its first byte. */
+export const listSegments = ({ data }: Instance, segmentBytes: number) =>
+  listFolder(join(data, 'pg_wal'))
+    .filter(name => /^[\dA-F]{24}$/.test(name))
+    .map(name => ({
+      name,
+      lsn:
+        Number.parseInt(name.slice(8, 16), 16) * 2 ** 32 + Number.parseInt(name.slice(16), 16) * segmentBytes,
+    }));
+
+/** With less than the usual size of a WAL file, the server can fail at any commit. */
+export const isDiskFull = ({ data }: Instance): boolean =>
+  [data, join(data, 'pg_wal')].some(folder => measureDisk(folder).free < 16 * MEGABYTE);
+
+export const readPassword = (instance: Instance): string | undefined =>
+  /:(\w+)\n/.exec(readText(getSidePath(instance, 'pgpass')) ?? '')?.[1];

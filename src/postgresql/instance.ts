@@ -1,0 +1,79 @@
+/** The places of one copy of the database, from the parameters and the installation. */
+import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { isProgram } from '../system/program-file.ts';
+import { type Account, findAccount } from './account.ts';
+import { listFolder, readText } from './files.ts';
+
+export interface Parameters {
+  readonly pgdata?: string | undefined;
+  readonly bindir?: string | undefined;
+  readonly user?: string | undefined;
+}
+
+export interface Instance {
+  readonly account: Account;
+  /** Without links. */
+  readonly data: string;
+  /** Beside the data, where neither a rewind nor a copy reaches it: the mark, the password and the kept folders. */
+  readonly side: string;
+  /** The folder of postgresql.conf. */
+  readonly configuration: string;
+  /** Empty if PostgreSQL is not installed. */
+  readonly programs: string;
+  readonly log: string;
+  /** `15-main` in Debian's layout. */
+  readonly debianName: string | undefined;
+}
+
+const DEBIAN = '/etc/postgresql';
+
+function listDebianClusters() {
+  return listFolder(DEBIAN).flatMap(version =>
+    listFolder(join(DEBIAN, version)).flatMap(name => {
+      const folder = join(DEBIAN, version, name);
+      const data = /^\s*data_directory\s*=?\s*'([^']+)'/m.exec(
+        readText(join(folder, 'postgresql.conf')) ?? '',
+      )?.[1];
+      return data === undefined ? [] : { version, name: `${version}-${name}`, folder, data };
+    }),
+  );
+}
+
+/** The databases in the usual places of Debian, RHEL and the upstream packages. */
+export const listDataFolders = (): readonly string[] =>
+  [
+    ...listDebianClusters().map(({ data }) => data),
+    ...['', ...listFolder('/var/lib/pgsql')].map(version => join('/var/lib/pgsql', version, 'data')),
+  ].filter(folder => existsSync(join(folder, 'PG_VERSION')));
+
+/** The folder need not exist: a copy replaces it. */
+export function resolveLinks(path: string): string {
+  if (existsSync(path)) return realpathSync(path);
+  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
+  const target = isLink ? resolve(dirname(path), readlinkSync(path)) : path;
+  return join(resolveLinks(dirname(target)), basename(target));
+}
+
+/** Returns the problem as a text. */
+export function findInstance({ pgdata = '', bindir, user }: Parameters): Instance | string {
+  if (!/^\/[^\n]+$/.test(pgdata)) return 'the parameter pgdata must be the absolute path of the data folder';
+  const account = findAccount(user || 'postgres');
+  if (account === undefined) return `there is no account ${user || 'postgres'}: install PostgreSQL`;
+  const data = resolveLinks(pgdata);
+  const debian = listDebianClusters().find(cluster => resolveLinks(cluster.data) === data);
+  const version = debian?.version ?? Number.parseInt(readText(join(data, 'PG_VERSION')) ?? '', 10);
+  const folders = bindir
+    ? [bindir]
+    : [`/usr/lib/postgresql/${version}/bin`, `/usr/pgsql-${version}/bin`, '/usr/bin', '/usr/local/pgsql/bin'];
+  const side = `${data}.cluster`;
+  return {
+    account,
+    data,
+    side,
+    configuration: debian?.folder ?? data,
+    programs: folders.find(folder => isProgram(join(folder, 'postgres'))) ?? '',
+    log: debian ? `/var/log/postgresql/postgresql-${debian.name}.log` : join(side, 'server.log'),
+    debianName: debian?.name,
+  };
+}

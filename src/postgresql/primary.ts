@@ -1,0 +1,231 @@
+/** Promotes a server, and keeps its synchronous standby in the record. */
+import { uptime } from 'node:os';
+import { isExpectedFailure } from '../core/base/failure.ts';
+import { COMMITS_WAIT, formatState } from '../core/postgresql/attributes.ts';
+import { planPromotion, planReplication, type Report, type Step } from '../core/postgresql/decision.ts';
+import { holds } from '../core/postgresql/position.ts';
+import { readProcess } from '../system/process-table.ts';
+import type { Reading } from './cluster.ts';
+import type { Context } from './context.ts';
+import {
+  getSidePath,
+  hasSideFile,
+  listSegments,
+  readMark,
+  readPassword,
+  stampTimeline,
+} from './data-folder.ts';
+import { readText } from './files.ts';
+import { findNewestKept } from './kept-folders.ts';
+import { runProgram, waitUntil } from './programs.ts';
+import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
+import { moveMark, SCORES } from './reports.ts';
+import { findPostmaster, reloadServer } from './server.ts';
+import {
+  deleteOverrides,
+  formatStandbyNames,
+  parseStandbyNames,
+  REPLICATION_ROLE,
+  writeSettings,
+} from './settings.ts';
+import { MAX_LAG_BYTES, observeStandby, withReceivedWal } from './standby.ts';
+
+export async function promoteServer(context: Context): Promise<void> {
+  const { instance, cluster, run } = context;
+  if (cluster.isFile && hasSideFile(instance, 'pgpass'))
+    throw new Error(`${instance.data} belongs to a cluster, and is not promoted outside of it`);
+  const reading = await cluster.read();
+  const { local, facts } = observeStandby(context, reading);
+  const steps = planPromotion({ ...reading, local: withReceivedWal(local, facts) });
+  if (isExpectedFailure(steps)) throw new Error(steps.message);
+  await performSteps(context, reading, steps, context.timeoutMs);
+  for (const step of steps) if (step.kind === 'write') run.update({ generation: step.record.generation });
+}
+
+/** Returns whether all steps were confirmed. */
+async function performSteps(
+  context: Context,
+  reading: Reading,
+  steps: readonly Step[],
+  patienceMs: number,
+): Promise<boolean> {
+  for (const step of steps) {
+    if (step.kind === 'write') await context.cluster.write(reading, step.record);
+    else if (step.kind === 'wait-for') await setAwaited(context, step.standby);
+    else if (step.kind === 'promote') await endRecovery(context);
+    else if (!(await waitForStandby(context, step.standby, patienceMs))) return false;
+  }
+  return true;
+}
+
+async function setAwaited(context: Context, awaited: string | undefined): Promise<void> {
+  const { instance } = context;
+  writeSettings(context, { awaited });
+  reloadServer(instance);
+  const isApplied = () =>
+    query(instance, 'SHOW synchronous_standby_names').trim() === formatStandbyNames(context, awaited);
+  if (findPostmaster(instance)?.isReady && !(await waitUntil(isApplied, 2000)))
+    throw new Error('PostgreSQL does not reload its settings, so commits can wait: correct postgresql.conf');
+}
+
+/** The server first applies all WAL that it has. */
+async function endRecovery({ instance, timeoutMs }: Context): Promise<void> {
+  runProgram(instance, ['pg_ctl', 'promote', '--no-wait', '-D', instance.data]);
+  const isPromoted = (): boolean => {
+    if (findPostmaster(instance)?.isReady === false) return false;
+    // `IDENTIFY_SYSTEM` has no valid timeline in a connection from before the promotion.
+    return query(instance, 'SELECT pg_is_in_recovery()', timeoutMs).trim() === 'f';
+  };
+  if (!(await waitUntil(isPromoted, timeoutMs))) throw new Error('PostgreSQL has not ended its recovery');
+  stampTimeline(instance, readServerFacts(instance, timeoutMs).position.timeline.id);
+}
+
+/**
+ * A reload reaches each process at its own time. The sender of the former standby releases commits until then. And commits begin to
+ * wait only when the checkpointer has read the setting, which it does before each of these two sleeps.
+ */
+function isAwaitedAlone({ standbyNames, senders, checkpointer }: ServerFacts, standby: string): boolean {
+  const synchronous = senders.filter(({ isSynchronous }) => isSynchronous);
+  return (
+    parseStandbyNames(standbyNames) === standby &&
+    synchronous.length > 0 &&
+    synchronous.every(({ name }) => name === standby) &&
+    checkpointer !== null &&
+    /^(?:CheckpointerMain|CheckpointWriteDelay)$/.test(checkpointer.wait ?? '') &&
+    readProcess(checkpointer.pid)?.stateLetter === 'S'
+  );
+}
+
+const findFlushed = ({ senders }: ServerFacts, standby: string): number =>
+  Math.max(
+    -1,
+    ...senders.map(({ name, state, flushed }) =>
+      name === standby && state === 'streaming' ? (flushed ?? -1) : -1,
+    ),
+  );
+
+async function waitForStandby({ instance }: Context, standby: string, patienceMs: number): Promise<boolean> {
+  if (!(await waitUntil(() => isAwaitedAlone(readServerFacts(instance), standby), patienceMs))) return false;
+  let goal: number | undefined;
+  return waitUntil(() => {
+    const facts = readServerFacts(instance);
+    goal ??= facts.flushed;
+    return findFlushed(facts, standby) >= goal;
+  }, patienceMs);
+}
+
+/** Also moves the mark. */
+export function reportPrimary(context: Context, facts: ServerFacts): Report {
+  const { instance, node } = context;
+  const { position, standbyNames, segmentBytes, pageBytes, port } = facts;
+  const report: Report = {
+    node,
+    state: 'primary',
+    position,
+    mark: readMark(instance),
+    oldestLsn: listSegments(instance, segmentBytes).reduce(
+      (oldest, { lsn }) => Math.min(oldest, lsn),
+      position.lsn,
+    ),
+    address: { host: readText(getSidePath(instance, 'address'))?.trim() ?? node, port },
+  };
+  const lsn =
+    standbyNames === '' ? position.lsn : findFlushed(facts, parseStandbyNames(standbyNames) ?? standbyNames);
+  // A flush up to the end of a page can end inside a WAL record, which a successor drops.
+  const isEndOfRecord = lsn > position.timeline.begin && lsn % pageBytes !== 0;
+  return moveMark(context, report, isEndOfRecord ? { ...position, lsn } : undefined);
+}
+
+function chooseStandby(
+  { run }: Context,
+  { peers }: Reading,
+  facts: ServerFacts,
+  successor: string | undefined,
+): string | undefined {
+  const { leaving } = run.state ?? {};
+  const awaited = parseStandbyNames(facts.standbyNames);
+  const candidates = peers
+    .filter(
+      ({ state, position }) =>
+        state === 'standby' &&
+        position?.timeline.id === facts.position.timeline.id &&
+        holds(facts.position, position),
+    )
+    .map(({ node }) => node)
+    .filter(node => !(leaving?.nodes.includes(node) && uptime() < leaving.until))
+    .filter(
+      node => findFlushed(facts, node) >= (node === awaited ? 0 : Math.max(0, facts.flushed - MAX_LAG_BYTES)),
+    )
+    .sort((left, right) => findFlushed(facts, right) - findFlushed(facts, left));
+  return [successor, awaited, ...candidates].find(node => node !== undefined && candidates.includes(node));
+}
+
+/** One standby leaves, the next one enters, and the result is published. */
+const ROUNDS = 3;
+
+/** `successor` is about to be promoted, and must be in the record for that. */
+export async function tendPrimary(context: Context, successor?: string): Promise<void> {
+  const { instance, cluster, run } = context;
+  for (let round = 1; ; round += 1) {
+    const reading = await cluster.read();
+    const facts = readServerFacts(instance);
+    const local = reportPrimary(context, facts);
+    await cluster.publish({ report: local, score: SCORES.primary, kept: findNewestKept(instance) });
+    const [awaited, wanted] = [
+      parseStandbyNames(facts.standbyNames),
+      chooseStandby(context, reading, facts, successor),
+    ];
+    const generation = run.state?.generation ?? 0;
+    const steps = planReplication(
+      { ...reading, local },
+      { system: facts.position.system, generation, awaited, wanted },
+    );
+    if (isExpectedFailure(steps)) throw new Error(steps.message);
+    if (
+      steps.length > 0 &&
+      round < ROUNDS &&
+      (await performSteps(context, reading, steps, successor ? 20_000 : 2000))
+    )
+      continue;
+    // The parameter `strict` has changed, or a person has overridden a setting.
+    if (
+      steps.length === 0 &&
+      (facts.standbyNames !== formatStandbyNames(context, awaited) || deleteOverrides(context))
+    )
+      await setAwaited(context, awaited);
+    createReplicationRole(context);
+    const copying = reading.peers.filter(
+      ({ node, state }) => state !== 'stopped' && findFlushed(facts, node) < 0,
+    );
+    dropCopySlots(
+      instance,
+      facts,
+      copying.map(({ node }) => node),
+    );
+    const alone = context.isStrict ? COMMITS_WAIT : 'no synchronous standby';
+    return cluster.publish({
+      state: formatState('primary', reading.record?.standby === undefined ? alone : undefined),
+    });
+  }
+}
+
+/** Once after each promotion. Beside the replication, the role may do what `pg_rewind` needs. */
+function createReplicationRole({ instance, run }: Context): void {
+  const password = readPassword(instance);
+  if (password === undefined || run.state?.hasReplicationRole) return;
+  query(
+    instance,
+    `SET password_encryption = 'scram-sha-256';
+SET pg_stat_statements.track_utility = off;
+BEGIN;
+DO $$ BEGIN CREATE ROLE ${REPLICATION_ROLE}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
+ALTER ROLE ${REPLICATION_ROLE} LOGIN REPLICATION PASSWORD '${password}';
+ALTER ROLE ${REPLICATION_ROLE} SET statement_timeout = 0;
+GRANT pg_checkpoint TO ${REPLICATION_ROLE};
+GRANT CONNECT ON DATABASE postgres TO ${REPLICATION_ROLE};
+GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
+  pg_read_binary_file(text, bigint, bigint, boolean) TO ${REPLICATION_ROLE};
+COMMIT;`,
+  );
+  run.update({ hasReplicationRole: true });
+}

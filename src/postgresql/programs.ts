@@ -1,0 +1,59 @@
+/** Runs the programs of PostgreSQL under the database's account. */
+import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { isRoot, runAsRoot } from './account.ts';
+import type { Instance } from './instance.ts';
+
+type Command = readonly [program: string, ...words: string[]];
+
+/** Unlike `su`, `setpriv` opens no session. It gives the account its groups, which Debian's server needs for its key. */
+function prepare({ account, programs }: Instance, [program, ...words]: Command) {
+  const path = join(programs, program);
+  const inherited = Object.entries(process.env).filter(([name]) => !/^(?:PG|NODE_|HOME$)/.test(name));
+  const options = { cwd: '/', env: { ...Object.fromEntries(inherited), LC_ALL: 'C' } };
+  const ids = [`--reuid=${account.uid}`, `--regid=${account.gid}`, '--init-groups'];
+  return isRoot()
+    ? { file: 'setpriv', args: [...ids, path, ...words], options }
+    : { file: path, args: words, options };
+}
+
+export class ProgramTimeout extends Error {}
+
+export const getLastLines = (text: string): string =>
+  text
+    .trim()
+    .split(/\s*[\r\n]\s*/)
+    .slice(-2)
+    .join('; ');
+
+/** Returns the output, and throws if the program fails. A timeout of 0 is none. */
+export function runProgram(
+  instance: Instance,
+  command: Command,
+  { input = '', timeoutMs = 20_000 } = {},
+): string {
+  const { file, args, options } = prepare(instance, command);
+  const { status, stdout, stderr, error } = runAsRoot(() =>
+    spawnSync(file, args, { ...options, input, timeout: timeoutMs, killSignal: 'SIGKILL', encoding: 'utf8' }),
+  );
+  if (status === 0) return stdout;
+  if ((error as NodeJS.ErrnoException | undefined)?.code === 'ETIMEDOUT')
+    throw new ProgramTimeout(`${command[0]} has not ended within ${timeoutMs / 1000} s`);
+  throw new Error(getLastLines(stderr || error?.message || `${command[0]} has failed`));
+}
+
+export function spawnProgram(instance: Instance, command: Command, spawnOptions: SpawnOptions): ChildProcess {
+  const { file, args, options } = prepare(instance, command);
+  return runAsRoot(() => spawn(file, args, { ...options, ...spawnOptions }));
+}
+
+/** Returns whether the condition has become true in time. */
+export async function waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+  const end = performance.now() + timeoutMs;
+  for (let pause = 20; !condition(); pause = Math.min(1.5 * pause, 250)) {
+    if (performance.now() > end) return false;
+    await wait(pause);
+  }
+  return true;
+}

@@ -1,0 +1,100 @@
+/** Queries the local server. A replication connection does not count for `max_connections`, so it also works when all are in use. */
+import { type Position, parseLsn } from '../core/postgresql/position.ts';
+import { readTimelines } from './data-folder.ts';
+import type { Instance } from './instance.ts';
+import { runProgram } from './programs.ts';
+import { findPostmaster } from './server.ts';
+import { formatConnection } from './settings.ts';
+
+export const PSQL = ['psql', '-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d'] as const;
+
+export function query(instance: Instance, input: string, timeoutMs = 10_000): string {
+  const postmaster = findPostmaster(instance);
+  if (postmaster === undefined) throw new Error('PostgreSQL has ended');
+  const connection = formatConnection({
+    host: postmaster.socketFolder || 'localhost',
+    port: postmaster.port,
+    user: instance.account.name,
+    dbname: 'postgres',
+    replication: 'database',
+    application_name: 'pacemaker agent',
+    options: [
+      `--statement_timeout=${timeoutMs} --search_path=pg_catalog --synchronous_commit=local`,
+      '--default_transaction_read_only=off --default_transaction_isolation=read\\ committed',
+      '--log_statement=none --log_min_error_statement=panic --log_min_duration_statement=-1',
+    ].join(' '),
+  });
+  return runProgram(instance, [...PSQL, connection], { input, timeoutMs });
+}
+
+interface Sender {
+  readonly name: string;
+  readonly state: string;
+  readonly flushed: number | null;
+  /** Its confirmations release commits. */
+  readonly isSynchronous: boolean;
+}
+
+export interface ServerFacts {
+  readonly isStandby: boolean;
+  /** Applied by a standby, or flushed by a primary. */
+  readonly position: Position;
+  /** The end of the WAL on the disk. It is read after all other facts. */
+  readonly flushed: number;
+  readonly isStreaming: boolean;
+  /** The wait event of the recovery. */
+  readonly recoveryWait: string | null;
+  readonly checkpointer: { readonly pid: number; readonly wait: string | null } | null;
+  readonly senders: readonly Sender[];
+  readonly idleSlots: readonly string[];
+  readonly standbyNames: string;
+  readonly source: string;
+  readonly port: number;
+  readonly segmentBytes: number;
+  readonly pageBytes: number;
+}
+
+/** Only `IDENTIFY_SYSTEM` has the present timeline of a standby. */
+const FACTS = `SELECT jsonb_build_object(
+  'isStandby', pg_is_in_recovery(),
+  'replayed', pg_last_wal_replay_lsn() - '0/0',
+  'isStreaming', EXISTS (SELECT FROM pg_stat_get_wal_receiver() WHERE status = 'streaming' AND sender_host IS NOT NULL),
+  'recoveryWait', (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'),
+  'checkpointer', (SELECT jsonb_build_object('pid', pid, 'wait', wait_event) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'),
+  'senders', ARRAY(SELECT jsonb_build_object('name', application_name, 'state', state, 'flushed', flush_lsn - '0/0',
+    'isSynchronous', sync_priority > 0) FROM pg_stat_replication),
+  'idleSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() WHERE NOT active),
+  'standbyNames', current_setting('synchronous_standby_names'),
+  'source', current_setting('primary_conninfo'),
+  'port', current_setting('port')::int,
+  'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
+  'pageBytes', current_setting('wal_block_size')::int);
+IDENTIFY_SYSTEM;`;
+
+export function readServerFacts(instance: Instance, timeoutMs?: number): ServerFacts {
+  const [json = '', identity = ''] = query(instance, FACTS, timeoutMs).split('\n');
+  const [system = '', timeline, end = ''] = identity.split('|');
+  const facts: Omit<ServerFacts, 'position' | 'flushed'> & { readonly replayed: number } = JSON.parse(json);
+  const flushed = parseLsn(end);
+  const lsn = facts.isStandby ? facts.replayed : flushed;
+  return { ...facts, flushed, position: { system, ...readTimelines(instance, Number(timeline)), lsn } };
+}
+
+const SLOT_PREFIX = 'pacemaker_copy_';
+
+/** This slot keeps the WAL from the beginning of a copy until the node streams. */
+export const nameSlot = (node: string): string =>
+  `${SLOT_PREFIX}${node.toLowerCase().replace(/\W/g, '_')}`.slice(0, 63);
+
+export const formatSlotDeletion = (slot: string): string =>
+  `SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '${slot}' AND NOT active;`;
+
+export function dropCopySlots(
+  instance: Instance,
+  { idleSlots }: ServerFacts,
+  exceptNodes: readonly string[],
+): void {
+  for (const slot of idleSlots)
+    if (slot.startsWith(SLOT_PREFIX) && !exceptNodes.map(nameSlot).includes(slot))
+      query(instance, formatSlotDeletion(slot));
+}

@@ -1,0 +1,67 @@
+/** The state of a started resource between its actions. It is under /run, so a full disk does not affect it, and a boot deletes it. */
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { replaceFileSync } from '../system/replace-file.ts';
+import { runAsRoot } from './account.ts';
+import { readText } from './files.ts';
+
+/** Times are seconds since the boot. */
+interface RunState {
+  /** False while the copy has no usable data, or is being repaired. */
+  readonly expectsServer: boolean;
+  readonly hasCrashed?: boolean;
+  /** Of the write with which the agent has promoted this server. */
+  readonly generation?: number;
+  readonly hasReplicationRole?: boolean;
+  /** Standbys that are about to stop. */
+  readonly leaving?: { readonly nodes: readonly string[]; readonly until: number } | undefined;
+  readonly silentSince?: number | undefined;
+  /** The last sign of progress of a server that accepts no connections yet. */
+  readonly recovery?: { readonly sign: string; readonly since: number };
+  readonly repair?: { readonly pid: number; readonly startTime: string } | undefined;
+  /** The repairs since the standby has last streamed. */
+  readonly attempts?: { readonly count: number; readonly next: number } | undefined;
+}
+
+type RunFile = 'state' | 'postgresql.conf' | 'progress';
+
+export class RunFolder {
+  readonly path: string;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  read(name: RunFile): string | undefined {
+    return readText(join(this.path, name));
+  }
+
+  /** Returns whether the file has changed. The server reads its settings here, whatever the umask is. */
+  write(name: RunFile, text: string): boolean {
+    if (this.read(name) === text) return false;
+    runAsRoot(() => {
+      const umask = process.umask(0o022);
+      try {
+        mkdirSync(this.path, { recursive: true });
+        replaceFileSync(join(this.path, name), text, { mode: 0o644, flush: false });
+      } finally {
+        process.umask(umask);
+      }
+    });
+    return true;
+  }
+
+  /** Absent unless the agent has started the resource. */
+  get state(): RunState | undefined {
+    const text = this.read('state');
+    return text === undefined ? undefined : JSON.parse(text);
+  }
+
+  update(change: Partial<RunState>): void {
+    this.write('state', JSON.stringify({ expectsServer: false, ...this.state, ...change }));
+  }
+
+  clear(): void {
+    runAsRoot(() => rmSync(this.path, { recursive: true, force: true }));
+  }
+}

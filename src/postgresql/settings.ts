@@ -1,0 +1,106 @@
+/**
+ * The server starts with a file of the agent, which includes the administrator's postgresql.conf. So no backup and no copy carries
+ * the settings of one role to another host, and `ALTER SYSTEM RESET ALL` does not end the synchronous replication.
+ */
+import { join } from 'node:path';
+import type { Address } from '../core/postgresql/decision.ts';
+import type { Context } from './context.ts';
+import { getSidePath } from './data-folder.ts';
+import { MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
+import type { Instance } from './instance.ts';
+
+export const REPLICATION_ROLE = 'pacemaker_replication';
+/** In the strict mode, commits wait for this name while there is no standby. No node has it. */
+const NOBODY = '"no standby"';
+
+interface RoleSettings {
+  readonly awaited?: string | undefined;
+  readonly source?: Address | undefined;
+}
+
+export const formatConnection = (values: Readonly<Record<string, string | number>>): string =>
+  Object.entries(values)
+    .map(([name, value]) => `${name}='${String(value).replace(/['\\]/g, '\\$&')}'`)
+    .join(' ');
+
+/** A connection to a lost host ends within half a minute. */
+export const formatSource = (instance: Instance, address: Address, name: string): string =>
+  formatConnection({
+    ...address,
+    user: REPLICATION_ROLE,
+    dbname: 'postgres',
+    passfile: getSidePath(instance, 'pgpass'),
+    application_name: name,
+    connect_timeout: 20,
+    keepalives_idle: 10,
+    keepalives_interval: 5,
+    tcp_user_timeout: 30_000,
+  });
+
+export function formatStandbyNames({ isStrict }: Context, awaited: string | undefined): string {
+  if (awaited !== undefined) return `"${awaited}"`;
+  return isStrict ? NOBODY : '';
+}
+
+/** A value that the agent has not set equals no node. */
+export const parseStandbyNames = (text: string): string | undefined =>
+  text === '' || text === NOBODY ? undefined : (/^"([^"]+)"$/.exec(text)?.[1] ?? `(${text})`);
+
+/** postgresql.conf overrides these. */
+function listDefaults({ data }: Instance): Record<string, string> {
+  const megabytes = measureDisk(join(data, 'pg_wal')).size / MEGABYTE;
+  return {
+    listen_addresses: '*',
+    wal_keep_size: `${Math.round(Math.min(Math.max(megabytes / 20, 64), 2048))}MB`,
+    max_slot_wal_keep_size: `${Math.round(Math.min(megabytes / 4, 2 ** 30))}MB`,
+    wal_sender_timeout: '15s',
+    wal_receiver_timeout: '15s',
+    wal_retrieve_retry_interval: '1s',
+  };
+}
+
+const listManaged = (context: Context, { awaited, source }: RoleSettings): Record<string, string> => ({
+  synchronous_standby_names: formatStandbyNames(context, awaited),
+  primary_conninfo: source === undefined ? '' : formatSource(context.instance, source, context.node),
+  primary_slot_name: '',
+  hot_standby: 'on',
+  wal_log_hints: 'on',
+  // Such a restart would be one of a primary.
+  restart_after_crash: 'off',
+  // An archive would lead a crashed primary to the timeline of its successor, past the changes in its own files.
+  restore_command: '',
+  recovery_target_timeline: 'latest',
+  // At a target, the server would promote itself.
+  ...Object.fromEntries(['', '_lsn', '_name', '_time', '_xid'].map(kind => [`recovery_target${kind}`, ''])),
+});
+
+/** Returns whether a file has changed. */
+export function writeSettings(context: Context, role: RoleSettings): boolean {
+  const { instance, run } = context;
+  const settings = {
+    ...listDefaults(instance),
+    include: join(instance.configuration, 'postgresql.conf'),
+    ...listManaged(context, role),
+  };
+  const lines = Object.entries(settings).map(
+    ([name, value]) => `${name} = '${value.replace(/['\\]/g, '$&$&')}'\n`,
+  );
+  const hasChanged = run.write(
+    'postgresql.conf',
+    `# The cluster writes this file. Edit the included one.\n${lines.join('')}`,
+  );
+  return deleteOverrides(context) || hasChanged;
+}
+
+/** `ALTER SYSTEM` and `pg_basebackup -R` write to a file that overrides all others. Returns whether it had a managed setting. */
+export function deleteOverrides(context: Context): boolean {
+  const path = join(context.instance.data, 'postgresql.auto.conf');
+  const managed = new RegExp(
+    `^[ \\t]*(?:${Object.keys(listManaged(context, {})).join('|')})[ \\t=].*\\n?`,
+    'gim',
+  );
+  const text = readText(path, 'latin1') ?? '';
+  const rest = text.replace(managed, '');
+  if (rest !== text) writeDurably(path, Buffer.from(rest, 'latin1'), 0o640);
+  return rest !== text;
+}

@@ -1,0 +1,166 @@
+/** Lets a copy follow the primary, and publishes whether it can take over. */
+import { uptime } from 'node:os';
+import { isExpectedFailure } from '../core/base/failure.ts';
+import { formatState } from '../core/postgresql/attributes.ts';
+import {
+  type Address,
+  type Course,
+  chooseCourse,
+  findPrimary,
+  planPromotion,
+  type Report,
+  type View,
+} from '../core/postgresql/decision.ts';
+import { readProcessFile } from '../system/process-table.ts';
+import type { Reading } from './cluster.ts';
+import type { Context } from './context.ts';
+import { getSidePath, hasSideFile, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
+import { deleteDurably, MEGABYTE } from './files.ts';
+import { findNewestKept } from './kept-folders.ts';
+import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
+import { beginRepair } from './repair-process.ts';
+import { moveMark, reportWithoutServer, SCORES } from './reports.ts';
+import { findPostmaster, listServerProcesses, reloadServer, stopServer } from './server.ts';
+import { formatSource, writeSettings } from './settings.ts';
+
+/** A standby that lacks more is not made the synchronous one, because commits would wait for it. */
+export const MAX_LAG_BYTES = 16 * MEGABYTE;
+/** A recovery that stays in one WAL file for this time cannot get the next one. */
+const STUCK_SECONDS = 120;
+
+export function observeStandby(
+  context: Context,
+  reading: Reading,
+): { readonly local: Report; readonly facts?: ServerFacts } {
+  const { instance, node } = context;
+  if (!hasUsableData(instance)) return { local: reportWithoutServer(context) };
+  const postmaster = findPostmaster(instance);
+  const mark = readMark(instance);
+  if (!postmaster?.isReady) {
+    const local: Report = {
+      node,
+      mark,
+      state: postmaster ? 'starting' : 'stopped',
+      position: readControl(instance).position,
+    };
+    return {
+      local: {
+        ...local,
+        isAtEnd: postmaster !== undefined && isRecoveryStuck(context, { ...reading, local }),
+      },
+    };
+  }
+  let facts = readServerFacts(instance);
+  // A recovery at its end wakes each second to look for WAL.
+  if (!facts.isStreaming && facts.recoveryWait === null) facts = readServerFacts(instance);
+  const isAtEnd = !facts.isStreaming && facts.recoveryWait === 'RecoveryRetrieveRetryInterval';
+  return {
+    local: {
+      node,
+      mark,
+      state: 'standby',
+      position: facts.position,
+      isAtEnd,
+      hasRoom: !isDiskFull(instance),
+    },
+    facts,
+  };
+}
+
+/** The titles of the processes name the WAL that they apply and receive. */
+function isRecoveryStuck({ instance, run }: Context, view: View): boolean {
+  const titles = listServerProcesses(instance)
+    .map(({ pid }) => readProcessFile(pid, 'cmdline'))
+    .join();
+  const places = titles.match(/\b[\dA-F]{24}\b|streaming \w+\/\w+/g);
+  const sign = `${places} ${view.local.position?.lsn} ${findPrimary(view)?.node}`;
+  const { recovery } = run.state ?? {};
+  if (recovery?.sign === sign) return places !== null && uptime() > recovery.since + STUCK_SECONDS;
+  run.update({ recovery: { sign, since: uptime() } });
+  return false;
+}
+
+/** A promotion also applies the WAL that is only on the disk. */
+export const withReceivedWal = (local: Report, facts: ServerFacts | undefined): Report =>
+  facts === undefined ? local : { ...local, position: { ...facts.position, lsn: facts.flushed } };
+
+export function setSource(context: Context, source: Address | undefined, facts?: ServerFacts): void {
+  const wanted = source === undefined ? '' : formatSource(context.instance, source, context.node);
+  if (writeSettings(context, { source }) || (facts?.source ?? wanted) !== wanted)
+    reloadServer(context.instance);
+}
+
+/** Only a recurring monitor repairs, so that no transition waits for a repair. */
+export async function tendStandby(context: Context, { mayRepair = false } = {}): Promise<void> {
+  const { instance, cluster, run } = context;
+  const reading = await cluster.read();
+  const { local, facts } = observeStandby(context, reading);
+  const course = chooseCourse({ ...reading, local });
+  const primary = course.kind === 'follow' ? course.primary : undefined;
+  // A primary that shuts down still sends its last WAL.
+  const keepsSource = course.kind === 'wait' && facts?.isStreaming;
+  if (['starting', 'standby'].includes(local.state) && !keepsSource)
+    setSource(context, primary?.address, facts);
+  const received = moveMark(context, withReceivedWal(local, facts), facts && primary?.mark);
+  const view = { ...reading, local: received };
+  const report = { ...local, mark: received.mark };
+  if (course.kind === 'rewind' || course.kind === 'copy') {
+    await cluster.publish({ report, score: SCORES.never });
+    if (mayRepair && (await cluster.isManaged())) await beginRepair(context, course);
+    return cluster.publish({
+      state: run.read('progress') ?? formatState('repairing', `a ${course.kind} is due`),
+    });
+  }
+  await cluster.publish({ report, kept: findNewestKept(instance), ...judge(context, view, course, facts) });
+  if (facts === undefined) return;
+  if (hasSideFile(instance, 'rewound')) deleteDurably(getSidePath(instance, 'rewound'));
+  if (facts.isStreaming) run.update({ attempts: undefined });
+  dropCopySlots(instance, facts, []);
+  if (mayRepair && hasOutgrownLimits(context, facts) && (await cluster.isManaged())) {
+    // The next monitor starts it with the values of the primary.
+    run.update({ expectsServer: false });
+    await stopServer(instance, context.timeoutMs / 3);
+  }
+}
+
+/** A standby pauses for ever when its primary raises a setting such as `max_connections`. */
+const hasOutgrownLimits = ({ instance }: Context, { recoveryWait }: ServerFacts): boolean =>
+  recoveryWait === 'RecoveryPause' &&
+  Object.entries(readControl(instance).limits).some(
+    ([name, value]) => Number(query(instance, `SHOW ${name}`)) < value,
+  );
+
+function judge(
+  context: Context,
+  view: View,
+  course: Course,
+  facts: ServerFacts | undefined,
+): { score: string; state: string } {
+  const { record, local } = view;
+  const { never } = SCORES;
+  if (course.kind === 'conflict') return { score: never, state: formatState('conflict', course.reason) };
+  if (local.hasRoom === false) return { score: never, state: formatState('hindered', 'its disk is full') };
+  if (facts !== undefined && hasOutgrownLimits(context, facts))
+    return { score: never, state: formatState('starting') };
+  const promotion = planPromotion(view);
+  const asPrimary = context.run.state?.hasCrashed ? SCORES.crashedPrimary : SCORES.stoppedPrimary;
+  const recorded = record?.primary === local.node ? asPrimary : SCORES.recorded;
+  const score = isExpectedFailure(promotion) || local.state === 'stopped' ? never : recorded;
+  if (isExpectedFailure(promotion) && findPrimary(view) === undefined)
+    return { score, state: formatState('waiting', promotion.message) };
+  if (facts === undefined) return { score, state: formatState('starting') };
+  if (course.kind === 'wait') return { score, state: formatState('standby') };
+  const condition = record?.standby === local.node ? 'synchronous standby' : 'standby';
+  if (!facts.isStreaming)
+    return { score, state: formatState(condition, `not connected to ${course.primary.node}`) };
+  const { lsn, timeline } = course.primary.position;
+  const isClose = lsn - facts.flushed < MAX_LAG_BYTES && facts.position.timeline.id === timeline.id;
+  return {
+    score: score === never && isClose ? SCORES.streaming : score,
+    state: formatState(condition, describeLag(lsn - facts.position.lsn)),
+  };
+}
+
+/** In coarse steps, because each change of the text causes a run of the scheduler. */
+const describeLag = (bytes: number): string | undefined =>
+  bytes < MAX_LAG_BYTES ? undefined : `over ${2 ** Math.floor(Math.log2(bytes / MEGABYTE))} MB behind`;

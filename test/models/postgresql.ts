@@ -1,0 +1,324 @@
+/**
+ * All states of a replicated PostgreSQL under the agent's real decisions, within small bounds.
+ *
+ * A log is a text: a letter is a promotion, and a digit a commit. Fencing is assumed, so one node at most is the primary, or is being
+ * promoted. Each decision is tried with each set of present nodes, which covers the crashes and partitions of the others.
+ */
+import { isExpectedFailure } from '../../src/core/base/failure.ts';
+import {
+  advanceMark,
+  chooseCourse,
+  planPromotion,
+  planReplication,
+  type Report,
+  type Step,
+  type View,
+} from '../../src/core/postgresql/decision.ts';
+import { type Position, parseHistory, STAMP_PREFIX } from '../../src/core/postgresql/position.ts';
+import { type DatabaseRecord, formatRecord } from '../../src/core/postgresql/record.ts';
+
+export const RULES = {
+  planPromotion,
+  planReplication,
+  chooseCourse,
+  startsAsStandby: true,
+  needsConfirmation: true,
+};
+export type Rules = typeof RULES;
+
+export interface Bounds {
+  readonly nodes: number;
+  readonly commits: number;
+  readonly promotions: number;
+  readonly restore?: 'record' | 'disk';
+}
+
+interface Disk {
+  readonly log: string;
+  /** The log up to the mark. It moves in a step of its own, as with a monitor. */
+  readonly mark: string;
+}
+
+interface Leader {
+  readonly node: string;
+  readonly isPromoted: boolean;
+  readonly awaited: string | undefined;
+  readonly steps: readonly Step[];
+  /** Whether the record is still the one that the steps were planned with. */
+  readonly isCurrent: boolean;
+}
+
+interface State {
+  readonly disks: readonly Disk[];
+  readonly record: DatabaseRecord | undefined;
+  /** A write without an answer, whose comparison would still succeed. */
+  readonly late: DatabaseRecord | undefined;
+  readonly leader: Leader | undefined;
+  readonly confirmed: string;
+  readonly commits: number;
+  readonly promotions: number;
+  readonly isRestored: boolean;
+}
+
+/** A text in the place of a state is a violation. */
+type Moves = Generator<readonly [label: string, next: State | string]>;
+
+const SYSTEM = '1';
+/** Only the change of a generation matters, so each stored record has this one. A restored record has 0. */
+const GENERATION = 1;
+const positions = new Map<string, Position>();
+
+function toPosition(log: string): Position {
+  let position = positions.get(log);
+  if (position === undefined) {
+    const lines = [...log.matchAll(/[a-z]/g)].map(
+      (match, i) => `${i + 1} 0/${match.index}\n${STAMP_PREFIX}${match[0]}`,
+    );
+    position = { system: SYSTEM, lsn: log.length, ...parseHistory(lines.length + 1, lines.join('\n')) };
+    positions.set(log, position);
+  }
+  return position;
+}
+
+const listNodes = ({ disks }: State): readonly string[] => Object.keys(disks);
+const listOthers = (state: State, node: string) => listNodes(state).filter(other => other !== node);
+const getDisk = ({ disks }: State, node: string): Disk => disks[Number(node)] as Disk;
+const listSubsets = ([first, ...rest]: readonly string[]): string[][] =>
+  first === undefined ? [[]] : listSubsets(rest).flatMap(subset => [subset, [first, ...subset]]);
+const lacks = (log: string, commits: string): boolean => [...commits].some(commit => !log.includes(commit));
+const selectConfirmed = ({ confirmed }: State, log: string): string =>
+  [...confirmed].filter(commit => log.includes(commit)).join('');
+
+const withDisk = (state: State, node: string, change: Partial<Disk>): State => ({
+  ...state,
+  disks: state.disks.with(Number(node), { ...getDisk(state, node), ...change }),
+});
+const withLeader = (state: State, change: Partial<Leader>): State => ({
+  ...state,
+  leader: state.leader && { ...state.leader, ...change },
+});
+
+function withRecord(state: State, record: DatabaseRecord): State {
+  if (state.record !== undefined && formatRecord(record) === formatRecord(state.record)) return state;
+  const isCurrent = state.leader?.steps.length === 0;
+  return withLeader(
+    { ...state, record: { ...record, generation: GENERATION }, late: undefined },
+    { isCurrent },
+  );
+}
+
+function report(state: State, node: string): Report {
+  const { log, mark } = getDisk(state, node);
+  const isPrimary = state.leader?.node === node && state.leader.isPromoted;
+  return {
+    node,
+    state: isPrimary ? 'primary' : 'standby',
+    position: toPosition(log),
+    mark: toPosition(mark),
+    isAtEnd: !isPrimary,
+  };
+}
+
+const look = (state: State, node: string, present = listOthers(state, node)): View => ({
+  record: state.record,
+  local: report(state, node),
+  peers: present.map(peer => report(state, peer)),
+  absent: listOthers(state, node).filter(peer => !present.includes(peer)),
+});
+
+function* elect(state: State, rules: Rules, bounds: Bounds): Moves {
+  let hasCandidate = false;
+  for (const node of listNodes(state)) {
+    const leader = { node, isPromoted: false, awaited: undefined, steps: [], isCurrent: true };
+    if (!rules.startsAsStandby && node === '0')
+      yield ['0 starts as the primary that it was', { ...state, leader: { ...leader, isPromoted: true } }];
+    for (const present of listSubsets(listOthers(state, node))) {
+      const steps = rules.planPromotion(look(state, node, present));
+      if (isExpectedFailure(steps)) continue;
+      hasCandidate ||= present.length === bounds.nodes - 1;
+      const label = `${node} is chosen beside [${present}]`;
+      const marked = selectConfirmed(state, present.map(peer => getDisk(state, peer).mark).join(''));
+      if (state.isRestored && lacks(getDisk(state, node).log, marked))
+        yield [label, 'a node is chosen without a marked commit of a present node'];
+      if (state.promotions < bounds.promotions) yield [label, { ...state, leader: { ...leader, steps } }];
+    }
+  }
+  if (!hasCandidate && !state.isRestored) yield ['all nodes are present', 'no node can be promoted'];
+}
+
+function* performStep(state: State, leader: Leader, rules: Rules): Moves {
+  const [step, ...steps] = leader.steps;
+  if (step === undefined) return;
+  const next = withLeader(state, { steps, isCurrent: leader.isCurrent || steps.length === 0 });
+  const ended = leader.isPromoted
+    ? withLeader(state, { steps: [], isCurrent: true })
+    : { ...state, leader: undefined };
+  const { log } = getDisk(state, leader.node);
+  yield ['the action ends early', ended];
+  if (step.kind === 'wait-for')
+    yield [`commits wait for ${step.standby}`, withLeader(next, { awaited: step.standby })];
+  if (step.kind === 'catch-up' && leader.awaited === step.standby && getDisk(state, step.standby).log === log)
+    yield [`${step.standby} has caught up`, next];
+  if (step.kind === 'promote') {
+    const promoted = withDisk(next, leader.node, { log: log + 'abcd'[state.promotions] });
+    yield [
+      `${leader.node} is promoted`,
+      withLeader({ ...promoted, promotions: state.promotions + 1 }, { isPromoted: true }),
+    ];
+  }
+  if (step.kind === 'write' && leader.isCurrent) {
+    const text = formatRecord(step.record);
+    yield [`confirmed: ${text}`, withRecord(next, step.record)];
+    yield [`no answer: ${text}`, { ...(rules.needsConfirmation ? ended : next), late: step.record }];
+  }
+}
+
+function moveMark(state: State, node: string, confirmed: string): State {
+  const local = report(state, node);
+  return advanceMark(local, toPosition(confirmed)) === local.mark
+    ? state
+    : withDisk(state, node, { mark: confirmed });
+}
+
+function* serve(state: State, { node, awaited, steps }: Leader, rules: Rules, bounds: Bounds): Moves {
+  const { log } = getDisk(state, node);
+  if (!state.isRestored && lacks(log, state.confirmed))
+    yield [`${node} serves`, 'the primary lacks a confirmed commit'];
+  if (state.commits < bounds.commits)
+    yield [
+      `commit ${state.commits}`,
+      { ...withDisk(state, node, { log: log + state.commits }), commits: state.commits + 1 },
+    ];
+  const flushed = getDisk(state, awaited ?? node).log;
+  if (log.startsWith(flushed)) {
+    const confirmed = [...new Set(state.confirmed + flushed.replace(/\D/g, ''))].sort().join('');
+    yield [`commits [${confirmed}] are confirmed`, { ...state, confirmed }];
+    if (steps.length === 0)
+      yield [`${node} moves its mark`, moveMark({ ...state, confirmed }, node, flushed)];
+  }
+  if (steps.length > 0) return;
+  // A reading can show a provisional write.
+  for (const record of new Set([state.record, state.late ?? state.record])) {
+    const view = { ...look(state, node), record };
+    for (const wanted of [undefined, ...listOthers(state, node)]) {
+      const plan = rules.planReplication(view, { system: SYSTEM, generation: GENERATION, awaited, wanted });
+      if (!isExpectedFailure(plan) && plan.length > 0)
+        yield [
+          `${node} chooses the standby ${wanted}`,
+          withLeader(state, { steps: plan, isCurrent: record === state.record }),
+        ];
+    }
+  }
+}
+
+function* follow(state: State, node: string, source: Disk, rules: Rules): Moves {
+  const { log, mark } = getDisk(state, node);
+  const course = rules.chooseCourse(look(state, node));
+  const label = `${node}: ${course.kind}`;
+  if (course.kind === 'wait') return;
+  if (course.kind === 'conflict') {
+    if (!state.isRestored) yield [label, 'a person is needed without a restore'];
+  } else if (course.kind === 'follow') {
+    if (!source.log.startsWith(log)) yield [label, 'a diverged standby follows'];
+    yield [label, withDisk(state, node, { log: source.log.slice(0, log.length + 1) })];
+    yield [`${node} moves its mark`, moveMark(state, node, source.mark)];
+  } else {
+    const kept = log.slice(course.fork ?? log.length);
+    if (lacks(source.log, selectConfirmed(state, mark))) yield [label, 'a repair removes a marked commit'];
+    if (lacks(source.log + kept, selectConfirmed(state, log)))
+      yield [label, 'a repair destroys a confirmed commit'];
+    yield [label, withDisk(state, node, { log: source.log })];
+  }
+}
+
+function* restore(state: State, bounds: Bounds): Moves {
+  const restored = { ...state, isRestored: true };
+  const replaced = withLeader(
+    { ...restored, late: undefined },
+    { isCurrent: state.leader?.steps.length === 0 },
+  );
+  if (bounds.restore === 'record') yield ['the record is deleted', { ...replaced, record: undefined }];
+  for (const node of listNodes(state)) {
+    const { log, mark } = getDisk(state, node);
+    if (bounds.restore === 'record')
+      for (const standby of [undefined, ...listOthers(state, node)])
+        yield [
+          `an old record has ${node} and ${standby}`,
+          { ...replaced, record: { system: SYSTEM, generation: 0, primary: node, standby } },
+        ];
+    if (bounds.restore === 'disk' && state.leader?.node !== node)
+      for (let length = 0; length < log.length; length += 1)
+        yield [
+          `${node} gets an old disk of length ${length}`,
+          withDisk(restored, node, { log: log.slice(0, length), mark: mark.slice(0, length) }),
+        ];
+  }
+}
+
+function* listMoves(state: State, rules: Rules, bounds: Bounds): Moves {
+  const { leader, late } = state;
+  if (late !== undefined) yield ['the unanswered write arrives', withRecord(state, late)];
+  if (!state.isRestored) yield* restore(state, bounds);
+  if (leader === undefined) return yield* elect(state, rules, bounds);
+  yield [`${leader.node} crashes`, { ...state, leader: undefined }];
+  yield* performStep(state, leader, rules);
+  if (!leader.isPromoted) return;
+  yield* serve(state, leader, rules, bounds);
+  for (const node of listOthers(state, leader.node))
+    yield* follow(state, node, getDisk(state, leader.node), rules);
+}
+
+const encodeRecord = (record: DatabaseRecord | undefined): string =>
+  record === undefined ? '' : `${record.generation}${record.primary}${record.standby ?? ''}`;
+
+function encode({ disks, record, late, leader, confirmed, commits, promotions, isRestored }: State): string {
+  let key = `${encodeRecord(record)},${encodeRecord(late)},${confirmed},${commits}${promotions}${+isRestored}`;
+  for (const { log, mark } of disks) key += `,${log},${mark}`;
+  if (leader === undefined) return key;
+  key += `,${leader.node}${+leader.isPromoted}${+leader.isCurrent}${leader.awaited ?? ''}`;
+  for (const step of leader.steps)
+    key +=
+      step.kind.slice(0, 2) +
+      (step.kind === 'write' ? encodeRecord(step.record) : 'standby' in step ? (step.standby ?? '') : '');
+  return key;
+}
+
+interface Trace {
+  readonly label: string;
+  readonly before: Trace | undefined;
+}
+
+const listLabels = (trace: Trace | undefined): string[] =>
+  trace === undefined ? [] : [...listLabels(trace.before), trace.label];
+
+/** Searches breadth first, so a violation has its shortest trace. */
+export function explore(
+  bounds: Bounds,
+  rules: Rules = RULES,
+  sought = /./,
+): { states: number; violation?: string; trace?: string } {
+  const first: State = {
+    disks: Array.from({ length: bounds.nodes }, () => ({ log: '', mark: '' })),
+    record: { system: SYSTEM, generation: GENERATION, primary: '0' },
+    late: undefined,
+    leader: { node: '0', isPromoted: true, awaited: undefined, steps: [], isCurrent: true },
+    confirmed: '',
+    commits: 0,
+    promotions: 0,
+    isRestored: false,
+  };
+  const seen = new Set([encode(first)]);
+  let level: (readonly [State, Trace | undefined])[] = [[first, undefined]];
+  while (level.length > 0) {
+    const states = level;
+    level = [];
+    for (const [state, before] of states)
+      for (const [label, next] of listMoves(state, rules, bounds)) {
+        if (typeof next === 'string' && !sought.test(next)) continue;
+        if (typeof next === 'string')
+          return { states: seen.size, violation: next, trace: listLabels({ label, before }).join('\n') };
+        if (next !== state && seen.size < seen.add(encode(next)).size) level.push([next, { label, before }]);
+      }
+  }
+  return { states: seen.size };
+}

@@ -1,0 +1,243 @@
+/** Real servers of PostgreSQL on loopback under the real agent. The test plays the cluster: it has the CIB and the attributes, and calls the actions. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import {
+  appendFileSync,
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir, userInfo } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
+import { performCall } from '../../src/core/cib/perform-call.ts';
+import { sectionOf } from '../../src/core/cib/sections.ts';
+import type { ClientReply, ClientRequest } from '../../src/core/messages/client.ts';
+import { listRecordedNodes, readRecord } from '../../src/core/postgresql/record.ts';
+import { element, type XmlElement } from '../../src/core/xml/element.ts';
+import { awaitAs, findAccount, isRoot } from '../../src/postgresql/account.ts';
+import { runAction } from '../../src/postgresql/agent.ts';
+import { listFolder, readText } from '../../src/postgresql/files.ts';
+import { findInstance, type Instance } from '../../src/postgresql/instance.ts';
+import { runProgram } from '../../src/postgresql/programs.ts';
+import { PSQL } from '../../src/postgresql/queries.ts';
+import { killAll, listServerProcesses } from '../../src/postgresql/server.ts';
+import { performSetup } from '../../src/postgresql/setup.ts';
+
+const BINDIR =
+  process.env.POSTGRESQL_BINDIR ?? `/usr/lib/postgresql/${listFolder('/usr/lib/postgresql').at(-1)}/bin`;
+const USER = isRoot() ? 'postgres' : userInfo().username;
+
+export const REQUIRES_POSTGRESQL = {
+  skip: !existsSync(join(BINDIR, 'postgres')) && 'PostgreSQL is not installed',
+};
+
+async function findFreePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}
+
+export class Host {
+  readonly attributes = new Map<string, string>();
+  readonly site: Site;
+  readonly name: string;
+  readonly folder: string;
+  readonly port: number;
+  readonly parameters: { pgdata: string; bindir: string; user: string };
+  readonly instance: Instance;
+  isStarted = false;
+
+  constructor(site: Site, name: string, port: number) {
+    this.site = site;
+    this.name = name;
+    this.port = port;
+    this.folder = join(site.folder, name);
+    const { uid, gid } = findAccount(USER) ?? assert.fail(USER);
+    mkdirSync(this.folder);
+    chownSync(this.folder, uid, gid);
+    this.parameters = { pgdata: join(this.folder, 'data'), bindir: BINDIR, user: USER };
+    this.instance = findInstance(this.parameters) as Instance;
+  }
+
+  /** All servers share one host, so each keeps its port in a file beside its data. */
+  async install({ hasData }: { readonly hasData: boolean }): Promise<void> {
+    const settings = `port = ${this.port}\nlisten_addresses = '127.0.0.1'\nunix_socket_directories = '${this.folder}'\nshared_buffers = 2MB\nwal_keep_size = 8MB\nmin_wal_size = 2MB\nwal_sender_timeout = 10min\n`;
+    writeFileSync(join(this.folder, 'host.conf'), settings);
+    if (hasData) {
+      runProgram(
+        this.instance,
+        [
+          'initdb',
+          '--no-sync',
+          '--wal-segsize=1',
+          '--auth-local=peer',
+          '--auth-host=reject',
+          this.instance.data,
+        ],
+        { timeoutMs: 0 },
+      );
+      appendFileSync(join(this.instance.data, 'postgresql.conf'), "include '../host.conf'\n");
+    }
+    await performSetup({
+      ...this.parameters,
+      access: { password: 'secret', address: '127.0.0.1', peers: ['127.0.0.1'] },
+    });
+  }
+
+  get state(): string {
+    return this.attributes.get('db-state') ?? '';
+  }
+
+  get score(): string | undefined {
+    return this.attributes.get('master-db');
+  }
+
+  run(action: string, meta: Record<string, string> = {}) {
+    const allMeta = { on_node: this.name, notify: 'true', promoted_max: '1', timeout: '240000', ...meta };
+    const environment = Object.fromEntries([
+      ...Object.entries({ ...this.parameters, strict: String(this.site.isStrict) }).map(([name, value]) => [
+        `OCF_RESKEY_${name}`,
+        value,
+      ]),
+      ...Object.entries(allMeta).map(([name, value]) => [`OCF_RESKEY_CRM_meta_${name}`, value]),
+    ]);
+    return runAction(
+      action,
+      { ...environment, OCF_RESOURCE_INSTANCE: 'db', HA_RSCTMP: join(this.folder, 'run') },
+      async request => this.site.answer(this, request),
+    );
+  }
+
+  async perform(action: string, meta?: Record<string, string>): Promise<void> {
+    assert.equal(await this.run(action, meta), 0, `${action} on ${this.name}`);
+    this.isStarted = action !== 'stop';
+  }
+
+  monitor() {
+    return this.run('monitor', { interval: '2000' });
+  }
+
+  sql(input: string, timeoutMs = 120_000): string {
+    return runProgram(this.instance, [...PSQL, `host=${this.folder} port=${this.port} dbname=postgres`], {
+      input,
+      timeoutMs,
+    }).trim();
+  }
+
+  crash(): Promise<void> {
+    return awaitAs(this.instance.account, () => killAll(() => listServerProcesses(this.instance)));
+  }
+
+  async losePower(): Promise<void> {
+    await this.crash();
+    rmSync(join(this.folder, 'run'), { recursive: true });
+    this.attributes.clear();
+    this.isStarted = false;
+  }
+}
+
+export class Site {
+  readonly folder = mkdtempSync(join(tmpdir(), 'pg-'));
+  readonly hosts: Host[] = [];
+  cib: XmlElement;
+  isStrict = false;
+  areWritesProvisional = false;
+
+  constructor(names: readonly string[]) {
+    chmodSync(this.folder, 0o755);
+    const nodes = element(
+      'nodes',
+      {},
+      names.map(name => element('node', { id: name, uname: name })),
+    );
+    const sections = [element('crm_config'), nodes, element('resources'), element('constraints')];
+    this.cib = element('cib', { epoch: 1, num_updates: 0, admin_epoch: 0 }, [
+      element('configuration', {}, sections),
+      element('status'),
+    ]);
+  }
+
+  /** The primary and the standby of the record. */
+  get recorded(): string {
+    const record = readRecord(sectionOf(this.cib, 'crm_config') ?? this.cib, 'db');
+    return record === undefined ? '' : listRecordedNodes(record).join(' ');
+  }
+
+  answer(host: Host, request: ClientRequest): ClientReply {
+    if (request.kind === 'cib') {
+      const outcome = performCall(this.cib, request, { validate: () => [] });
+      if (outcome.ok) this.cib = outcome.cib;
+      return this.areWritesProvisional && request.operation !== 'query'
+        ? { ok: true, provisional: 'no quorum' }
+        : outcome;
+    }
+    if (request.kind !== 'attribute') return { ok: true, output: element('controller', { quorate: true }) };
+    const { operation, name = '', value = '' } = request;
+    if (operation === 'update') host.attributes.set(name, value);
+    if (operation === 'delete') host.attributes.delete(name);
+    const values = this.hosts.flatMap(other =>
+      [...other.attributes].map(([name, value]) => element('attribute', { name, value, host: other.name })),
+    );
+    return { ok: true, output: element('attributes', {}, values) };
+  }
+
+  /** Runs the monitors of the started hosts, none of which may fail. */
+  async monitorUntil(condition: () => boolean): Promise<void> {
+    const describe = () =>
+      this.hosts
+        .map(({ name, state, instance }) => `${name}: ${state}\n${readText(instance.log)?.slice(-1200)}`)
+        .join('\n');
+    for (const end = Date.now() + 180_000; Date.now() < end; await wait(400)) {
+      for (const host of this.hosts)
+        if (host.isStarted) assert.match(String(await host.monitor()), /^[08]$/, describe());
+      if (condition()) return;
+    }
+    assert.fail(`never: ${condition}\n${describe()}`);
+  }
+
+  settle(): Promise<void> {
+    return this.monitorUntil(() =>
+      this.hosts.every(
+        ({ isStarted, state, score }) =>
+          !isStarted || (/^(?:primary|(?:synchronous )?standby)$/.test(state) && Number(score) > 0),
+      ),
+    );
+  }
+
+  async promote(host: Host): Promise<void> {
+    await this.monitorUntil(() => Number(host.score) > 0);
+    await host.perform('promote');
+  }
+}
+
+/** The first host is the primary, with the table `t`, and the second its synchronous standby. */
+export async function createSite(context: TestContext, names: readonly string[]): Promise<Site> {
+  const site = new Site(names);
+  context.after(async () => {
+    for (const host of site.hosts) await host.run('stop', { timeout: '1' });
+    rmSync(site.folder, { recursive: true });
+  });
+  for (const name of names) {
+    const host = new Host(site, name, await findFreePort());
+    await host.install({ hasData: site.hosts.push(host) === 1 });
+    assert.equal(await host.run('monitor'), 7);
+  }
+  const [first = assert.fail(), ...others] = site.hosts;
+  await first.perform('start');
+  await site.promote(first);
+  first.sql('CREATE TABLE t (id int)');
+  for (const host of others) {
+    await host.perform('start');
+    await site.settle();
+  }
+  return site;
+}
