@@ -66,7 +66,9 @@ function compare(cell: Cell): string[] {
   return listHarms(cell, reference[cell.name]);
 }
 
-const isSlow = (cell: Cell): boolean => compare(cell).includes('gapSeconds');
+/** A slow machine lengthens a gap, and lets a regular monitor meet a short fault. */
+const isSlow = (cell: Cell): boolean =>
+  compare(cell).some(harm => harm === 'gapSeconds' || harm === 'isBanned');
 const isWorse = (cell: Cell): boolean => compare(cell).length > 0;
 const isUnsafe = (cell: Cell): boolean => cell.hasSecondCopy || cell.lostWrites > 0;
 

@@ -157,7 +157,7 @@ export function listHarms(cell: Cell, reference: Cell): string[] {
 
 /**
  * The services meet their faults side by side. A fencing hits them all, and the recovery of one slows the others. So a cell with a
- * fencing or a long gap is repeated alone, unless it has done a harm that no other cell can cause.
+ * fencing, or a slow one, is repeated alone, unless it has done a harm that no other cell can cause.
  */
 export async function runCells(
   site: Site,
