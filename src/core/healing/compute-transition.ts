@@ -4,9 +4,11 @@ import type { ComputedTransition } from '../daemons/contract.ts';
 import { assessWeaknesses } from '../health/weaknesses.ts';
 import { describeDecisions } from '../report/simulation/decisions.ts';
 import type { Healing } from './heal.ts';
+import { deferRepeatedProbes } from './probes.ts';
 
 export function describeTransition({ plan, notes, clearings, deadline }: Healing): ComputedTransition {
-  const { graph, problems, status } = plan;
+  const { problems, status } = plan;
+  const graph = deferRepeatedProbes(plan);
   const recheckAt = earliest(graph.recheckAt, deadline);
   return {
     graph: recheckAt === undefined ? graph : { ...graph, recheckAt },

@@ -14,6 +14,7 @@ import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getPlaceId } from '../status/fenced-failures.ts';
 import { isProbe } from '../transition/active-transition.ts';
+import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
 import { child, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
 import { listClearings } from './choices.ts';
 import { rehearseClearing, toPlace } from './rehearse.ts';
@@ -64,6 +65,33 @@ export function requestProbes(cib: XmlElement): XmlElement {
   }
   return input;
 }
+
+/**
+ * The scheduler probes a found copy again (`requestProbes`), and that result aborts the transition. So that probe waits for the outstanding
+ * ones, which a `batch-limit` would otherwise never reach. It waits for none that has inputs itself: that could close a cycle.
+ */
+export function deferRepeatedProbes({ graph, status: { cib } }: Schedule): TransitionGraph {
+  let { synapses } = graph;
+  for (const retry of readHealingNotes(cib).retries.filter(({ state }) => state === 'probing')) {
+    const outstanding = listOutstanding(cib, retry);
+    const probed = retry.places.filter(place => place.call !== NO_CALL && !outstanding.includes(place));
+    const first = synapses.flatMap(({ inputs, actions }) =>
+      inputs.length > 0 ? [] : actions.filter(action => isProbeAt(outstanding, action)),
+    );
+    synapses = synapses.map(synapse =>
+      synapse.actions.some(action => isProbeAt(probed, action))
+        ? { ...synapse, inputs: [...synapse.inputs, ...first.map(toInput)] }
+        : synapse,
+    );
+  }
+  return synapses === graph.synapses ? graph : { ...graph, synapses };
+}
+
+const toInput = ({ kind, id }: GraphAction): GraphInput => ({ kind, id, attributes: {} });
+
+const isProbeAt = (places: readonly Place[], action: GraphAction): boolean =>
+  isProbe(action) &&
+  places.some(({ resource, node }) => resource === action.resource?.id && node === action.node?.name);
 
 /** There is none on a node that is offline or has `resource-discovery=never`, or of the connection to a stopped container. */
 export function dropImpossibleProbes(plan: Schedule, retry: Retry): Retry {

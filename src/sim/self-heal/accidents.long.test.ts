@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { run } from '../run.ts';
-import { HEALING_OPERATIONS } from '../sweep/healing-operations.ts';
+import { HEALING_OPERATIONS, toStage } from '../sweep/healing-operations.ts';
+import { type Operation, service } from '../sweep/operations.ts';
 import { runTrial } from '../sweep/trial.ts';
+import { startByHand } from './accidents.ts';
 
 for (const [name, operation] of Object.entries(HEALING_OPERATIONS)) {
   test(`${name}: all services return, and only the brake needs a person`, () => {
@@ -19,6 +21,19 @@ for (const [name, operation] of Object.entries(HEALING_OPERATIONS)) {
     );
   });
 }
+
+test('with one action at a time, the probes of a retry end although the first one finds the service', () => {
+  const operation: Operation = {
+    configuration: `${service('web', 'n2')}property limits: batch-limit=1\n`,
+    selfHeal: true,
+    begin: scene => startByHand(toStage(scene), 'web', 'n3'),
+  };
+  const { violation, steps } = runTrial(operation, []);
+  const retry = steps.slice(steps.findIndex(step => step.includes('probe')));
+  assert.equal(violation, undefined);
+  assert.equal(retry[0], 'begin probe web n3');
+  assert.ok(retry.length <= 8 && retry.every(step => step.includes('probe')), retry.join(', '));
+});
 
 test('seeds with self-heal settle without the cleanup', () => {
   for (const seed of [21, 23, 28, 31, 38]) {
