@@ -18,6 +18,7 @@ export interface Cell {
   staysDown: boolean;
   lostWrites: number;
   gapSeconds: number;
+  ownGapSeconds: number;
 }
 
 const RETURN_LIMIT_MS = 100_000;
@@ -127,7 +128,7 @@ async function runCell(site: Site, service: Service, faultName: string, moment: 
   const gapSeconds = site.measureGap(service, start) / 1000;
   const hasSecondCopy = site.hasSecondCopy(service, start);
   const isBanned = await hasBan(site, service);
-  const { undo } = service.faults[faultName];
+  const { undo, ownGapSeconds = 0 } = service.faults[faultName];
   if (undo !== undefined) await Promise.all(site.nodes.names.map(node => site.hosts.succeeds(node, undo)));
   await repair(site, service, hasSecondCopy);
   const lostWrites = await site.countLostWrites(service, start).catch(ignoreAfterFencing);
@@ -139,6 +140,7 @@ async function runCell(site: Site, service: Service, faultName: string, moment: 
     staysDown,
     lostWrites: lostWrites ?? 0,
     gapSeconds,
+    ownGapSeconds,
   };
 }
 
@@ -151,7 +153,8 @@ export function listHarms(cell: Cell, reference: Cell): string[] {
   if (cell.isBanned && !reference.isBanned && !reference.isFenced) harms.push('isBanned');
   // The answers of a second copy shorten the gap, and the gap of a service that stays down has no end.
   const hasGap = !reference.hasSecondCopy && !reference.staysDown;
-  if (hasGap && cell.gapSeconds > reference.gapSeconds + GAP_TOLERANCE_SECONDS) harms.push('gapSeconds');
+  if (hasGap && cell.gapSeconds > Math.max(reference.gapSeconds, cell.ownGapSeconds) + GAP_TOLERANCE_SECONDS)
+    harms.push('gapSeconds');
   return harms;
 }
 

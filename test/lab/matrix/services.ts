@@ -52,6 +52,8 @@ const DISK_FAULTS = {
   // ext4 releases reserved blocks when it writes them, so one filling would not last.
   'full disk': {
     onDisk: `timeout ${LONG_FAULT_SECONDS} sh -c 'while :; do dd if=/dev/zero bs=4k >>filler; sleep 0.3; done'; rm filler`,
+    // A database fails only when it has used up the free space in its files.
+    ownGapSeconds: LONG_FAULT_SECONDS,
   },
 };
 
