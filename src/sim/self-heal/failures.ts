@@ -31,10 +31,12 @@ const FINAL_REACTIONS = ['block', 'stop', 'standby', 'fence'];
 export function listFinalFailures(status: ClusterStatus): readonly Failure[] {
   return status.failures
     .filter(({ resource, record: { operation, interval } }) => {
-      // A probe takes its options from a monitor.
+      // A probe and a demotion take `on-fail` from a monitor.
+      const names = operation === 'demote' ? [operation, 'monitor'] : [operation];
       const reactions = (findPrimitive(status, resource)?.operations ?? [])
         .filter(
-          configured => configured.name === operation && (interval === 0 || configured.interval === interval),
+          configured =>
+            names.includes(configured.name) && (interval === 0 || configured.interval === interval),
         )
         .map(({ xml }) => attribute(xml, 'on-fail') ?? '');
       return operation === 'stop' || reactions.some(reaction => FINAL_REACTIONS.includes(reaction));
