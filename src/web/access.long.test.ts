@@ -18,6 +18,7 @@ async function createToken({ call }: SimulatedServer, token: object) {
 
 /** Each request that changes or runs something, with the lowest role that may send it. */
 const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
+  ['operate', 'POST resources/res-Apache/retry'],
   ['operate', 'POST resources/res-Apache/cleanup'],
   ...['restart', 'refresh', 'stop', 'start', 'unmanage', 'manage', 'move?node=trug', 'ban?node=hamper'].map(
     verb => ['operate', `POST resources/res-Mail/${verb}`] as const,

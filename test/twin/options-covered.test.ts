@@ -18,6 +18,7 @@ const UNOBSERVABLE: Readonly<Record<string, string>> = {
   'monitor-retries': 'Like early-monitor.',
   'stop-escalation': 'Like early-monitor.',
   'verify-stop': 'Like early-monitor.',
+  'self-heal': 'Pacemaker has no such option. test/lab/night.test.ts runs it.',
   name: 'It is the first word of each operation.',
 };
 

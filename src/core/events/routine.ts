@@ -14,7 +14,7 @@ const isNote = (event: ClusterEvent): boolean =>
   isAgentNote(/^set ([^\s=]+)=/.exec(event.summaries[0] ?? '')?.[1]);
 
 /** Yields each series of scores and notes that began and ended with a cluster at rest, with that end. The oldest comes first. */
-export function* findRoutineSeries(events: readonly ClusterEvent[]): Generator<readonly ClusterEvent[]> {
+function* findRoutineSeries(events: readonly ClusterEvent[]): Generator<readonly ClusterEvent[]> {
   let start: number | undefined = 0;
   for (let i = 0; i < events.length - KEPT_EVENTS; i += 1) {
     const event = events[i] as ClusterEvent;

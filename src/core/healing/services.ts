@@ -171,7 +171,7 @@ export const listExecutedActions = ({ graph }: Schedule): readonly GraphAction[]
   listActions(getExecutedGraph(graph).synapses).filter(({ kind }) => kind !== 'pseudo_event');
 
 /** The families with a planned or a running action. A monitor with a `start-delay` can wait for hours. */
-export const listBusyFamilies = memoize((plan: Schedule): ReadonlySet<string> => {
+const listBusyFamilies = memoize((plan: Schedule): ReadonlySet<string> => {
   const planned = listExecutedActions(plan)
     .filter(
       action => action.operation !== 'monitor' || !Number(getActionAttribute(action, 'CRM_meta_start_delay')),
