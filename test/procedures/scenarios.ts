@@ -106,7 +106,8 @@ async function replaceHosts(trial: Trial, enter: () => Promise<unknown>, file: s
   );
   const ids = trial.readConfiguration().match(/(?<=^(?:primitive|clone|location|colocation|order) )\S+/gm);
   trial.cluster.configure('property maintenance-mode=false', ids);
-  trial.choices.clear();
+  // A standby of the backup is still the choice of an administrator, but an unfinished restore need not have it.
+  for (const name of trial.choices.keys()) trial.choices.set(name, /^/);
   for (const name of trial.names.filter(other => trial.host(other).isUp)) {
     trial.cluster.node(name).powerOff();
     Object.assign(trial.host(name), {
