@@ -1,4 +1,4 @@
-/** Upgrades from the package 0.3.0, which is built from git, to the package of this tree. */
+/** Upgrades from the package 0.4.0, which is built from git, to the package of this tree. */
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
@@ -8,8 +8,8 @@ import { testWithRemotes } from './remote-cluster.ts';
 import { ScriptedServices } from './scripted-services.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
-/** The web server runs on node1, `db` on node2. */
-async function startOldCluster(hosts: Hosts, release = '0.3.0') {
+/** The web server runs on node1, `db` on node2. The old release ignores `self-heal`, which must do no harm beside it. */
+async function startOldCluster(hosts: Hosts, release = '0.4.0') {
   const oldPackage = sharePackage(hosts, buildReleasedPackage(release));
   const newPackage = buildPresentPackage(hosts);
   const cluster = new Cluster(hosts);
@@ -20,6 +20,7 @@ async function startOldCluster(hosts: Hosts, release = '0.3.0') {
   await hosts.execute(
     'node1',
     `cibadmin -C -o constraints -X '<rsc_location id="web-location" rsc="web" node="node1" score="INFINITY"/>' &&
+     crm_attribute -t rsc_defaults -n self-heal -v true &&
      crm_attribute -t rsc_defaults -n resource-stickiness -v 1000 && attrd_updater -n pingd -U 100`,
   );
   await services.add('db', { host: 'node2' });
@@ -107,7 +108,7 @@ for (const count of [3, 2]) {
   );
 }
 
-for (const version of ['0.2.0', '0.3.0'])
+for (const version of ['0.2.0', '0.4.0'])
   testOnHosts(`an upgrade from ${version} during a live migration lets it complete`, 2, async hosts => {
     const { services, upgrade } = await startOldCluster(hosts, version);
     const hold = `${hosts.sharedFolder}/services/hold-migration`;
@@ -147,7 +148,7 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
   await services.waitUntilActive('db', { on: 'node1' });
   await settle(hosts, 'node1');
   const operations = services.readOperations();
-  // From 0.3.0, and then from this release.
+  // From 0.4.0, and then from this release.
   for (let round = 0; round < 2; round += 1) {
     await upgrade('node1');
     assert.equal(await hosts.execute('node1', 'crm_ticket -t site -G granted'), 'true\n');
@@ -176,7 +177,7 @@ testOnHosts(
 
 testWithRemotes(
   'the service of a remote node continues through the upgrades of its holders, and handovers between the releases',
-  { kind: 'ours', members: 2, remotes: 1, release: '0.3.0' },
+  { kind: 'ours', members: 2, remotes: 1, release: '0.4.0' },
   async cluster => {
     const { hosts, services } = cluster;
     const packageFile = buildPresentPackage(hosts);
