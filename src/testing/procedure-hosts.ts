@@ -195,7 +195,9 @@ export class ProcedureHosts {
     if (!this.log.includes(`command ${name}`)) this.unsafeActions.push(`reboot of ${name} without its patch`);
     host.isShuttingDown = true;
     node.supervisor?.handle({ kind: 'shut-down' });
-    node.schedule(3000, () => node.reset(5000));
+    // systemd waits for the end of pacemakerd, which takes longer if another node is lost meanwhile.
+    const reset = (): void => void (node.supervisor ? node.schedule(1000, reset) : node.reset(5000));
+    node.schedule(3000, reset);
     return '';
   }
 
