@@ -39,3 +39,12 @@ for (const procedure of Object.keys(PROCEDURES))
         Object.entries(STATUS[state] ?? {}).find(([, names]) => names.test(procedure)) ?? [];
       assert.equal(result.status, Number(status), result.errors);
     });
+
+for (const [procedure, state, fault] of [
+  ['drill of a service', 'an old constraint', /^maintenance mode at \d+ controller refresh/],
+  ['roll', 'one of three in standby', /^a lost host at \d+ reboot a/],
+] as const)
+  test(`${procedure}, from ${state}, with ${fault.source}`, async context => {
+    context.mock.timers.enable({ apis: ['setInterval'] });
+    assert.deepEqual((await sweep(procedure, state, name => fault.test(name))).violations, []);
+  });

@@ -165,8 +165,8 @@ function moveBack({ input, present, drill, staysMoved, past }: Situation): Next 
     ({ id, node }) =>
       node !== undefined &&
       (findNodeOf(services, id) ?? node) !== node &&
-      // A switchover would delete the constraint with which an administrator has moved the service.
-      !constraints.includes(`cli-prefer-${id}`) &&
+      // A switchover would delete the constraint with which an administrator has moved the service. In maintenance, neither moves it.
+      (!constraints.includes(`cli-prefer-${id}`) || findMaintenance(present.status, node) !== undefined) &&
       !past.attempts.some(({ action }) => action.kind === 'switchover' && action.resource === id),
   );
   if (staysMoved || moved === undefined) return undefined;
