@@ -1,5 +1,5 @@
 /**
- * What the DC keeps in the status section for `self-heal`, so that it outlasts a change of the DC. docs/internals/healing.md has the
+ * The notes that the DC keeps in the status section for `self-heal`, so that they outlast a change of the DC. docs/internals/healing.md has the
  * protocol. Times are milliseconds since 1970, by the clock of the DC.
  */
 

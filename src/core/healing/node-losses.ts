@@ -1,4 +1,4 @@
-/** What the loss of nodes would leave down, after the recovery and after the last resort of `self-heal`. */
+/** The services that the loss of nodes would leave down, after the recovery and after the last resort of `self-heal`. */
 
 import { memoize } from '../base/memoize.ts';
 import { listInactive } from '../health/problems.ts';

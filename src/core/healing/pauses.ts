@@ -116,7 +116,7 @@ export const beginPause = ({ now }: ClusterStatus, retry: Retry): Retry => ({
   ...{ state: 'waiting', at: now, due: now + findPause(retry.attempts), places: [] },
 });
 
-/** What a rehearsal mainly depends on. Attributes and dates in rules are left to the rehearsal after the longest pause. */
+/** The main inputs of a rehearsal. Attributes and dates in rules are left to the rehearsal after the longest pause. */
 export const digestSituation = memoize(({ cib, nodes, tickets }: ClusterStatus): string => {
   const placement = nodes.map(({ online, standby, activeResources }) => [
     ...[online, standby],

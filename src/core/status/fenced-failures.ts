@@ -77,7 +77,7 @@ export function mayFenceFor(
   return !isBraked(failures, node.name) || failures.some(({ result }) => result === record.transitionMagic);
 }
 
-/** The failure of a retry must not interrupt what runs. So it fences no node, and stops no other instance of its clone. */
+/** The failure of a retry must not interrupt a running service. So it fences no node, and stops no other instance of its clone. */
 export const isConfined = (
   { cib }: ClusterStatus,
   resource: ResourceStatus,

@@ -127,7 +127,7 @@ export const isAddressAgent = ({ agent }: Service): boolean => /^(?:IPaddr2?|IPv
 export const isObjectAgent = (service: Service): boolean =>
   isAddressAgent(service) || service.agent.type === 'Filesystem';
 
-/** Those that the usual agent would have added for these parameters. */
+/** The objects that the usual agent would have added for these parameters. */
 export function listManagedObjects(service: Service): readonly HostObject[] {
   if (!isObjectAgent(service)) return [];
   const { ip, ipv6addr, nic, directory } = service.parameters;

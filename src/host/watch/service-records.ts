@@ -16,7 +16,7 @@ const SERVICE = record(
     foreign: optional(PROCESSES),
     /** The keys of addresses and mounts. */
     objects: optional(list(TEXT)),
-    /** The keys of those that a parameter names, but that the service has not added. */
+    /** The keys of the objects that a parameter names, but that the service has not added. */
     foreignObjects: optional(list(TEXT)),
   },
   OPEN,

@@ -27,7 +27,7 @@ export function listFailures({ nodes, failures }: ClusterStatus): readonly Failu
 
 const FINAL_REACTIONS = ['block', 'stop', 'standby', 'fence'];
 
-/** Those that only a person may clear: a failed stop, and the failures with such an `on-fail`. */
+/** The failures that only a person may clear: a failed stop, and the failures with such an `on-fail`. */
 export function listFinalFailures(status: ClusterStatus): readonly Failure[] {
   return status.failures
     .filter(({ resource, record: { operation, interval } }) => {

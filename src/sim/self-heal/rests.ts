@@ -32,7 +32,7 @@ const hasNoWork = (node: SimNode): boolean =>
   isIdle(node) && node.supervisor?.process.state.controller.dcState?.transitionRequest === undefined;
 
 /**
- * Tells the work of the healing from other work. The cluster is at rest when it has dealt with all faults and requests. Whatever it does
+ * Separates the work of the healing from other work. The cluster is at rest when it has dealt with all faults and requests. Whatever it does
  * from then until the next one, it does to heal itself. A failed start of a resource that has failed before is no new fault.
  */
 export class Rests extends Checker {

@@ -330,7 +330,7 @@ export interface FencingFailures {
   readonly failedAt: Instant;
   /** After the last failure. */
   readonly pause: Duration;
-  /** What remains of a pause if a device answers again. */
+  /** The rest of a pause if a device answers again. */
   readonly shortestPause: Duration;
   /** Present during the pause. */
   readonly retryAt: Instant | undefined;

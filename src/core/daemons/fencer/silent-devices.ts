@@ -68,7 +68,7 @@ export function testWatchedDevices(turn: Turn): void {
   }
 }
 
-/** Those that have not joined again. */
+/** The nodes that have not joined again. */
 const listWaitingTargets = ({ state }: Turn, { targets }: DeviceWatch): readonly NodeName[] =>
   [...targets.keys()].filter(target => targets.get(target) === readIncarnation(state.cib, target));
 

@@ -1,4 +1,4 @@
-/** What `self-heal` does about a service that is down, in words: for the status, the health and the explanations. */
+/** The attempts of `self-heal` for a service that is down, in words: for the status, the health and the explanations. */
 
 import { instant } from '../../base/time.ts';
 import {

@@ -74,7 +74,7 @@ function brakeReasons({ cluster, status }: Resource, { name }: Node): readonly R
   });
 }
 
-/** What `self-heal` does about a resource that has no node. */
+/** The attempts of `self-heal` for a resource that has no node. */
 export function retryReasons({ cluster: { status }, status: resource }: Resource): readonly Reason[] {
   return readHealingNotes(status.cib)
     .retries.filter(({ id, state }) => id === getServiceId(resource) && state !== 'recovered')
