@@ -18,7 +18,7 @@ async function createToken({ call }: SimulatedServer, token: object) {
 
 /** Each request that changes or runs something, with the lowest role that may send it. */
 const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
-  ['operate', 'POST resources/res-Apache/retry'],
+  ['operate', 'POST resources/broken/retry'],
   ['operate', 'POST resources/res-Apache/cleanup'],
   ...['restart', 'refresh', 'stop', 'start', 'unmanage', 'manage', 'move?node=trug', 'ban?node=hamper'].map(
     verb => ['operate', `POST resources/res-Mail/${verb}`] as const,
@@ -49,7 +49,7 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
 ];
 
 const OBJECTS =
-  'alert mail /bin/mail to root\nlocation cli-prefer-grp-Www grp-Www inf: punnet\nprimitive t Dummy\nrsc_ticket needs site: t\n';
+  'alert mail /bin/mail to root\nlocation cli-prefer-grp-Www grp-Www inf: punnet\nprimitive t Dummy\nrsc_ticket needs site: t\nprimitive broken Dummy meta self-heal=true op monitor interval=10s\n';
 
 const ROLE_ABILITIES = {
   view: '',
@@ -104,8 +104,10 @@ for (const role of ROLE_NAMES) {
     const login = await createToken(server, { role });
     const session = await call('GET session', { headers: login });
     assert.equal(session.body.abilities.join(' '), ROLE_ABILITIES[role]);
-    const { truth } = simulation.world;
-    for (const node of [...truth.activeOn('res-Apache').keys()]) truth.set('res-Apache', node, undefined);
+    const { truth, defects } = simulation.world;
+    defects.push({ service: 'broken', actions: ['start'], until: Number.POSITIVE_INFINITY });
+    for (const id of ['res-Apache', 'broken'])
+      for (const node of [...truth.activeOn(id).keys()]) truth.set(id, node, undefined);
     await server.settle();
     for (const [lowest, line, content] of WRITES) {
       const before = await call('GET configuration');

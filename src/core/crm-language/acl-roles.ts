@@ -20,6 +20,7 @@ export const ROLES: Readonly<
       `${CONFIGURATION}/constraints/rsc_location[starts-with(@id,'cli-')]`,
       `${CONFIGURATION}/nodes//nvpair[@name='standby' or @name='maintenance']`,
       '/cib/status/node_state/lrm',
+      '/cib/status/self_heal/retry',
     ],
   },
   configure: {
