@@ -103,7 +103,10 @@ test('a report has no secret, and its files stay valid', () => {
 test('the output of an agent has no secret in a log, an alert or a warning', () => {
   const output = `visible\n${Object.values(SECRETS).join('\n')}\nplum10 was refused`;
   assertHidden(createSecretFilter(SECRETS)(output), 'the log');
-  assertHidden(createRejection({ id: 'shop', values: Object.entries(SECRETS) }, output), 'a rejection');
+  assertHidden(
+    createRejection({ primitive: { id: 'shop', values: Object.entries(SECRETS) } }, output),
+    'a rejection',
+  );
 });
 
 test('the draft of the page shows no secret, and the shell saves no line with one', () => {

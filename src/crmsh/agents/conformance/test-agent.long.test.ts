@@ -231,7 +231,7 @@ test('the parameters of a resource in the cluster are refused, also while this n
   const expectConflict = async () =>
     assert.match(
       (await run(`ocf:test:Agent state=${root}/link`)).text,
-      /valid\nERROR: the resource disk of the cluster also uses/,
+      /valid\n(?:WARNING: other: .*\n)*ERROR: the resource disk of the cluster also uses/,
     );
   await expectConflict();
   writeFileSync(join(root, 'cib/cib.xml'), readFileSync(file));
