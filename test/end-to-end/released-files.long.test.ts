@@ -153,6 +153,9 @@ test(
     assert.deepEqual(records.get('res-Web'), {
       processes: [{ pid: 28990, startTime: '1594073' }],
       borrowed: [],
+      foreign: [],
+      foreignObjects: [],
+      main: [],
       objects: [],
     });
   }),
