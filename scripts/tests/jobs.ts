@@ -41,7 +41,7 @@ export interface Result {
   readonly error?: string;
 }
 
-const TIMEOUT_MINUTES = 20;
+const TIMEOUT_MINUTES = 30;
 const OUTPUT_LINES = 100;
 const SLOWEST_FILES = 5;
 

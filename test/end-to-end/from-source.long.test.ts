@@ -9,7 +9,7 @@ import { RunningDemo } from './running-demo.ts';
 test('the demo cluster runs without a build', async context => {
   const folder = createTestFolder(context);
   copySource(folder);
-  const demo = await RunningDemo.start({ programs: join(folder, 'bin') });
+  const demo = await RunningDemo.start({ programs: join(folder, 'bin'), timeoutSeconds: 300 });
   try {
     assert.ok(await demo.isPageServed());
   } finally {

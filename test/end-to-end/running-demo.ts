@@ -21,6 +21,7 @@ const runProgram = promisify(execFile);
 export interface DemoOptions {
   /** Default: 3. */
   readonly nodes?: number;
+  readonly timeoutSeconds?: number;
   /** Default: the folder `bin` of this project. */
   readonly programs?: string;
   /** Start `pacemaker-web` on each node. */
@@ -53,9 +54,15 @@ export class RunningDemo {
   }
 
   /** Resolves when all resources are running. Rejects with the output of the demo if it fails. */
-  static async start({ nodes: count = 3, programs = BIN, hasPage }: DemoOptions = {}): Promise<RunningDemo> {
+  static async start({
+    nodes: count = 3,
+    programs = BIN,
+    hasPage,
+    timeoutSeconds,
+  }: DemoOptions = {}): Promise<RunningDemo> {
     const folder = mkdtempSync(join(tmpdir(), 'demo-'));
     const args = ['--dir', folder, '--nodes', String(count), ...(hasPage ? [] : ['--no-page'])];
+    if (timeoutSeconds !== undefined) args.push('--timeout', String(timeoutSeconds));
     const child = spawn(join(programs, 'pacemaker-demo'), args, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, OCF_ROOT },
