@@ -11,7 +11,7 @@ const MONITOR = 'op monitor interval=10s timeout=20s';
 const CONFIGURATION = `node 1: node1 attributes master-db=100
 node 2: node2 attributes master-db=90
 node 3: node3
-primitive db ocf:heartbeat:pgsqlms op monitor interval=9s role=Promoted op monitor interval=11s role=Unpromoted op stop timeout=30s
+primitive db ocf:heartbeat:pgsql op monitor interval=9s role=Promoted op monitor interval=11s role=Unpromoted op stop timeout=30s
 clone db-clone db meta promotable=true clone-max=2
 primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.14 ${MONITOR}
 primitive web ocf:heartbeat:apache ${MONITOR}

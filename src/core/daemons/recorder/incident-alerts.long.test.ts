@@ -35,10 +35,7 @@ test('the loss of the DC gives one alert, and is resolved when the node has join
   const { cluster, take } = startCluster();
   const dc = cluster.readEvents('node2').findLast(({ kind }) => kind === 'settled').author;
   cluster.node(dc).reset();
-  const alerts = [...take(45_000)];
-  // The promotion has deleted its score, which pgsqlms sets again when the replica has caught up.
-  cluster.change(`node 1: ${dc} attributes master-db=1`);
-  alerts.push(...take(45_000));
+  const alerts = take(90_000);
   assert.deepEqual(listStates(alerts), BOTH);
   assert.match(alerts[0].CRM_alert_desc, new RegExp(`^${dc} was lost.*; ${dc} not back yet$`));
   assert.match(alerts[1].CRM_alert_story, new RegExp(`${dc} joined the cluster`));
