@@ -43,6 +43,7 @@ for (const procedure of Object.keys(PROCEDURES))
 for (const [procedure, state, fault] of [
   ['drill of a service', 'an old constraint', /^maintenance mode at \d+ controller refresh/],
   ['roll', 'one of three in standby', /^a lost host at \d+ reboot a/],
+  ['roll', 'three nodes', /^a lost host at \d+ reboot a/],
 ] as const)
   test(`${procedure}, from ${state}, with ${fault.source}`, async context => {
     context.mock.timers.enable({ apis: ['setInterval'] });
