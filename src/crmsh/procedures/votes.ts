@@ -1,5 +1,6 @@
 import { ObservationError } from '../../client/procedure-runner.ts';
-import { isSameNodeName } from '../../core/model/names.ts';
+import { parseVotes } from '../../core/corosync/votes.ts';
+import { findNodeByName } from '../../core/model/names.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import { describeFailure, isUnknownResult } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
@@ -14,12 +15,10 @@ export async function queryVotes(session: Session): Promise<(node: string) => bo
   const result = await session.io.runCommand({ script: 'corosync-quorumtool -s', timeoutSeconds: 20 });
   if (isUnknownResult(result))
     throw new ObservationError(`cannot read the votes: ${describeFailure(result)}`);
-  const { output } = result;
-  const readNumber = (label: string) => Number(new RegExp(`^${label}:\\s*(\\d+)`, 'm').exec(output)?.[1]);
-  const spare = readNumber('Total votes') - readNumber('Quorum');
-  const members = [...output.matchAll(/^ *\d+ +(\d+) +(?:\S+ +)??(\S+)(?: \(local\))?$/gm)];
+  const votes = parseVotes(result.output);
+  if (votes === undefined) return () => undefined;
   return node => {
-    const votes = members.find(([, , name]) => isSameNodeName(name, node))?.[1];
-    return votes === undefined || Number.isNaN(spare) ? undefined : Number(votes) <= spare;
+    const member = findNodeByName([...votes.members.values()], node);
+    return member && votes.total - member.votes >= votes.quorum;
   };
 }

@@ -1,4 +1,6 @@
 /** The facts from which the commands of the set-up choose their next step. They are read with programs that Pacemaker has, too. */
+
+import { parseVotes, type Votes } from '../../core/corosync/votes.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -8,7 +10,6 @@ import { describeFailure } from '../../system/ssh/host-command.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
-import { parseVotes, type Votes } from './votes.ts';
 
 export type Unit = 'corosync' | 'pacemaker' | 'corosync-qdevice' | 'sbd';
 

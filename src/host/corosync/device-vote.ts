@@ -2,17 +2,16 @@
  * Watches the vote of the quorum device. Corosync reports its loss only if the quorum changes, so it has to be queried. One shell
  * runs all queries: a call of the library would block `pacemakerd` while Corosync hangs, and a new process while the disk does.
  */
+
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import { parseVotes } from '../../core/corosync/votes.ts';
 
 const INTERVAL_MS = 5000;
-/** One line of output for each line of input. The shell ends with `pacemakerd`. */
-const SCRIPT = 'set -f; PATH=$PATH:/usr/sbin; while read -r _; do echo $(corosync-quorumtool -si); done';
-
-/** `undefined` if Corosync has not answered. The flags of the local node are `A,V` (alive, vote), `NA`, `NV`, or absent. */
-export const parseVote = (status: string): boolean | undefined =>
-  status.includes('(local)') ? / A,V,N?MW (?:(?!MW | NR ).)*\(local\)/.test(status) : undefined;
+const END = 'end of the votes';
+/** One query for each line of input. The shell ends with `pacemakerd`. */
+const SCRIPT = `PATH=$PATH:/usr/sbin; while read -r _; do corosync-quorumtool -si; echo; echo ${END}; done`;
 
 export class DeviceVoteWatch {
   readonly #report: (isMissing: boolean) => void;
@@ -58,9 +57,13 @@ export class DeviceVoteWatch {
     };
     shell.on('error', handleEnd).on('exit', handleEnd);
     shell.stdin.on('error', () => undefined);
+    const lines: string[] = [];
     createInterface({ input: shell.stdout }).on('line', line => {
+      lines.push(line);
+      if (line !== END) return;
       this.#isQuerying = false;
-      const hasVote = parseVote(line);
+      const votes = parseVotes(lines.splice(0).join('\n'));
+      const hasVote = votes?.members.get(votes.ownId)?.hasDeviceVote;
       if (hasVote !== undefined && this.#timer !== undefined) this.#report(!hasVote);
     });
     return shell;
