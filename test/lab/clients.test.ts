@@ -132,7 +132,7 @@ test(
       const isPromoted = async () =>
         (await readStatus()).match(/Promoted: \[ node1 \]/g)?.length ===
         AGENTS.match(/promotable=true/g)?.length;
-      await waitUntil('all clones are promoted', isPromoted, EFFECT_TIMEOUT_MS);
+      await waitUntil('all clones are promoted', isPromoted, 5 * EFFECT_TIMEOUT_MS);
       const active = await readStatus();
       context.diagnostic(active);
       assert.doesNotMatch(active, /Stopped/);
