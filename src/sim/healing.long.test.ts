@@ -348,6 +348,39 @@ test('the instances of a clone that have failed at once return with their fenced
   assert.equal(cluster.locate('web').length, 3);
 });
 
+test('a running clone whose start and stop break everywhere has no node fenced twice', () => {
+  const cluster = new HealingCluster(CLONE);
+  const repair = cluster.bringDown('web', { actions: ['start', 'stop'] });
+  cluster.run(300_000);
+  assert.deepEqual(cluster.fenced.toSorted(), ['n1', 'n2', 'n3']);
+  assert.equal(holdOf(cluster), 'failed-stop');
+  repair();
+  cluster.change('cleanup web');
+  cluster.run(20_000);
+  assert.equal(cluster.locate('web').length, 3);
+});
+
+test('the last of two members is fenced for a clone only when the first is back, so that the brake holds', () => {
+  const cluster = new HealingCluster('property no-quorum-policy=ignore');
+  cluster.destroy('n3');
+  cluster.run(30_000);
+  cluster.inject({ service: 'web', actions: ['start', 'stop'] });
+  cluster.change(CLONE);
+  cluster.run(300_000);
+  assert.deepEqual(cluster.fenced.toSorted(), ['n1', 'n2', 'n3']);
+  assert.equal(holdOf(cluster), 'braked');
+});
+
+test('a copy that was started by hand beside a service that excludes it moves, and the other service stays', () => {
+  const cluster = new HealingCluster(`${WEB}${primitive('batch')}colocation apart -inf: batch web\n`);
+  cluster.bringDown('web')();
+  const [node] = cluster.locate('batch');
+  cluster.world.truth.set('web', node, 'started');
+  const calls = cluster.record(15_000);
+  assert.deepEqual(calls, [`stop web ${node}`, `start web ${cluster.locate('web')}`]);
+  assert.notDeepEqual(cluster.locate('web'), [node]);
+});
+
 test('a stop that fails during an attempt blocks the service, and fences no node', () => {
   const cluster = new HealingCluster(WEB);
   cluster.bringDown('web');

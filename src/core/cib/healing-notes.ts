@@ -79,6 +79,8 @@ export interface FencedFailure extends Place {
   readonly isCounted: boolean;
   /** The resource has worked since, on another node. */
   readonly hasRunSince: boolean;
+  /** The fencing waits for the return of another member. The resource is blocked meanwhile. */
+  readonly isDeferred: boolean;
 }
 
 export interface HealingNotes {
@@ -181,6 +183,7 @@ const readFenced = memoize(({ children }: XmlElement): readonly FencedFailure[] 
     definition: readText(xml, 'definition'),
     isCounted: attribute(xml, 'counted') === 'true',
     hasRunSince: attribute(xml, 'has-run-since') === 'true',
+    isDeferred: attribute(xml, 'deferred') === 'true',
   })),
 );
 
@@ -204,7 +207,7 @@ const formatFenced = ({
     { resource, node },
     {
       ...{ id: identifyFenced({ resource, node, time }), operation, result, time, definition },
-      ...{ counted: flags.isCounted, 'has-run-since': flags.hasRunSince },
+      ...{ counted: flags.isCounted, 'has-run-since': flags.hasRunSince, deferred: flags.isDeferred },
     },
   );
 

@@ -8,15 +8,17 @@ import {
 } from '../cib/healing-notes.ts';
 import { findMonitorInterval } from '../health/recommendations.ts';
 import { OCF } from '../model/operation-status.ts';
-import { isFailure, isPending, isProbe } from '../operation-history/operation-record.ts';
+import { isFailure, isPending } from '../operation-history/operation-record.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, FailedOperation, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import {
   digestDefinition,
   getPlaceId,
+  hasFailed,
   healsItself,
   isBraked,
+  isFencingDeferred,
   listFencedFailures,
   mayFenceFor,
 } from '../status/fenced-failures.ts';
@@ -28,7 +30,7 @@ import { isFault, isWorking, listRecordsAt } from './services.ts';
 export function followFencedFailures(status: ClusterStatus): readonly FencedFailure[] {
   const fenced = readHealingNotes(status.cib).fenced.flatMap(failure => followFailure(status, failure) ?? []);
   // A cleanup on such a peer would not release the brake.
-  if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return fenced;
+  if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return deferLastFencing(status, fenced);
   for (const failed of status.failures) {
     // A guest is fenced by the restart of its machine or container.
     const isFenced = failed.node.unclean || (failed.node.kind === 'guest' && failed.node.remoteReset);
@@ -40,13 +42,32 @@ export function followFencedFailures(status: ClusterStatus): readonly FencedFail
     );
     if (!isKnown && !isBraked(earlier, failure.node)) fenced.push(failure);
   }
-  return fenced;
+  return deferLastFencing(status, fenced);
+}
+
+/**
+ * A clone can have all members fenced at once. The notes would end with the last one, and all would begin again. So the DC is fenced
+ * only when another member is back, which also keeps a node for the other services.
+ */
+function deferLastFencing(status: ClusterStatus, fenced: readonly FencedFailure[]): readonly FencedFailure[] {
+  const peers = status.nodes.filter(node => node.kind === 'cluster' && node !== status.dc);
+  const awaitsPeer =
+    peers.every(({ online, unclean, pending }) => !online || unclean || pending) &&
+    peers.some(({ name }) => fenced.some(({ node }) => node === name));
+  return fenced.map(failure => {
+    const isDeferred =
+      awaitsPeer &&
+      failure.node === status.dc?.name &&
+      listRecordsAt(status, failure).some(({ transitionMagic }) => transitionMagic === failure.result);
+    return isDeferred === failure.isDeferred ? failure : { ...failure, isDeferred };
+  });
 }
 
 export const listConfinedFailures = (status: ClusterStatus): HealingNotes['confined'] =>
   status.failures.flatMap(({ resource: id, node, record }) => {
     const resource = status.resourceById.get(id);
     if (resource === undefined || mayFenceFor(status, resource, node, record)) return [];
+    if (isFencingDeferred(status, resource, node)) return [];
     const hasOtherEffect = record.exitStatus === OCF.notConfigured || record.operation === 'promote';
     if (!hasOtherEffect && findOnFail(status, resource, node, record) !== 'fence') return [];
     return { resource: getPlaceId(resource), node: node.name, result: record.transitionMagic };
@@ -61,17 +82,17 @@ function describeFencedFailure(
     return undefined;
   if (findOnFail(status, resource, node, record) !== 'fence' || !mayFenceFor(status, resource, node, record))
     return undefined;
-  const hasFailed = (operation: string): boolean =>
-    (record.operation === operation && !isProbe(record)) ||
-    [...node.attributes.keys()].some(name =>
-      name.startsWith(`fail-count-${getPlaceId(resource)}#${operation}_`),
-    );
   // An instance of a clone that had started returns with its node, as in Pacemaker. Several can lose their storage at once.
-  const isStartedInstance = getTopResource(resource).kind === 'clone' && !hasFailed('start');
+  const isStartedInstance =
+    getTopResource(resource).kind === 'clone' && !hasFailed('start', resource, node, record);
   return {
     ...{ resource: getPlaceId(resource), node: node.name, operation: record.operation ?? '' },
     ...{ result: record.transitionMagic, time: status.now, definition: digestDefinition(resource) },
-    ...{ isCounted: !isStartedInstance, hasRunSince: isStartedInstance && hasFailed('monitor') },
+    isDeferred: false,
+    ...{
+      isCounted: !isStartedInstance,
+      hasRunSince: isStartedInstance && hasFailed('monitor', resource, node, record),
+    },
   };
 }
 

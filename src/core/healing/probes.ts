@@ -17,7 +17,7 @@ import { isProbe } from '../transition/active-transition.ts';
 import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
 import { child, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
 import { listClearings } from './choices.ts';
-import { rehearseClearing, toPlace } from './rehearse.ts';
+import { rehearseAdoption, toPlace } from './rehearse.ts';
 import { findLastRecord, isWorking, listExecutedActions, listFailedServices } from './services.ts';
 
 const NO_CALL = -2;
@@ -124,5 +124,5 @@ export function keepFoundCopies(plan: Schedule): readonly Clearing[] {
     );
     return [...new Set(found)].flatMap(({ name }) => listClearings(status, service, name));
   });
-  return clearings.length > 0 && rehearseClearing(plan, clearings).interrupted.length === 0 ? clearings : [];
+  return clearings.length > 0 && rehearseAdoption(plan, clearings).interrupted.length === 0 ? clearings : [];
 }

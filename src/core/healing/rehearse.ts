@@ -157,6 +157,10 @@ export const rehearseClearing = (plan: Schedule, clearings: readonly Clearing[])
 /** A fence device works wherever its resource runs, so its move is no reason to leave a service down. */
 const isDevice = ({ flags }: ResourceStatus): boolean => flags.fenceDevice;
 
+/** For a copy that was started by hand. */
+export const rehearseAdoption = (plan: Schedule, clearings: readonly Clearing[]): Rehearsal =>
+  rehearse(plan, clearOnPaper(plan.status.cib, clearings), isDevice);
+
 /** Both outcomes count: the starts succeed, or they fail again. */
 export function rehearseRetry(plan: Schedule, clearings: readonly Clearing[]): Rehearsal {
   const { status } = plan;

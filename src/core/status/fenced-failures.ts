@@ -5,6 +5,7 @@
  * 1. After one fencing, the failure counts on its node as before the reboot.
  * 2. After two without a good start between them, the resource starts nowhere. After two of one node, it does not start there.
  * 3. Where the resource must not start, a further failed stop blocks it. It never counts as stopped.
+ * 4. Several instances of a clone can be fenced at once, and return with their nodes. If one then fails its start, the same holds for it.
  */
 
 import { fingerprintOf, md5Of } from '../cib/digest.ts';
@@ -12,7 +13,7 @@ import { type FencedFailure, isResultOfAttempt, readHealingNotes } from '../cib/
 import { isTrue } from '../model/boolean.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
-import type { OperationRecord } from '../operation-history/operation-record.ts';
+import { isProbe, type OperationRecord } from '../operation-history/operation-record.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
 import { addNodeScore } from './configuration/allowed-nodes.ts';
 import { addRecheckTime, type Draft, getEpochSeconds, getTopResource, type ResourceOnNode } from './draft.ts';
@@ -65,6 +66,13 @@ export const isBraked = (failures: readonly FencedFailure[], node: string): bool
   failures.filter(({ hasRunSince }) => !hasRunSince).length >= MAX_FENCINGS ||
   failures.filter(failure => failure.node === node).length >= MAX_FENCINGS;
 
+export const isFencingDeferred = (
+  status: ClusterStatus,
+  resource: ResourceStatus,
+  { name }: NodeStatus,
+): boolean =>
+  listFencedFailures(status, resource).some(({ node, isDeferred }) => node === name && isDeferred);
+
 /** The fencing of a recorded failure is completed, also that of the one which has engaged the brake. */
 export function mayFenceFor(
   status: ClusterStatus,
@@ -73,9 +81,24 @@ export function mayFenceFor(
   record: OperationRecord,
 ): boolean {
   const failures = listFencedFailures(status, resource);
-  if (isConfined(status, resource, node, record)) return false;
-  return !isBraked(failures, node.name) || failures.some(({ result }) => result === record.transitionMagic);
+  if (isConfined(status, resource, node, record) || isFencingDeferred(status, resource, node)) return false;
+  if (failures.some(({ result }) => result === record.transitionMagic)) return true;
+  const hasReturnedBroken =
+    failures.length >= MAX_FENCINGS &&
+    failures.some(failure => failure.node === node.name) &&
+    hasFailed('start', resource, node, record);
+  return !isBraked(failures, node.name) && !hasReturnedBroken;
 }
+
+/** `record` is the newest failure, which may have no fail count yet. */
+export const hasFailed = (
+  operation: string,
+  resource: ResourceStatus,
+  { attributes }: NodeStatus,
+  record: OperationRecord,
+): boolean =>
+  (record.operation === operation && !isProbe(record)) ||
+  [...attributes.keys()].some(name => name.startsWith(`fail-count-${getPlaceId(resource)}#${operation}_`));
 
 /** The failure of a retry must not interrupt a running service. So it fences no node, and stops no other instance of its clone. */
 export const isConfined = (

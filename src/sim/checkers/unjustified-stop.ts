@@ -57,6 +57,8 @@ export class UnjustifiedStopChecker extends Checker {
   readonly #locations = new Map<Family, Map<NodeName, number>>();
   /** Until when the move of a connection changes the load of the cluster nodes. */
   #connectionMoveEnd = -1;
+  /** `SERVICE NODE` */
+  readonly #misplaced = new Set<string>();
   readonly #failedCalls = new Set<string>();
   readonly #failedFamilies = new Set<Family>();
   /** Nodes that a failure may keep in standby. */
@@ -86,9 +88,14 @@ export class UnjustifiedStopChecker extends Checker {
     else this.#world.fail('unjustified-stop', `${event} without a cause`);
   }
 
+  override copyMisplaced(service: string, node: string): void {
+    this.#misplaced.add(`${service} ${node}`);
+  }
+
   #findCause(run: AgentRun): Cause | undefined {
     const { node, service } = run;
     if (this.#world.truth.roleOn(service, node) === undefined) return 'inactive-service';
+    if (this.#misplaced.delete(`${service} ${node}`)) return 'misplaced-copy';
     const family = this.#families.of(service);
     const nodes = this.#listLocations(family);
     return (

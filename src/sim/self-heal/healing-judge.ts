@@ -9,7 +9,7 @@ import type { Excuse } from '../world/verdicts.ts';
 import type { World } from '../world/world.ts';
 import { BrakeChecker } from './brake-checker.ts';
 import { listFinalFailures, listPrimitives } from './failures.ts';
-import { type Gain, listGains } from './outlook.ts';
+import { type Gain, hasRoomForCopy, listGains } from './outlook.ts';
 import { Rests } from './rests.ts';
 import { RetryChecker } from './retry-checker.ts';
 
@@ -78,6 +78,12 @@ export class HealingJudge {
     const cib = readCibOfDc(this.#world);
     if (cib === undefined || this.#listCleanups(cib).length > 0) return false;
     return this.#listGains(cib).some(({ started, interrupts }) => !interrupts && started.includes(service));
+  }
+
+  /** Whether a copy on this node would leave itself and all running services in place, by the scheduler alone. */
+  hasRoom(service: string, node: string): boolean {
+    const cib = readCibOfDc(this.#world);
+    return cib === undefined || hasRoomForCopy(cib, this.#readStatus(cib), { resource: service, node });
   }
 
   /** After the last visit: whether something stays down, because its return would interrupt a service. */

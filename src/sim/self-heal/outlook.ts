@@ -1,8 +1,10 @@
 /** What a person could gain by a cleanup. Uses the scheduler without `self-heal`, and nothing of the healing itself. */
 import type { Instant } from '../../core/base/time.ts';
+import { NO_INJECTIONS } from '../../core/injection/inject.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { editOnPaper } from '../../core/rehearsal/paper-edit.ts';
-import { settle } from '../../core/rehearsal/settle.ts';
+import { type SettledCluster, settle } from '../../core/rehearsal/settle.ts';
+import { injectChanges } from '../../core/rehearsal/simulate.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { type Failure, listFailures, listPrimitives } from './failures.ts';
@@ -27,9 +29,29 @@ const countCopies = (status: ClusterStatus): number =>
     0,
   );
 
+const removeSwitch = (cib: XmlElement): XmlElement =>
+  removeElements(cib, xml => attribute(xml, 'name') === 'self-heal');
+
+const hasInterruption = ({ resourceById }: ClusterStatus, effects: SettledCluster['effects']): boolean =>
+  effects.some(
+    ({ kind, subject }) =>
+      kind !== 'Start' && kind !== 'Promote' && !resourceById.get(subject)?.flags.fenceDevice,
+  );
+
+export function hasRoomForCopy(original: XmlElement, status: ClusterStatus, place: Failure): boolean {
+  const { now } = status;
+  const { cib } = injectChanges(status, {
+    cib: editOnPaper(removeSwitch(original), { kind: 'clear-failures', ...place }),
+    injections: { ...NO_INJECTIONS, operations: [`${place.resource}_start_0@${place.node}=0`] },
+    currentTime: now,
+    hasParameters: true,
+  });
+  return !hasInterruption(status, settle({ cib, now }).effects);
+}
+
 /** Clears each failure on paper, then those of each node, and then all. */
 export function listGains(original: XmlElement, status: ClusterStatus, now: Instant): readonly Gain[] {
-  const plain = removeElements(original, xml => attribute(xml, 'name') === 'self-heal');
+  const plain = removeSwitch(original);
   const findGain = (cleared: readonly Failure[]): readonly Gain[] => {
     const cib = cleared.reduce(
       (edited, failure) => editOnPaper(edited, { kind: 'clear-failures', ...failure }),
@@ -37,10 +59,7 @@ export function listGains(original: XmlElement, status: ClusterStatus, now: Inst
     );
     const { effects, status: after } = settle({ cib, now });
     if (countCopies(after) <= countCopies(status)) return [];
-    const interrupts = effects.some(
-      ({ kind, subject }) =>
-        kind !== 'Start' && kind !== 'Promote' && !status.resourceById.get(subject)?.flags.fenceDevice,
-    );
+    const interrupts = hasInterruption(status, effects);
     const started = effects.flatMap(({ kind, subject }) =>
       kind === 'Start' ? stripInstanceNumber(subject) : [],
     );

@@ -26,6 +26,8 @@ export class Checker {
   actionInterrupted(_run: AgentRun): void {}
   /** The service may have been started, stopped, promoted or demoted on some node. */
   serviceChanged(_service: string): void {}
+  /** A person has started the service where the configuration has no room for it. */
+  copyMisplaced(_service: string, _node: string): void {}
   /** The `pacemakerd` of a node receives a membership. */
   membershipReported(_membership: EventOf<'membership'>, _node: NodeName): void {}
   /** The `pacemakerd` of a node multicasts a message. */

@@ -28,6 +28,7 @@ export const CAUSES = {
   'failed-operation': 'unjustified-stop',
   'changed-resource': 'unjustified-stop',
   'surplus-copy': 'unjustified-stop',
+  'misplaced-copy': 'unjustified-stop',
   'evacuated-node': 'unjustified-stop',
   'lost-node': 'unjustified-stop',
   'lost-quorum': 'unjustified-stop',

@@ -80,8 +80,10 @@ export function formatCause(status: ClusterStatus, { id }: Retry): string {
   return `The ${isProbe(record) ? 'probe' : record.operation} of ${stripInstanceNumber(resource)} on ${node.name} ${formatOutcome(record)}.`;
 }
 
-export const formatFencedFailure = ({ resource, node, operation }: FencedFailure): string =>
-  `${node} was fenced after a failed ${operation} of ${resource}`;
+export const formatFencedFailure = ({ resource, node, operation, isDeferred }: FencedFailure): string =>
+  isDeferred
+    ? `${node} will be fenced for a failed ${operation} of ${resource} when another node is back`
+    : `${node} was fenced after a failed ${operation} of ${resource}`;
 
 export function retryOutline(status: ClusterStatus, view: View): readonly Outline[] {
   const lines = [

@@ -28,7 +28,7 @@ import {
   type ResourceDraft,
   type ResourceOnNode,
 } from '../draft.ts';
-import { isConfined, mayFenceFor } from '../fenced-failures.ts';
+import { isConfined, isFencingDeferred, mayFenceFor } from '../fenced-failures.ts';
 import { addStop, markFailed } from '../fencing.ts';
 import {
   findOperation,
@@ -159,7 +159,8 @@ function failurePolicy({ draft, resource, node, record }: EvaluatedResult): {
   readonly role: Role;
 } {
   const configured = findOnFail(draft, resource, node, record);
-  const withoutFencing = record.operation === 'stop' ? 'block' : 'restart';
+  const withoutFencing =
+    record.operation === 'stop' || isFencingDeferred(draft, resource, node) ? 'block' : 'restart';
   const onFail =
     configured === 'fence' && !mayFenceFor(draft, resource, node, record) ? withoutFencing : configured;
   return { onFail, role: getRoleAfterFailure(resource, record.operation, onFail) };
