@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Cluster, formatCrash } from './cluster.ts';
+import { Cluster, formatCorosyncConfiguration, formatCrash } from './cluster.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
@@ -28,7 +28,8 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
   const newPackage = buildPackage(hosts.sharedFolder, '0.0.2');
 
   await step('it is installed with dpkg and forms a cluster', async () => {
-    await cluster.start(oldPackage);
+    // The grace period grows with the token timeout. One step starts three daemons in a row, which takes over 10 s on a busy machine.
+    await cluster.start(oldPackage, { configuration: formatCorosyncConfiguration(hosts.names, { tokenMs: 7000 }) });
     const accounts = await hosts.execute(
       'node1',
       'ps -o user:20= -p $(pidof pacemakerd) -p $(pidof pacemaker-execd) | sort',
