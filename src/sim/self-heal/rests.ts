@@ -49,7 +49,7 @@ export class Rests extends Checker {
 
   /** The last rest, if nothing has disturbed the cluster since. */
   get last(): Rest | undefined {
-    return this.#isWhole ? this.#rest : undefined;
+    return this.#isWhole && !this.#hasLeavingRemote ? this.#rest : undefined;
   }
 
   get isIdle(): boolean {
@@ -57,12 +57,18 @@ export class Rests extends Checker {
   }
 
   get #isWhole(): boolean {
-    const { isComplete, nodes, remoteHosts } = this.#world;
-    return isComplete && nodes.every(isStaying) && !remoteHosts.some(({ daemon }) => daemon?.isShuttingDown);
+    const { isComplete, nodes } = this.#world;
+    return isComplete && nodes.every(isStaying);
+  }
+
+  /** Pacemaker's daemon requests its shutdown only once. If that is lost with the connection, the cluster is idle nevertheless. */
+  get #hasLeavingRemote(): boolean {
+    return this.#world.remoteHosts.some(({ daemon }) => daemon?.isShuttingDown);
   }
 
   #samplePeriodically(): void {
     const { nodes, now, queue } = this.#world;
+    if (this.#hasLeavingRemote) this.#rest = undefined;
     if (!this.#isWhole) this.#disturb();
     else if (!nodes.every(hasNoWork)) this.#busyAt = now;
     else if (this.isIdle && this.#inspectedAt <= this.#busyAt) {
