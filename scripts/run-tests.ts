@@ -18,8 +18,8 @@ import {
 import { listAllLabJobs, listLabJobsOfCommit } from './tests/lab-jobs.ts';
 import { listLongPhases, listShortPhases } from './tests/local-jobs.ts';
 
-/** Tests on hosts mostly wait. */
-const PARALLEL_LABS = 3;
+/** Two labs keep two processors busy. With more, the timeouts of their daemons expire. */
+const PARALLEL_LABS = 2;
 
 function listSkippedJobs(): Job[] {
   const groups = Map.groupBy(readJsonLines<Result>(process.env.SKIPPED_TESTS ?? ''), ({ files }) =>
@@ -41,7 +41,7 @@ const PARTS = new Map<string, () => readonly Phase[]>([
   ['long', listLongPhases],
   ['skipped', () => inOnePhase('Tests that were skipped', listSkippedJobs(), 2)],
   ['lab', () => inOnePhase('Tests on several hosts', listLabJobsOfCommit(), PARALLEL_LABS)],
-  ['all-labs', () => inOnePhase('All tests on several hosts', listAllLabJobs(), 2)],
+  ['all-labs', () => inOnePhase('All tests on several hosts', listAllLabJobs(), PARALLEL_LABS)],
 ]);
 
 const [part = '', option] = process.argv.slice(2);

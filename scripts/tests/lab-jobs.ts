@@ -6,10 +6,10 @@ import type { Job } from './jobs.ts';
 
 /** The longest come first. */
 const ALWAYS =
-  'upgrade safety roll exerciser remote package restore drill guide systemd node-list broken-host crashed-corosync program'.split(
-    ' ',
-  );
+  'upgrade safety guide systemd package remote node-list broken-host crashed-corosync program'.split(' ');
 
+/** Together these would take too long for each run. */
+const IN_TURN = ['roll', 'exerciser', 'restore', 'drill'];
 /** Each takes more than ten minutes, so they run only before a release. */
 const CAMPAIGNS = [
   'matrix',
@@ -19,19 +19,21 @@ const CAMPAIGNS = [
   'interrupted-upgrade',
   'stalls',
   'postgresql',
+  'clients',
 ];
 
 const toJob = (file: string): Job => ({ name: file, files: [file], timeoutMinutes: 120 });
 
 export const listAllLabJobs = (): Job[] => globSync('test/{lab,guests}/*.test.ts').sort().map(toJob);
 
-/** The id of the commit chooses one of the other files. */
+/** The id of the commit chooses one file of `IN_TURN`, and one of the other files. */
 export function listLabJobsOfCommit(): Job[] {
   const others = globSync('test/lab/*.test.ts')
     .map(file => basename(file, '.test.ts'))
-    .filter(name => !ALWAYS.includes(name) && !CAMPAIGNS.includes(name))
+    .filter(name => ![...ALWAYS, ...IN_TURN, ...CAMPAIGNS].includes(name))
     .sort();
-  return [others[readCommitNumber() % others.length], ...ALWAYS].map(name => ({
+  const drawn = [others, IN_TURN].map(names => names[readCommitNumber() % names.length]);
+  return [...drawn, ...ALWAYS].map(name => ({
     ...toJob(`test/lab/${name}.test.ts`),
     timeoutMinutes: 30,
   }));

@@ -75,7 +75,10 @@ export function formatCrash(units: readonly string[]): string {
 }
 
 /** With the settings of `crm cluster init`, except for a shorter token timeout. */
-export const formatCorosyncConfiguration = (hosts: readonly string[], { tokenMs = 1000 } = {}): string => `totem {
+export const formatCorosyncConfiguration = (
+  hosts: readonly string[],
+  { tokenMs = 1000 } = {},
+): string => `totem {
   version: 2
   cluster_name: lab
   token: ${tokenMs}

@@ -29,7 +29,9 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
 
   await step('it is installed with dpkg and forms a cluster', async () => {
     // The grace period grows with the token timeout. One step starts three daemons in a row, which takes over 10 s on a busy machine.
-    await cluster.start(oldPackage, { configuration: formatCorosyncConfiguration(hosts.names, { tokenMs: 7000 }) });
+    await cluster.start(oldPackage, {
+      configuration: formatCorosyncConfiguration(hosts.names, { tokenMs: 7000 }),
+    });
     const accounts = await hosts.execute(
       'node1',
       'ps -o user:20= -p $(pidof pacemakerd) -p $(pidof pacemaker-execd) | sort',
