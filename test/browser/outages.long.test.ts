@@ -6,13 +6,30 @@ import { test } from 'node:test';
 import { serve } from '@hono/node-server';
 import { HealingCluster } from '../../src/testing/healing-cluster.ts';
 import { KEY, startServer } from '../../src/testing/simulated-server.ts';
-import { createPageFolder, launchBrowser, openPage, photograph, press, skip } from './browsing.ts';
+import { createPageFolder, launchBrowser, openPage, photograph, skip } from './browsing.ts';
 
-const SERVICES = ['web', 'shop', 'jobs', 'mail'];
-const CONFIGURATION = `${[...SERVICES, 'db'].map(id => `primitive ${id} Dummy op monitor interval=10s`).join('\n')}
+const UNITS = ['shop', 'once', 'jobs'];
+const SERVICES = ['web', ...UNITS];
+const CONFIGURATION = `${[...SERVICES, 'site-ip', 'address', 'db'].map(id => `primitive ${id} Dummy op monitor interval=10s`).join('\n')}
+${['n1', 'n2', 'n3'].map(node => `primitive fence-${node} stonith:fence_sim params pcmk_host_list=${node} op monitor interval=60s`).join('\n')}
+group site site-ip web
 clone database db meta promotable=true
+colocation with-primary inf: address database:Promoted
+order after-primary Mandatory: database:promote address:start
 node 3: n3 attributes master-db=10
-location home { ${SERVICES.join(' ')} } 50: n2`;
+node 2: n2 attributes master-db=5
+node 1: n1 attributes master-db=5
+location home { site ${UNITS.join(' ')} } 50: n2`;
+
+/** In the words of nginx, systemd and the fence agents. */
+function formatError(resource: string, node: string): string {
+  const number = node.at(-1);
+  if (resource === 'web')
+    return `ERROR: 2026/01/01 03:00:0${number} [emerg] 81${number}#81${number}: open() "/etc/nginx/site.conf" failed (2: No such file or directory)`;
+  return UNITS.includes(resource)
+    ? `ocf-exit-reason:app@${resource}.service has failed (exit-code)`
+    : 'Unable to connect/login to fencing device';
+}
 
 async function expectOnFirstScreen(page, texts) {
   for (const viewport of [
@@ -24,6 +41,7 @@ async function expectOnFirstScreen(page, texts) {
       const { y, height } = await page
         .getByRole('region', { name: 'Problems' })
         .getByText(text)
+        .first()
         .boundingBox();
       assert.ok(y + height < viewport.height, `${text} at ${viewport.width} pixels`);
     }
@@ -37,6 +55,12 @@ test('the page shows the services that are down, each cause once, and the next s
   const cluster = new HealingCluster('');
   cluster.change(CONFIGURATION);
   cluster.run(60_000);
+  const { world } = cluster;
+  world.fencingBehaviour = ({ action }) => ({
+    ...world.settings.fencing,
+    failureShare: action.startsWith('meta') ? 0 : 1,
+  });
+  cluster.printErrors(formatError);
   const repair = cluster.inject({ service: new RegExp(SERVICES.join('|')) });
   for (const id of SERVICES) cluster.kill(id);
   cluster.run(110_000);
@@ -50,8 +74,9 @@ test('the page shows the services that are down, each cause once, and the next s
   const page = await openPage(browser, `http://127.0.0.1:${port}/?key=${KEY}`);
 
   await expectOnFirstScreen(page, [
-    /^web, shop, jobs, mail are down since/,
-    /The start returned 'error'.* Attempt 4 follows at/,
+    /^(?=.*web)(?=.*shop, once, jobs).* are down since/,
+    /web failed on .*site.conf" failed.* Attempt \d follows at/,
+    /service has failed.* Attempt \d follows at/,
     'Try now',
   ]);
   await photograph(page, 'many-failures');
@@ -60,19 +85,25 @@ test('the page shows the services that are down, each cause once, and the next s
     0,
     'the services have run since their creation',
   );
+  const causes = page.getByRole('region', { name: 'Problems' }).locator('li.failed');
+  assert.equal(await causes.count(), 3, 'the units, the web server and the fence devices');
   repair();
-  const [response] = await Promise.all([page.waitForResponse(/v1\/changes/), press(page, 'Try now')]);
+  const button = causes.filter({ hasText: 'service has failed' }).getByRole('button', { name: 'Try now' });
+  const [response] = await Promise.all([page.waitForResponse(/v1\/changes/), button.click()]);
   assert.equal(response.status(), 200);
   cluster.run(6000);
-  for (const id of SERVICES) assert.equal(cluster.locate(id).length, 1, id);
+  for (const id of UNITS) assert.equal(cluster.locate(id).length, 1, id);
+  cluster.change('cleanup web');
+  cluster.run(10_000);
 
-  cluster.breakFencing();
   cluster.destroy('n3');
-  cluster.run(120_000);
+  cluster.run(60_000);
   await expectOnFirstScreen(page, [
     /database.* may be down since/,
-    /n3 is lost.*The last attempt failed/,
+    /n3 is lost.*The last attempt failed.*Unable to connect/,
     'Fence…',
   ]);
+  assert.equal(await causes.count(), 2, 'the lost node and the fence devices');
+  assert.equal(await page.getByText('database has no instance').count(), 0);
   await photograph(page, 'primary-lost');
 });

@@ -55,6 +55,9 @@ export function Attention({ overview }: { readonly overview: Overview }): ReactN
             <Remedy {...problem} />
           </li>
         ))}
+        {problems.some(({ outlook }) => outlook?.retry?.next) && (
+          <li className="hint">To prevent an attempt, stop the resource.</li>
+        )}
         {problems.length > MAX_SHOWN && (
           <li>
             <Button kind="plain" onClick={() => setShowsAll(!showsAll)}>
@@ -93,7 +96,7 @@ const Outlook = ({ text, retry }: Problem): ReactNode =>
   retry?.next ? (
     <>
       {' '}
-      Attempt {retry.attempts + 1} follows at <Time value={retry.next} />, unless you stop the resource.
+      Attempt {retry.attempts + 1} follows at <Time value={retry.next} />.
     </>
   ) : (
     ` ${text}.`
