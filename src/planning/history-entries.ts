@@ -136,8 +136,6 @@ const isBackground = memoize(
 
 type Description = Pick<JournalEntry, 'kind' | 'text'> & Partial<JournalEntry>;
 
-const describeResult = (result: Result): string => formatOutcome({ exitReason: '', ...result });
-
 function describeSingle(event: ClusterEvent): Description {
   const [text = ''] = describeEvent(event);
   switch (event.kind) {
@@ -177,7 +175,7 @@ function describeSingle(event: ClusterEvent): Description {
       return {
         kind: 'failure',
         text: `${event.resource} failed on ${event.node}`,
-        details: `The ${event.operation} ${describeResult(event)}`,
+        details: `The ${event.operation} ${formatOutcome(event)}`,
       };
     case 'healing':
       return { kind: isProblem(event) ? 'failure' : 'node', text };
@@ -222,7 +220,7 @@ function describeTransition(
   const actions = results.map(result => {
     const { resource, operation, node, durationMs, time, outcome } = result;
     const startMs = Math.max(time - durationMs - begin, 0);
-    const failure = outcome === 'failed' ? describeResult(result) : '';
+    const failure = outcome === 'failed' ? formatOutcome(result) : '';
     return {
       key: `${resource}_${operation}_0`,
       resource,

@@ -38,6 +38,7 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     ours: ABSENT,
   },
   { row: 'record of a cancelled monitor', fact: /^text Operations\/.* outdated$/ },
+  { row: 'Exit reason of an agent that fails or times out', fact: / error-line$/, pacemaker: ABSENT },
   { row: 'record of a reload', fact: /lrm_rsc_op\[\S+ start\] was-promoted$/, pacemaker: ABSENT },
   {
     row: 'record of a reload',

@@ -102,6 +102,7 @@ const FACT = variants('kind', {
     executionStatus: number(),
     exitStatus: number(),
     exitReason: optional(TEXT),
+    errorLine: optional(TEXT),
     /** Of the operation `notify`: `post-promote`. */
     notification: optional(TEXT),
     durationMs: number(),

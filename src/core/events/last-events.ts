@@ -58,3 +58,13 @@ export function findLastOutput(
     event.kind === 'result' && event.resource === output.resource && event.isAvailable === true;
   return events.slice(position).some(isReturn) ? undefined : output;
 }
+
+/** The last fencing or unfencing of each of these nodes, if it has failed. */
+export const listFailedFencings = (
+  events: readonly ClusterEvent[],
+  nodes: readonly string[],
+): readonly ClusterEvent[] =>
+  nodes.flatMap(node => {
+    const last = events.findLast(event => event.kind === 'fencing' && event.node === node);
+    return last?.kind === 'fencing' && last.failure !== undefined ? last : [];
+  });

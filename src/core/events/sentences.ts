@@ -4,7 +4,7 @@ import { unreachable } from '../base/assert.ts';
 import { formatElapsed } from '../base/duration-text.ts';
 import { formatList } from '../base/text.ts';
 import { EXECUTION } from '../model/operation-status.ts';
-import { formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
+import { formatAgentWords, formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
 import type { Absence, Precision } from './absences.ts';
 import type { ClusterEvent, Decision, EventOfKind, FactOfKind } from './event.ts';
 
@@ -181,13 +181,13 @@ const SUCCESSES: ReadonlyMap<string, string> = new Map([
 function describeFailure({
   executionStatus,
   exitStatus,
-  exitReason,
+  ...words
 }: FactOfKind<'result' | 'near-miss'>): string {
   const status =
     executionStatus === EXECUTION.done
       ? `${formatExitStatus(exitStatus)} (exit status ${exitStatus})`
       : formatExecutionStatus(executionStatus).toLowerCase();
-  return exitReason ? `${status}: ${exitReason}` : status;
+  return [status, formatAgentWords(words)].filter(Boolean).join(': ');
 }
 
 function describeNearMiss(event: EventOfKind<'near-miss'>): string {

@@ -18,6 +18,7 @@ import { isShownOnline } from '../status/node-state.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { lacksPrimary, listMissingMembers } from './expectations.ts';
+import { describeFencing, findFailedAttempt, findFailedUnfencings } from './fencing-attempts.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findDatabaseProblems } from './postgresql.ts';
@@ -60,6 +61,7 @@ export const PROBLEM_KINDS = [
   'node-ignores-options',
   'unverified-stop',
   'node-unfenceable',
+  'unfencing-failed',
   'no-fence-device',
   'fencing-disabled',
   'ticket-expired',
@@ -110,6 +112,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findIncompleteClones(input),
     ...(input.isSimulated ? [] : [...findRetries(input.status), ...recommendHealing(input.status)]),
     ...findNodeProblems(input),
+    ...findFailedUnfencings(input.status, input.fencing),
     ...findStalls(input.status),
     ...findExpiringCertificates(input),
     ...findIgnoredOptions(input.status),
@@ -246,7 +249,7 @@ function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding
     const details = `Its resources start on other nodes after it is fenced. ${describeFencing(fencing, name)}`;
     // An online node is unclean after a failed stop, for example.
     const text = node.online ? `${name} must be fenced` : `${name} is lost`;
-    const hasFailed = fencing.find(({ target }) => target === name)?.state === 'failed';
+    const hasFailed = findFailedAttempt(fencing, name) !== undefined;
     return {
       kind: 'node-lost',
       severity: 'failed',
@@ -293,15 +296,6 @@ const findDroppedChanges = ({ status }: ProblemInput): readonly Finding[] =>
       details: `Other nodes had continued without it. Dropped: ${attributes.get(DROPPED_CHANGES)}. The file is beside cib.xml on ${name}. Repeat the changes that you need, then delete this note.`,
       command: `crm node attribute ${name} delete ${DROPPED_CHANGES}`,
     }));
-
-/** The newest event about a node: pending, failed with the reason, or none. */
-function describeFencing(events: readonly FencingEvent[], target: string): string {
-  const event = events.find(event => event.target === target);
-  if (event?.state === 'pending') return 'It is being fenced now.';
-  if (event?.state !== 'failed') return '';
-  const reason = event.reason === undefined ? '' : `: ${event.reason}`;
-  return `The last attempt failed${reason}. The cluster tries again; "crm node fence ${target}" does so now. If the node is certainly off, run stonith_admin --confirm=${target}.`;
-}
 
 function findFailures({ status, rows }: ProblemInput): readonly Finding[] {
   const failures = status.failures.filter(({ record }) => !isFailedProbe(record));

@@ -37,9 +37,21 @@ export const listDownServices = memoize(
   ({ resources, problems, nodes, cluster }: Overview): readonly DownService[] => {
     const named = new Set(problems.flatMap(({ kind, subject }) => (kind === 'no-primary' ? subject : [])));
     const lostNodes = nodes.flatMap(({ name, state }) => (state === 'lost' ? name : []));
+    const retried = new Set<string | null>(
+      problems.flatMap(({ kind, subject }) => (kind === 'retry' ? subject : [])),
+    );
     const down = new Set<string | null>();
     return resources.flatMap(row => {
       const cells = Object.entries(row.cells);
+      if (retried.has(row.parent)) retried.add(row.id);
+      // An attempt of `self-heal` does not end the outage.
+      if (
+        retried.has(row.id) &&
+        row.kind === 'primitive' &&
+        row.state === 'busy' &&
+        cells.every(([, cell]) => cell === 'busy')
+      )
+        named.add(row.id);
       const isServing = cells.some(
         ([, cell]) => cell === 'running' || cell === 'promoted' || cell === 'busy',
       );
@@ -73,6 +85,7 @@ const ROOT_KINDS: readonly Problem['kind'][] = [
   'node-lost',
   'node-never-joined',
   'no-fence-device',
+  'unfencing-failed',
 ];
 const CONSEQUENCES: readonly Problem['kind'][] = ['not-running', 'no-primary'];
 
@@ -88,7 +101,7 @@ export const listCauses = memoize((overview: Overview): readonly Cause[] => {
   const down = new Map(listDownServices(overview).map(({ id }) => [findTop(id), id]));
   const merged = new Set<Problem>();
   const failures = problems.filter(({ kind }) => kind === 'failed-operation');
-  const causes = [...Map.groupBy(failures, ({ details }) => details).values()].map((same): Cause => {
+  const causes = [...Map.groupBy(failures, identifyReason).values()].map((same): Cause => {
     const tops = [...new Set(same.map(({ subject }) => findTop(subject)))];
     const related = tops.flatMap(top => byTop.get(top) ?? []);
     // An old failure need not be the reason why a service is down.
@@ -104,13 +117,25 @@ export const listCauses = memoize((overview: Overview): readonly Cause[] => {
   });
   const others = problems
     .filter(problem => !merged.has(problem))
-    .map(problem => ({
-      ...problem,
-      commands: [problem.command].filter(Boolean),
-      service: problem.kind === 'not-running' ? problem.subject : undefined,
-    }));
+    .filter(({ kind, subject }) => kind !== 'lost-redundancy' || !down.has(findTop(subject)))
+    .map(
+      (problem): Cause => ({
+        ...problem,
+        severity: down.size > 0 && problem.kind === 'unfencing-failed' ? 'failed' : problem.severity,
+        commands: [problem.command].filter(Boolean),
+        service: problem.kind === 'not-running' ? problem.subject : undefined,
+      }),
+    );
   return [...causes, ...others].sort((left, right) => rankCause(left) - rankCause(right));
 });
+
+/** The same reason has other times and process ids on each node, and can have the name of the node or of the resource. */
+function identifyReason({ details, subject, failure }: Problem): string {
+  const names = [stripInstanceNumber(subject), failure?.node];
+  return details
+    .replace(/\d\d:\d\d:\d\d[.,]?\d*|\d+#\d+|\[\d+\]/g, '')
+    .replace(/[\w-]+/g, word => (names.includes(word) ? '' : word));
+}
 
 function rankCause({ kind, severity, service }: Cause): number {
   if (severity !== 'failed') return severity === 'attention' ? 4 : 5;
@@ -128,11 +153,13 @@ function mergeFailures(same: readonly Problem[], effects: readonly Problem[]): C
   const [next] = retries.toSorted((left, right) =>
     compareText(left.retry?.next ?? '~', right.retry?.next ?? '~'),
   );
+  const isLiteral = ids.length === 1 || same.every(({ details }) => details === first.details);
   const cleanups = same.length === 1 ? [first.command] : ids.map(id => `crm resource cleanup ${id}`);
   return {
     ...first,
     severity: [...same, ...effects].some(({ severity }) => severity === 'failed') ? 'failed' : 'attention',
     text: `${formatList(ids)} failed on ${formatList(listUnique(same.map(({ failure }) => failure?.node ?? '')))}`,
+    details: isLiteral ? first.details : `${first.details} The others failed likewise.`,
     outlook: next,
     since: effects.length === 0 ? first.since : null,
     commands:

@@ -110,6 +110,8 @@ export interface ExecutorResult {
   readonly output?: string;
   /** After an unexpected result: the end of the agent's standard error. */
   readonly errorOutput?: string;
+  /** The line of `errorOutput` that stands in for a missing exit reason. */
+  readonly errorLine?: string;
 
   readonly queuedAt: Instant;
   readonly startedAt: Instant;

@@ -35,3 +35,13 @@ const EXECUTION_STATUSES: Readonly<Record<number, string>> = {
 };
 
 export const formatExecutionStatus = (status: number): string => EXECUTION_STATUSES[status] ?? 'UNKNOWN!';
+
+/** The texts that explain a failed operation. */
+export interface AgentWords {
+  readonly exitReason?: string | undefined;
+  readonly errorLine?: string | undefined;
+}
+
+/** Empty if there are none. */
+export const formatAgentWords = ({ exitReason, errorLine }: AgentWords): string =>
+  [exitReason, errorLine].filter(Boolean).join('; ');

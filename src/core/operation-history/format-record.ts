@@ -22,6 +22,7 @@ export interface OperationResult {
   readonly executionStatus: ExecutionStatus;
   readonly exitStatus: number;
   readonly exitReason?: string;
+  readonly errorLine?: string | undefined;
   /** Start of the operation; for a recurring one the time of its last change of result. */
   readonly changedAt?: Instant;
   readonly executionTime?: Duration;
@@ -138,6 +139,7 @@ export function formatRecord(id: string, result: OperationResult): XmlElement {
     'exec-time': hasTimes ? (result.executionTime ?? 0) : undefined,
     'queue-time': hasTimes ? (result.queueTime ?? 0) : undefined,
     'hint-age': result.hintAge === undefined ? undefined : Math.ceil(result.hintAge),
+    'error-line': result.errorLine,
     ...migrationAttributes(result),
     ...digestAttributes(result),
   });

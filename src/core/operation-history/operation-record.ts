@@ -98,6 +98,11 @@ export class OperationRecord {
     return attribute(this.xml, 'exit-reason');
   }
 
+  /** The last error message of an agent that has failed without an exit reason. Pacemaker's outputs lack it. */
+  get errorLine(): string | undefined {
+    return attribute(this.xml, 'error-line');
+  }
+
   /** In milliseconds. */
   get executionTime(): number | undefined {
     return parseInteger(attribute(this.xml, 'exec-time'));

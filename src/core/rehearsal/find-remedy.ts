@@ -127,6 +127,9 @@ function readOutcome(
       resource: subject,
       placements: getPlacements(last, subject).filter(placement => isReached(last, placement)),
       isBlocked: findResource(last, subject)?.flags.blocked === true,
+      ...(decision.restarts &&
+        changes.some(setsInterleave) &&
+        !isStopping(cluster, subject) && { avoidsRestart: true }),
       fencedNodes: listFencedNodes(cluster, subject),
       undecidedPrimaries: listUndecidedPrimaries(settled, changes, subject),
     };
@@ -136,6 +139,11 @@ function readOutcome(
   );
   return { kind: 'action', action: subject, isPlanned };
 }
+
+const setsInterleave = (edit: Edit): boolean => edit.kind === 'set-meta' && edit.name === 'interleave';
+
+const isStopping = (cluster: Cluster, id: string): boolean =>
+  getPlannedActions(cluster).some(({ task, resource }) => task === 'stop' && resource?.id === id);
 
 /** A start that is still planned at the end of the rehearsal never begins, for example after a fencing without a device. A failed instance stays failed. */
 const isReached = ({ resources }: Cluster, { resource, node }: Placement): boolean =>
@@ -166,7 +174,7 @@ function achievesGoal({ goal, node }: Explanation, before: Outcome, after: Outco
     case 'unblocked':
       return !after.isBlocked;
     case 'different-plan':
-      return JSON.stringify(after.placements) !== JSON.stringify(before.placements);
+      return after.avoidsRestart || JSON.stringify(after.placements) !== JSON.stringify(before.placements);
   }
 }
 

@@ -4,6 +4,8 @@ import { createOverview, type Overview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
 import { formatDownServices, listCauses, listDownServices } from '../../core/health/summary.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
+import { formatAgentWords } from '../../core/model/operation-status-text.ts';
+import { type FencingEvent, readFencingHistory } from '../../core/report/status/fencing-history.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -19,14 +21,16 @@ import { checkHosts } from './host-health.ts';
 export async function checkHealth(session: Session): Promise<boolean> {
   const cib = await session.queryCib();
   const status = cib && readClusterStatus({ cib, ...hostTime() });
-  if (status !== undefined) await reportOutage(session, createOverview(status));
+  const history = status && (await session.request({ kind: 'fencer', operation: 'history' }));
+  const fencing = readFencingHistory(history?.ok ? history.output : undefined);
+  if (status !== undefined) await reportOutage(session, createOverview(status, fencing));
   const file = await readHostFile(session.io.runCommand, { path: getCorosyncPath(session) });
   // Without this file, the nodes are not connected by Corosync.
   const corosync = file.status === 0 ? parseDocument(file.output).document : undefined;
   const { areHostsHealthy, pauses } =
     corosync === undefined ? { areHostsHealthy: true, pauses: [] } : await checkHosts(session, corosync);
   if (status === undefined) return false;
-  const isStatusHealthy = checkStatus(session, status);
+  const isStatusHealthy = checkStatus(session, status, fencing);
   // A host with a cluster on the local bus can have the example file of its distribution.
   const isOnLocalBus = status.options.values.get('cluster-infrastructure') === 'local-bus';
   await reportTiming(session, status, { corosync: isOnLocalBus ? undefined : corosync, pauses });
@@ -57,17 +61,19 @@ async function reportOutage(session: Session, overview: Overview): Promise<void>
   }
 }
 
-function checkStatus(session: Session, status: ClusterStatus): boolean {
+function checkStatus(session: Session, status: ClusterStatus, fencing: readonly FencingEvent[]): boolean {
   let ok = true;
-  for (const problem of createOverview(status).problems) {
+  for (const problem of createOverview(status, fencing).problems) {
     if (problem.severity === 'failed') ok = session.error(formatProblem(problem));
     else if (problem.kind !== 'failed-operation') session.warn(formatProblem(problem));
   }
   for (const { name, online, unclean, standby } of status.nodes) {
     if (online && !unclean && standby) session.warn(`node ${name} is in standby`);
   }
-  for (const { record, node } of status.failures) {
+  for (const { resource, record, node } of status.failures) {
     session.warn(`operation ${record.operationKey} failed on node ${node.name}`);
+    const words = formatAgentWords(record);
+    if (words !== '') session.warn(`the reason for ${resource} on ${node.name}: ${words}`);
   }
   return ok;
 }

@@ -249,13 +249,17 @@ export class AgentRunner {
   #start(call: Call, program: Program, storeOutput?: (stdout: string) => void): void {
     const { effect } = call;
     const { post, spawner } = this.#options;
+    const log =
+      call.agent.standard === 'ocf' && call.action !== 'meta-data' ? this.#options.agentLog : undefined;
+    log?.watchErrors(call.resource);
     const handlers: ExitHandlers = {
       exited: async result => {
         const explained = await addHeaderMistake(result, program);
         this.#removeRunning(effect, child.pid);
         if (result.status === 0) storeOutput?.(result.stdout);
         if (result.status !== undefined) this.#recorder.recordEnd(call);
-        post({ kind: 'exited', effect, ...this.#hideSecrets(call, explained) });
+        const error = log?.takeError(call.resource, call.hideSecrets);
+        post({ kind: 'exited', effect, ...addLoggedError(this.#hideSecrets(call, explained), error) });
       },
       failed: async error => {
         this.#removeRunning(effect, undefined);
@@ -329,6 +333,13 @@ async function addHeaderMistake(result: ExitResult, { path }: Program): Promise<
   return mistake === undefined
     ? result
     : { ...result, stderr: `ocf-exit-reason:${mistake}\n${result.stderr}` };
+}
+
+/** `ocf_log` and `ocf_run` print nothing, and many agents report a failure only with these. */
+function addLoggedError(result: ExitResult, error: string | undefined): ExitResult {
+  const { status, stderr } = result;
+  if (!error || status === 0 || stderr.includes('ocf-exit-reason:')) return result;
+  return { ...result, stderr: `${stderr.trimEnd()}\n${error}\n`.trimStart() };
 }
 
 function toSpawnFailure({ code }: NodeJS.ErrnoException): 'not-installed' | 'denied' | 'failed' {

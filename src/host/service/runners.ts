@@ -28,6 +28,7 @@ export function createRunners(
   };
   const account = system?.account === undefined ? {} : { account: system.account };
   const logFile = system?.logFile;
+  const hasOwnLog = logFile === undefined && process.env.HA_LOGFILE !== undefined;
   return {
     agents: post =>
       new AgentRunner({
@@ -36,7 +37,9 @@ export function createRunners(
         environment: process.env,
         secretFolder: configuration.paths.secretFolder,
         logFolder: configuration.paths.logFolder,
-        agentLog: logFile && new AgentLog(join(stateFolder, 'agents.log'), text => logFile.append(text)),
+        agentLog: hasOwnLog
+          ? undefined
+          : new AgentLog(join(stateFolder, 'agents.log'), text => logFile?.append(text)),
         processRecordFolder: join(stateFolder, 'actions'),
         post,
       }),

@@ -3,7 +3,11 @@ import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { RemedySearch } from '../../core/rehearsal/find-remedy.ts';
 import { answerLines, describeAnswer } from '../../core/report/explanation/answer.ts';
-import { formatLastEvents, listInvolvedIds } from '../../core/report/explanation/last-events.ts';
+import {
+  formatLastEvents,
+  listAwaitedNodes,
+  listInvolvedIds,
+} from '../../core/report/explanation/last-events.ts';
 import { getActiveNodes } from '../../core/report/status/resource-properties.ts';
 import { explain } from '../../core/scheduler/explain/explain.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
@@ -69,10 +73,11 @@ function printExplanations(
 /** For a service that is down. A file, a user with few rights and a node of release 0.1.0 have no record of events. */
 async function printLastEvents(context: CommandContext, plan: Schedule): Promise<void> {
   const explanations = explain(plan, { about: 'resource', resource: getSelectedResource(context).id });
-  const ids = listInvolvedIds(plan.status, 'unknown' in explanations ? [] : explanations);
-  if (ids.size === 0) return;
+  if ('unknown' in explanations) return;
+  const [ids, nodes] = [listInvolvedIds(plan.status, explanations), listAwaitedNodes(explanations)];
+  if (ids.size === 0 && nodes.length === 0) return;
   const reply = await context.session.request({ kind: 'events', operation: 'query' });
-  for (const line of formatLastEvents(reply.ok ? decodeEvents(reply.output) : [], ids, plan.status))
+  for (const line of formatLastEvents(reply.ok ? decodeEvents(reply.output) : [], ids, plan.status, nodes))
     context.report.line(`  ${line}`);
 }
 

@@ -15,6 +15,7 @@ export interface Outcome {
   readonly exitReason?: string;
   readonly output?: string;
   readonly errorOutput?: string;
+  readonly errorLine?: string;
 }
 
 type AgentOperation = Pick<ExecutorAction, 'agent' | 'operation' | 'asker'>;
@@ -117,13 +118,15 @@ function convertServiceState(status: number): number {
 /** For other actions the exit statuses 0 to 7 are the same as in OCF. */
 const convertServiceExit = (status: number): number => (status <= OCF.notRunning ? status : OCF.unknownError);
 
+const UNDEFINED_STATUS = 'which OCF does not define';
+
 /** An exit status that OCF does not define counts as 1. Otherwise the history could show the agent as not run (193). */
 export function replaceUndefinedStatus({ agent }: AgentOperation, outcome: Outcome): Outcome {
   const { status, exitStatus } = outcome;
   const isDefined = exitStatus <= OCF.failedPromoted || REGULAR_STATUSES.includes(exitStatus);
   if (agent.standard !== 'ocf' || status !== EXECUTION.done || isDefined) return outcome;
   return {
-    exitReason: `exit status ${exitStatus}, which OCF does not define`,
+    exitReason: `exit status ${exitStatus}, ${UNDEFINED_STATUS}`,
     ...outcome,
     exitStatus: OCF.unknownError,
   };
@@ -175,6 +178,20 @@ function readExitReason(
   return standard === 'stonith'
     ? errorLines.at(-1)?.trim()
     : nameMistake({ standard, operation, status, errorLines });
+}
+
+/** `ocf_log` puts the level before a message, and can put a time or the name of the agent before that. */
+const LOGGED_ERROR = /^(?:.*?(?:\d\d:\d\d:\d\d|\]:)\s*)?(?:ERROR|CRIT|CRITICAL): +(\S.*)/;
+/** Messages of lower levels, the trace of a shell, and an empty exit reason. */
+const NO_ERROR = /\b(?:INFO|DEBUG|NOTICE):|^\++ |ocf-exit-reason:/;
+
+/** For a failure that no exit reason explains: the last line that is marked as an error, or else the last that can be one. */
+export function findErrorLine({ exitStatus, exitReason }: Outcome, stderr: string): string | undefined {
+  const isExplained = exitReason !== undefined && !exitReason.endsWith(UNDEFINED_STATUS);
+  if (isExplained || REGULAR_STATUSES.includes(exitStatus)) return undefined;
+  const lines = listLastLines(stderr, EXAMINED_LINES);
+  const marked = lines.map(line => LOGGED_ERROR.exec(line)?.[1]).findLast(Boolean);
+  return marked ?? lines.findLast(line => /\p{L}/u.test(line) && !NO_ERROR.test(line))?.trim();
 }
 
 export function explainFailedMetadata({ status, signal, stderr }: AgentExit): string {

@@ -5,7 +5,7 @@ import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../../model/operation-status-text.ts';
 import { parseExpectedExitStatus } from '../../operation-history/transition-key.ts';
 import type { FlightRecord, LogLevel } from '../contract.ts';
-import { listLastLines, type Outcome } from './outcome.ts';
+import { findErrorLine, listLastLines, type Outcome } from './outcome.ts';
 import type { ActionRun, Run, Turn } from './state.ts';
 
 /** Earlier lines of each output of a run are left out of the log. */
@@ -72,7 +72,8 @@ export function addErrorOutput(run: ActionRun, outcome: Outcome, stderr: string)
   if (isExpected(run.action, outcome)) return outcome;
   const lines = [...listLastLines(stderr, MAX_LINES), ...describeFile(run.flightRecord)];
   const errorOutput = lines.join('\n').slice(-MAX_RESULT_CHARACTERS);
-  return errorOutput === '' ? outcome : { ...outcome, errorOutput };
+  const errorLine = findErrorLine(outcome, stderr);
+  return errorOutput === '' ? outcome : { ...outcome, errorOutput, ...(errorLine && { errorLine }) };
 }
 
 const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(['monitor', 'notify', 'list', 'status']);

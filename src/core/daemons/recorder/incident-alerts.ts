@@ -213,15 +213,19 @@ function sendAlert(
   if (rank > 0) return;
   recordAlert(turn, id, state);
   // An agent can print a secret, and an alert leaves the cluster.
-  const story = describeIncident({
-    ...incident,
-    events: incident.events.filter(({ kind }) => kind !== 'output'),
+  const events = incident.events.flatMap((event): RecordedIncident['events'] => {
+    if (event.kind !== 'result') return event.kind === 'output' ? [] : [event];
+    const { errorLine: _, ...result } = event;
+    return [result];
   });
+  const story = describeIncident({ ...incident, events });
   const text = formatIncident({ ...story, inputs: [] }, time =>
     formatTimestamp(time, turn.env.host.zoneOffset),
   );
   const missing = losses.nodes.length > 0 && `${formatList(losses.nodes)} not back yet`;
-  const summary = [describeCause(incident), describeCost(incident), missing].filter(Boolean).join('; ');
+  const summary = [describeCause({ ...incident, events }), describeCost(incident), missing]
+    .filter(Boolean)
+    .join('; ');
   const event = {
     kind: 'incident',
     node: turn.env.node.name,

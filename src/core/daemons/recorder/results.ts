@@ -89,7 +89,7 @@ function judgeResult(
 
 function observeResult(turn: Turn, result: Result): void {
   const { node, history, record, outcome } = result;
-  const { executionStatus, exitStatus, exitReason, executionTime: durationMs = 0 } = record;
+  const { executionStatus, exitStatus, exitReason, errorLine, executionTime: durationMs = 0 } = record;
   const subject = {
     resource: idOf(history) ?? '',
     operation: isProbe(record) ? 'probe' : (record.operation ?? ''),
@@ -99,6 +99,7 @@ function observeResult(turn: Turn, result: Result): void {
   const fact = {
     ...({ kind: 'result', ...subject, outcome, executionStatus, exitStatus, durationMs } as const),
     ...(exitReason && outcome === 'failed' ? { exitReason: toPrintableLine(exitReason) } : {}),
+    ...(errorLine && outcome === 'failed' && { errorLine: toPrintableLine(errorLine) }),
     ...(isService(history) && judgeService(result, time)),
   };
   const marked = markAttempt(turn, result.cib, fact);

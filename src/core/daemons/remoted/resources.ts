@@ -91,7 +91,13 @@ export function reportResult(turn: Turn, result: ExecutorResult): void {
 }
 
 function convertResult({ state }: Turn, result: ExecutorResult): RemoteResult {
-  const { action, status, exitStatus, exitReason, output, queuedAt, startedAt, endedAt, changedAt } = result;
+  const { action, status, exitStatus, exitReason, errorOutput, queuedAt, startedAt, endedAt, changedAt } =
+    result;
+  // The protocol has one text for both outputs.
+  const output =
+    errorOutput === undefined
+      ? result.output
+      : `${result.output?.trimEnd() ?? ''}\n${errorOutput}`.trimStart();
   const {
     resource,
     operation,

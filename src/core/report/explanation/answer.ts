@@ -127,6 +127,7 @@ function describeReason(reason: Reason): AnswerReason {
 function outcomeText(outcome: Outcome): string {
   if (outcome.kind === 'action') return `${outcome.action} is ${outcome.isPlanned ? '' : 'not '}planned`;
   const { resource, placements, fencedNodes, undecidedPrimaries } = outcome;
+  if (outcome.avoidsRestart) return `${resource} will not be restarted`;
   const provisos = undecidedPrimaries.map(primary => `; ${undecidedText(primary)}`).join('');
   if (placements.length === 0) return `${resource} will not run${provisos}`;
   const namesRole = undecidedPrimaries.every(({ relation }) => relation !== 'part');

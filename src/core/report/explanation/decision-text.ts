@@ -76,10 +76,12 @@ function findNextStep(decision: ResourceDecision): string | undefined {
 }
 
 function futureText(decision: ResourceDecision, step: string): string {
-  const { fencing, uncleanNode, joining, isInMinority, ignoresQuorum } = decision;
+  const { fencing, uncleanNode, joining, unfencing, isInMinority, ignoresQuorum } = decision;
   // The controller holds such a start back: see `controller/dc/active-elsewhere.ts`.
   const isConditional = isInMinority && !ignoresQuorum && step !== 'be stopped' && step !== 'be demoted';
   const nodes = fencing?.nodes ?? (uncleanNode === undefined ? [] : [uncleanNode]);
+  if (nodes.length === 0 && unfencing !== undefined)
+    return `cannot ${step} until ${unfencing.join(' and ')} ${unfencing.length === 1 ? 'is' : 'are'} unfenced`;
   if (nodes.length === 0)
     return joining === undefined
       ? `will ${step}${isConditional ? ', unless it may be active outside this partition' : ''}`

@@ -11,7 +11,7 @@ export function formatEdit(edit: Edit): string {
     case 'move':
       return `move ${edit.role === 'Promoted' ? 'the primary of ' : ''}${edit.resource} to ${edit.node}`;
     case 'confirm-fencing':
-      return `if ${edit.node} is certainly off and its fencing does not succeed, run stonith_admin --confirm ${edit.node}`;
+      return `if ${edit.node} is certainly off and another attempt (crm node fence ${edit.node}) fails, run stonith_admin --confirm ${edit.node}`;
     case 'correct-parameters':
       return `correct the parameters of ${edit.resource}, which its agent rejects`;
     case 'install-software':

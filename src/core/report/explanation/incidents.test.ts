@@ -233,7 +233,9 @@ for (const [title, { answers, ...scenario }] of Object.entries(INCIDENTS)) {
 
 function formatRemedy(scenario: Scenario, resource: string): string {
   const result = runScenario(scenario);
-  const question = { about: 'resource', resource } as const;
+  const question = resource.includes('_')
+    ? { about: 'action', key: resource }
+    : { about: 'resource', resource };
   const [explanation] = explain(result, question);
   const remedy = new RemedySearch({ cib: result.status.cib, now: result.status.now }).advise(explanation);
   const text = answerLines(describeAnswer(explanation, remedy), { scores: false }).join('\n');
@@ -344,4 +346,33 @@ test('the remedies for a blocked resource and for an order loop', () => {
   const blocked = { running: `${A}; property stonith-enabled=false`, event: FAILED_STOP };
   assert.match(formatRemedy(blocked, 'a'), /clear the failures of a on n1/);
   assert.match(formatRemedy({ running: `${B}; ${dummy('c')}; ${LOOP}` }, 'b'), /delete constraint o[12]/);
+});
+
+const CLONES = `${dummy('a', 'op monitor interval=10')}; clone base a; ${B}; order o Mandatory: base top`;
+
+for (const top of ['clone top b', `${dummy('c')}; group g b c; clone top g`]) {
+  test(`the remedy for a restart at the return of a node is interleave: ${top}`, () => {
+    const scenario = {
+      running: `${CLONES}; ${top}; node 2: n2 attributes standby=on`,
+      change: 'node 2: n2 attributes standby=off',
+    };
+    assert.match(
+      explainSubject(runScenario(scenario), 'b:0'),
+      /will be restarted.*top lacks interleave=true/,
+    );
+    assert.match(
+      formatRemedy(scenario, 'b:0'),
+      /^To change this: set interleave=true for top\n *Result: b:0 will not be restarted$/,
+    );
+    assert.match(formatRemedy(scenario, 'b:0_stop_0'), /^To change this: set interleave=true for top\n/);
+  });
+}
+
+test('interleave is no reason on the node on which the other clone restarts', () => {
+  const plan = runScenario({
+    running: `${CLONES}; clone top b`,
+    event: { operations: ['a_monitor_10000@n1=1'] },
+  });
+  assert.match(explainSubject(plan, 'b:0'), /^b:0 is running on n1 and will be restarted(?!.*interleave)/);
+  assert.match(explainSubject(plan, 'b:1'), /^b:1 is running on n2 and will be restarted.*interleave/);
 });

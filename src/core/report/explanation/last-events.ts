@@ -1,6 +1,6 @@
 /** The lines of `--why` that come from the record of events. */
 import type { ClusterEvent } from '../../events/event.ts';
-import { findLastChange, findLastOutput } from '../../events/last-events.ts';
+import { findLastChange, findLastOutput, listFailedFencings } from '../../events/last-events.ts';
 import { describeEvent } from '../../events/sentences.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import type { Explanation } from '../../scheduler/explain/explain.ts';
@@ -28,17 +28,28 @@ export function listInvolvedIds(
   return ids;
 }
 
+/** The nodes whose fencing or unfencing the services wait for. */
+export const listAwaitedNodes = (explanations: readonly Explanation[]): readonly string[] => [
+  ...new Set(
+    flattenReasons(explanations.flatMap(({ reasons }) => reasons)).flatMap(reason =>
+      reason.kind === 'node-unclean' || reason.kind === 'unfencing-pending' ? reason.node : [],
+    ),
+  ),
+];
+
 export function formatLastEvents(
   events: readonly ClusterEvent[],
   ids: ReadonlySet<string>,
   { timeZone }: ClusterStatus,
+  awaitedNodes: readonly string[] = [],
 ): readonly string[] {
-  return Object.entries({
-    'Last message of an agent': findLastOutput(events, ids),
-    'Last change': findLastChange(events, ids),
-  }).flatMap(([title, event]) =>
+  const format = (title: string, event: ClusterEvent | undefined): readonly string[] =>
     event === undefined
       ? []
-      : `${title}, ${formatTime(event.time, timeZone).slice(4, 19)}: ${describeEvent(event).at(-1)}`,
-  );
+      : [`${title}, ${formatTime(event.time, timeZone).slice(4, 19)}: ${describeEvent(event).at(-1)}`];
+  return [
+    ...listFailedFencings(events, awaitedNodes).flatMap(event => format('Last attempt', event)),
+    ...format('Last message of an agent', findLastOutput(events, ids)),
+    ...format('Last change', findLastChange(events, ids)),
+  ];
 }

@@ -1,5 +1,6 @@
 import { formatSeconds } from '../../base/duration-text.ts';
 import { lookUp } from '../../base/table.ts';
+import { formatAgentWords } from '../../model/operation-status-text.ts';
 import { formatScore, INFINITY, MINUS_INFINITY, score as toScore } from '../../model/score.ts';
 import type {
   AttributeValue,
@@ -74,12 +75,12 @@ const SCORE_PARTS = {
       : `${resource} needs ticket ${ticket}, which is ${state === 'standby' ? 'in standby' : 'not granted'} (ticket constraint ${constraint})`,
   stickiness: ({ resource, node, score }) =>
     `${resource} prefers to stay on ${node} (resource-stickiness ${formatScoreValue(score)})`,
-  failures: ({ resource, node, failCount, threshold, exitReason }) =>
-    `${resource} has failed too often on ${node} (fail count ${formatScoreValue(failCount)}, migration-threshold ${formatScoreValue(threshold)})${exitReason === undefined ? '' : `; the last failure: ${exitReason}`}`,
-  'failed-operation': ({ operation, resource, node, exitStatus = 0, executionStatus = 0, exitReason }) =>
+  failures: ({ resource, node, failCount, threshold, ...words }) =>
+    `${resource} has failed too often on ${node} (fail count ${formatScoreValue(failCount)}, migration-threshold ${formatScoreValue(threshold)})${formatAgentWords(words) && `; the last failure: ${formatAgentWords(words)}`}`,
+  'failed-operation': ({ operation, resource, node, exitStatus = 0, executionStatus = 0, ...words }) =>
     operation === undefined
       ? `the operation history of ${resource} excludes ${node}`
-      : `${operation} of ${resource} on ${node} ${formatOutcome({ exitStatus, executionStatus, exitReason })}`,
+      : `${operation} of ${resource} on ${node} ${formatOutcome({ exitStatus, executionStatus, ...words })}`,
   'self-heal': ({ retry, zoneOffset }) => `${retry.id} ${formatOutlook(retry, zoneOffset)}`,
   'fenced-failure': ({ failure }) => formatFencedFailure(failure),
   'not-opted-in': ({ resource, node }) =>
@@ -177,6 +178,8 @@ const ACTION_CAUSES = {
   },
   ordering: ({ action, order, effect }) =>
     `${formatAction(action)} ${effect === 'blocks' ? 'is not possible' : 'requires it'} (${formatOrder(order)})`,
+  'not-interleaved': ({ resource, partner }) =>
+    `${resource} lacks interleave=true, so each of its instances depends on ${partner} on all nodes`,
   waiting: ({ action }) => `the cluster waits for the ${formatAction(action)}`,
   'order-loop': ({ actions, order }) =>
     `${actions.map(formatAction).join(' and ') || 'actions'} ${actions.length === 1 ? 'waits for itself' : 'wait for each other'} in a loop (${formatOrder(order)})`,
@@ -188,7 +191,9 @@ const ACTION_CAUSES = {
       : `${node} runs in ${guestOf}, which must be recovered`,
   'fencing-impossible': fact => impossibleFencingText(fact),
   'fencing-pending': ({ node }) =>
-    `the fencing of ${node} has not succeeded yet; "stonith_admin --history ${node}" shows the attempts`,
+    `the fencing of ${node} has not succeeded yet; "stonith_admin --history ${node}" shows the attempts, and "crm node fence ${node}" makes another`,
+  'unfencing-pending': ({ node }) =>
+    `the unfencing of ${node} has not succeeded yet; "stonith_admin --history ${node}" shows the attempts`,
   unfencing: ({ node, fencingReason = 'its fence devices changed' }) =>
     `${node} must be unfenced: ${fencingReason}`,
   shutdown: ({ node }) => `a shutdown of ${node} was requested`,
@@ -249,7 +254,7 @@ function impossibleFencingText({ node, obstacle, devices }: Facts['fencing-impos
     case 'no-level':
       return `${node} cannot be fenced, because each of its fencing levels has a device that no other online node can use for it (${names}); ${manual}`;
     case 'failed-devices':
-      return `the fence devices of ${node} have failed (${names}); ${manual}`;
+      return `the fence devices of ${node} have failed (${names}); after their repair, "crm node fence ${node}" makes another attempt; ${manual}`;
   }
 }
 

@@ -204,6 +204,9 @@ function listCauses(cluster: Cluster, reasons: readonly Reason[]): readonly stri
       return reason.obstacle.nodes.map(node =>
         describePreference(cluster, { id: reason.resource, node, loser: reason.node }),
       );
+    // Decisions are sent in alerts, which have no output of agents.
+    if (reason.kind === 'failures' && reason.errorLine !== undefined)
+      return collect({ ...reason, errorLine: undefined });
     const causes = reason.because?.flatMap(collect) ?? [];
     return causes.length > 0 ? causes : [removeInstanceNumbers(cluster, formatReason(reason))];
   };

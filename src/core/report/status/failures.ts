@@ -28,14 +28,16 @@ export function failureOutline(status: ClusterStatus, view: View): readonly Outl
 
 /** `web 10s-interval monitor on n1 returned 'not running' at … after 20ms`. */
 function formatSummary({ node, resource, record }: FailedOperation, timeZone: TimeZone): string {
-  const { interval, operation = '', executionTime } = record;
+  const { interval, operation = '', executionTime, executionStatus, exitStatus, exitReason } = record;
+  // Monitoring plugins search this text for words such as "Stopped", so it lacks the error line.
+  const outcome = formatOutcome({ executionStatus, exitStatus, exitReason });
   const changed = getChangeTime(record);
   const every = interval > 0 ? `${formatDuration(milliseconds(interval))}-interval ` : '';
   const operationName = isProbe(record) ? 'probe' : operation;
   const when = changed === undefined ? '' : ` at ${formatTime(changed, timeZone)}`;
   const duration = executionTime ? ` after ${formatDuration(milliseconds(executionTime))}` : '';
   const name = parseOperationKey(record.operationKey)?.resource ?? resource;
-  return `${name} ${every}${operationName} on ${node.name} ${formatOutcome(record)}${when}${duration}`;
+  return `${name} ${every}${operationName} on ${node.name} ${outcome}${when}${duration}`;
 }
 
 function formatDetails({ node, record }: FailedOperation, timeZone: TimeZone): string {

@@ -2,20 +2,25 @@ import { type Instant, instant } from '../../base/time.ts';
 import type { TimeZone } from '../../model/calendar.ts';
 import { formatDate, formatTimestamp, formatZonedTime } from '../../model/iso8601.ts';
 import { EXECUTION } from '../../model/operation-status.ts';
-import { formatExecutionStatus, formatExitStatus } from '../../model/operation-status-text.ts';
+import {
+  type AgentWords,
+  formatAgentWords,
+  formatExecutionStatus,
+  formatExitStatus,
+} from '../../model/operation-status-text.ts';
 import type { OperationRecord } from '../../operation-history/operation-record.ts';
 
 /** The result of an operation: `returned 'error' (no such file)`, `could not be executed (Timed Out)`. */
-export function formatOutcome({
-  executionStatus,
-  exitStatus,
-  exitReason = '',
-}: Pick<OperationRecord, 'executionStatus' | 'exitStatus' | 'exitReason'>): string {
+export function formatOutcome(
+  outcome: Pick<OperationRecord, 'executionStatus' | 'exitStatus'> & AgentWords,
+): string {
+  const { executionStatus, exitStatus } = outcome;
+  const words = formatAgentWords(outcome);
   if (executionStatus === EXECUTION.pending) return 'is pending';
   if (executionStatus === EXECUTION.done) {
-    return `returned '${formatExitStatus(exitStatus)}'${exitReason === '' ? '' : ` (${exitReason})`}`;
+    return `returned '${formatExitStatus(exitStatus)}'${words && ` (${words})`}`;
   }
-  const details = exitReason === '' ? '' : `: ${exitReason}`;
+  const details = words && `: ${words}`;
   return `could not be executed (${formatExecutionStatus(executionStatus)}${details})`;
 }
 

@@ -11,6 +11,7 @@ import { actionReasons } from './action-reasons.ts';
 import { setOption } from './edit.ts';
 import { explainFencing } from './fencing.ts';
 import { followOnce, type Inquiry } from './inquiry.ts';
+import { interleavingReasons } from './interleaving.ts';
 import { explainImpossible, explainStopped } from './obstacles.ts';
 import { describeOrder, getActionRef } from './orders.ts';
 import { explainAbsence } from './placement.ts';
@@ -68,7 +69,7 @@ const firstAsCause = ({ first, origin }: Relation): ActionCause => ({ action: fi
 const secondAsCause = ({ second, origin }: Relation): ActionCause => ({ action: second, origin });
 
 function requiredBy(inquiry: Inquiry, { action, origin }: ActionCause): Reason {
-  const because = explainDemand(inquiry, action);
+  const because = [...interleavingReasons(inquiry, action), ...explainDemand(inquiry, action)];
   return {
     kind: 'ordering',
     action: getActionRef(action),

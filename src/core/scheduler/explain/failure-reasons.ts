@@ -30,7 +30,7 @@ export function thresholdReasons(resource: Resource, node: Node): readonly Reaso
   const threshold = resource.status.migrationThreshold;
   if (count === 0 || threshold === 0 || threshold > count) return [];
   const failure = failedOperationReasons(resource, node).at(-1);
-  const exitReason = failure?.kind === 'failed-operation' && failure.exitReason;
+  const { exitReason, errorLine } = failure?.kind === 'failed-operation' ? failure : {};
   return [
     {
       kind: 'failures',
@@ -40,6 +40,7 @@ export function thresholdReasons(resource: Resource, node: Node): readonly Reaso
       failCount: count,
       threshold,
       ...(exitReason ? { exitReason } : {}),
+      ...(errorLine && { errorLine }),
       undo: [{ kind: 'clear-failures', resource: resource.id, node: node.name }],
     },
   ];
@@ -100,7 +101,7 @@ export function failedOperationReasons(resource: Resource, node: Node): readonly
   return cluster.status.failures
     .filter(failure => failure.node === node.status && concerns(failure.resource))
     .map(({ record, resource: id }) => {
-      const { operation = 'operation', exitStatus, executionStatus, exitReason } = record;
+      const { operation = 'operation', exitStatus, executionStatus, exitReason, errorLine } = record;
       const edit = isMigration(record) ? 'clear-history' : 'clear-failures';
       return {
         kind: 'failed-operation',
@@ -110,6 +111,7 @@ export function failedOperationReasons(resource: Resource, node: Node): readonly
         exitStatus,
         executionStatus,
         exitReason,
+        ...(errorLine && { errorLine }),
         undo: [{ kind: edit, resource: id, node: node.name }],
       };
     });

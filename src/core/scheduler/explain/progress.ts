@@ -21,7 +21,7 @@ import { getNames, getPlannedNode } from './plan-queries.ts';
 import { unmanagedReason } from './policy-reasons.ts';
 import { notPromotedReasons } from './promotion-reasons.ts';
 import type { Reason } from './reason.ts';
-import { isBusy, isChange, isFencing, isStalled, listAwaited } from './waits.ts';
+import { isBusy, isChange, isFencing, isStalled, listAwaited, listNodesToUnfence } from './waits.ts';
 
 /** A field is absent if it does not apply. */
 export interface Progress {
@@ -51,6 +51,8 @@ export interface Progress {
   readonly cannotStop?: true;
   /** The nodes whose fencing comes first. */
   readonly fencing?: { readonly nodes: readonly string[]; readonly isPossible: boolean };
+  /** The nodes whose unfencing comes first. */
+  readonly unfencing?: readonly string[];
   /** The nodes whose join comes first. */
   readonly joining?: readonly string[];
   /** Of an instance of a promotable clone. */
@@ -101,7 +103,9 @@ export function getProgress(resource: Resource): Progress {
   const awaited = listAwaited(resource);
   const nodes = listFencedNodes(awaited).map(({ name }) => name);
   const joining = getNames(listJoiningNodes(resource));
+  const unfencing = listNodesToUnfence(resource);
   return {
+    ...(unfencing.length > 0 && { unfencing }),
     ...(joining.length > 0 && { joining }),
     ...(flags.blocked && activeOn.length > 0 && { isBlocked: true }),
     ...(!flags.managed && activeOn.length > 0 && { isUnmanaged: true }),
@@ -173,6 +177,7 @@ export function explainProgress(resource: Resource, progress: Progress): readonl
     );
   reasons.push(
     ...listAwaited(resource).flatMap(awaitedReasons),
+    ...(progress.unfencing ?? []).map((node): Reason => ({ kind: 'unfencing-pending', node })),
     ...holderReasons(resource),
     ...listJoiningNodes(resource).flatMap(nodeStateReasons),
   );

@@ -1,4 +1,5 @@
 import type { FencedFailure, Retry } from '../../cib/healing-notes.ts';
+import type { AgentWords } from '../../model/operation-status-text.ts';
 import type { Role } from '../../model/role.ts';
 import type { SingleOrderOrigin } from '../model/origins.ts';
 import type { Edit } from './edit.ts';
@@ -108,20 +109,20 @@ export interface Facts {
       readonly freezes: boolean;
     };
   stickiness: ScorePart;
-  failures: ScorePart & {
-    readonly failCount: number;
-    readonly threshold: number;
-    /** Of the last failure on the node. */
-    readonly exitReason?: string;
-  };
-  'failed-operation': OfResourceOnNode & {
-    /** Absent if the history rules the node out and no failed operation is recorded. */
-    readonly operation?: string | undefined;
-    readonly exitStatus?: number;
-    readonly executionStatus?: number;
-    readonly exitReason?: string | undefined;
-    readonly score?: number | undefined;
-  };
+  /** The words are those of the last failure on the node. */
+  failures: ScorePart &
+    AgentWords & {
+      readonly failCount: number;
+      readonly threshold: number;
+    };
+  'failed-operation': OfResourceOnNode &
+    AgentWords & {
+      /** Absent if the history rules the node out and no failed operation is recorded. */
+      readonly operation?: string | undefined;
+      readonly exitStatus?: number;
+      readonly executionStatus?: number;
+      readonly score?: number | undefined;
+    };
   'self-heal': OfResource & { readonly retry: Retry; readonly zoneOffset: number };
   'fenced-failure': OfResourceOnNode & { readonly failure: FencedFailure };
   'not-opted-in': OfResourceOnNode;
@@ -215,6 +216,8 @@ export interface Facts {
     readonly order: readonly OrderCause[];
     readonly effect: 'requires' | 'blocks';
   };
+  /** All instances of the clone `resource` follow each instance of the clone `partner`. */
+  'not-interleaved': OfResource & { readonly partner: string };
   waiting: { readonly action: ActionRef };
   'order-loop': {
     readonly actions: readonly ActionRef[];
@@ -234,6 +237,7 @@ export interface Facts {
     readonly devices: readonly string[];
   };
   'fencing-pending': OnNode;
+  'unfencing-pending': OnNode;
   unfencing: OnNode & { readonly fencingReason?: string | undefined };
   shutdown: OnNode;
   'history-cleanup': OfAction & { readonly cause: 'failures-expired' | 'lock-ended' };

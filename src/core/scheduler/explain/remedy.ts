@@ -28,6 +28,8 @@ export type Outcome =
       readonly resource: string;
       readonly placements: readonly Placement[];
       readonly isBlocked: boolean;
+      /** The resource would restart for a clone on another node, and now continues. */
+      readonly avoidsRestart?: true;
       /** The nodes that are fenced before the resource gets there. */
       readonly fencedNodes: readonly string[];
       /** The placements assume the present promotion scores of these clones, and are no promise in that respect. */

@@ -89,10 +89,12 @@ export function traceStall(stalled: Action): Stall {
 export const isBusy = ({ status: { pendingAction } }: Resource): boolean =>
   pendingAction !== undefined && pendingAction !== 'monitor';
 
-const findAwaited = memoize((cluster: Cluster): ReadonlyMap<Resource, ReadonlySet<Action>> => {
+/** For each resource, the selected actions that come before one of its changes. */
+function findSources(
+  cluster: Cluster,
+  isSource: (action: Action) => boolean,
+): ReadonlyMap<Resource, ReadonlySet<Action>> {
   const awaited = new Map<Resource, Set<Action>>();
-  const isSource = (action: Action): boolean =>
-    isFencing(action) || (action.resource !== undefined && isBusy(action.resource) && isChange(action));
   for (const source of cluster.actions.filter(action => isInGraph(action) && isSource(action))) {
     const later = new Set([source]);
     for (const action of later) {
@@ -103,7 +105,21 @@ const findAwaited = memoize((cluster: Cluster): ReadonlyMap<Resource, ReadonlySe
     }
   }
   return awaited;
-});
+}
+
+const findAwaited = memoize((cluster: Cluster) =>
+  findSources(
+    cluster,
+    action =>
+      isFencing(action) || (action.resource !== undefined && isBusy(action.resource) && isChange(action)),
+  ),
+);
+
+const findUnfencings = memoize((cluster: Cluster) => findSources(cluster, isUnfencing));
+
+/** The nodes whose unfencing comes before a change of the resource. A start waits for the probes on all nodes, and so for their unfencing. */
+export const listNodesToUnfence = (resource: Resource): readonly string[] =>
+  [...(findUnfencings(resource.cluster).get(resource) ?? [])].flatMap(({ node }) => node?.name ?? []);
 
 /** The action changes the role or the node of its resource. */
 export const isChange = ({ task }: Action): boolean =>

@@ -193,6 +193,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     executionStatus: result.status,
     exitStatus: result.exitStatus,
     ...(exitReason === undefined ? {} : { exitReason }),
+    errorLine: result.errorLine,
     changedAt:
       action.interval > 0
         ? changeTimeAfterEarlierRuns(turn, result)

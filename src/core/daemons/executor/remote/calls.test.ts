@@ -306,3 +306,27 @@ test('clearing a resource on a remote node leaves the one of the same name on th
   assert.equal(recurring.length, 2);
   assert.equal(connections?.[0]?.recurring.length, 0);
 });
+
+for (const [title, daemon, parameters, errorLine] of [
+  ["of Pacemaker's daemon has no password", undefined, { passwd: 'sesame' }, 'denied: ******'],
+  [
+    "of Pacemaker's daemon is dropped if it can have a value of cibsecret",
+    undefined,
+    { login: 'lrm://' },
+    undefined,
+  ],
+  [
+    'of our daemon, which hides the secrets itself, is kept',
+    KEEPS_RESULTS,
+    { login: 'lrm://' },
+    'denied: sesame',
+  ],
+] as const) {
+  test(`the error line ${title}`, () => {
+    const bench = openConnection(daemon);
+    bench.orderService(1, 'start', { parameters });
+    bench.acceptCall()(7, { output: 'denied: sesame\n' });
+    const { result } = bench.replies.findLast(({ kind }) => kind === 'result');
+    assert.deepEqual([result.errorLine, result.errorOutput], [errorLine, errorLine]);
+  });
+}

@@ -35,7 +35,7 @@ import { addNoPartsReason } from '../verify-stop.ts';
 import { type Connection, changeWork, isRegistered, log, sendCommand } from './connection.ts';
 import type { Call } from './connection-state.ts';
 import { loseConnection } from './link.ts';
-import { readOutcome } from './remote-outcome.ts';
+import { hideForeignSecrets, readOutcome } from './remote-outcome.ts';
 
 const DEFAULT_TIMEOUT = seconds(20);
 /** The time for ending an agent, and for the way of its result. */
@@ -181,7 +181,9 @@ function finishCall(
     if (run.kind === 'action') {
       const isUnverified =
         getOptions(turn.state, run.action).verifiesStop && !connection.daemon?.verifiesStops;
-      endRun(inner, run, isUnverified ? addNoPartsReason(run, outcome) : outcome, errorOutput);
+      const isOurDaemon = connection.daemon?.keepsResults;
+      const errors = isOurDaemon ? errorOutput : hideForeignSecrets(errorOutput, run.action.parameters);
+      endRun(inner, run, isUnverified ? addNoPartsReason(run, outcome) : outcome, errors);
     } else {
       // If the agent has printed to standard error, Pacemaker's daemon sends only that.
       const isXml = outcome.exitStatus === OCF.ok && outcome.output?.trimStart().startsWith('<');

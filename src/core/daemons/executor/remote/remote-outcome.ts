@@ -1,13 +1,14 @@
 /** Converts a result of `pacemaker-remoted`, which is outside input, to an outcome. */
 import type { RemoteResult } from '../../../messages/remote.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../../../model/operation-status.ts';
+import { hideInOutput, SECRET_MARK } from '../../../model/secrets.ts';
 import { listLastLines, type Outcome } from '../outcome.ts';
 
 /** The daemon is never asked to cancel, so `cancelled` must not pass for the answer to such a request. */
 const isFinalStatus = (status: number): status is ExecutionStatus =>
   status >= EXECUTION.done && status <= EXECUTION.noSecrets && status !== EXECUTION.cancelled;
 
-const REGULAR_EXITS: readonly number[] = [OCF.ok, OCF.notRunning, OCF.runningPromoted];
+const REGULAR_EXITS: readonly number[] = [OCF.ok, OCF.runningPromoted];
 
 export function readOutcome(result: RemoteResult): {
   readonly outcome: Outcome;
@@ -34,6 +35,14 @@ export function readOutcome(result: RemoteResult): {
     // The daemon sends standard error if there is any, and otherwise standard output.
     errorOutput: isRegular ? '' : output,
   };
+}
+
+/** Pacemaker's daemon hides no secret. Only the remote node has the values of `cibsecret`, so an output that can have one is dropped. */
+export function hideForeignSecrets(output: string, parameters: Readonly<Record<string, string>>): string {
+  const entries = Object.entries(parameters).filter(([name]) => !name.startsWith('CRM_meta_'));
+  return output === '' || entries.some(([, value]) => value === SECRET_MARK)
+    ? ''
+    : hideInOutput(output, entries);
 }
 
 /** Pacemaker 2.1 writes a line break as `\n`, up to the first character outside ASCII. */

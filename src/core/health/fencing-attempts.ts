@@ -1,0 +1,44 @@
+/** The failed attempts in the fencing history. The CIB has no record of them. */
+import type { FencingEvent } from '../report/status/fencing-history.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { Finding } from './problems.ts';
+
+const findLastEnded = (events: readonly FencingEvent[], node: string): FencingEvent | undefined =>
+  events.find(({ target, state }) => target === node && state !== 'pending');
+
+/** Also while the next attempt is pending: with a device that times out, one nearly always is. */
+export function findFailedAttempt(events: readonly FencingEvent[], node: string): FencingEvent | undefined {
+  const event = findLastEnded(events, node);
+  return event?.state === 'failed' && event.action !== 'on' ? event : undefined;
+}
+
+const formatFailure = ({ reason }: FencingEvent): string =>
+  `The last attempt failed${reason === undefined ? '' : `: ${reason}`}.`;
+
+export function describeFencing(events: readonly FencingEvent[], node: string): string {
+  const failure = findFailedAttempt(events, node);
+  if (failure !== undefined)
+    return `${formatFailure(failure)} The cluster tries again; "crm node fence ${node}" does so now. If the node is certainly off, run stonith_admin --confirm=${node}.`;
+  return events.some(({ target, state }) => target === node && state === 'pending')
+    ? 'It is being fenced now.'
+    : '';
+}
+
+/** Only a warning: a service that waits for the unfencing is a problem of its own. */
+export const findFailedUnfencings = (
+  { nodes, options }: ClusterStatus,
+  events: readonly FencingEvent[],
+): readonly Finding[] =>
+  nodes.flatMap(({ name, online, unclean }): readonly Finding[] => {
+    const event = options.unfencing && online && !unclean ? findLastEnded(events, name) : undefined;
+    if (event?.state !== 'failed' || event.action !== 'on') return [];
+    return [
+      {
+        kind: 'unfencing-failed',
+        severity: 'attention',
+        subject: name,
+        text: `The unfencing of ${name} has failed`,
+        details: `Services that need it do not start. ${formatFailure(event)} Repair the fence device; the cluster tries again.`,
+      },
+    ];
+  });
