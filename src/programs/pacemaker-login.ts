@@ -4,7 +4,7 @@
  */
 import { text } from 'node:stream/consumers';
 import type { Failure } from '../core/base/failure.ts';
-import { record, TEXT } from '../core/base/shape.ts';
+import { optional, record, TEXT } from '../core/base/shape.ts';
 import { decodeVersionedShape } from '../core/messages/versioned.ts';
 import { readGroups } from '../host/ipc/accounts.ts';
 import { libc } from '../host/service/libc.ts';
@@ -13,7 +13,7 @@ import { defineCommand } from '../tools/shared/command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/shared/tool.ts';
 
 const SERVICE = 'pacemaker-web';
-const CREDENTIALS = record({ user: TEXT, password: TEXT });
+const CREDENTIALS = record({ user: TEXT, password: TEXT, address: optional(TEXT) });
 
 const definition = defineCommand({
   name: 'pacemaker-login',

@@ -40,6 +40,11 @@ const definition = defineCommand({
       valueName: 'FILE',
       help: 'Encrypt connections with this certificate and its private key, both in one PEM file, which is read again when it changes (default: one from the authority of the cluster)',
     },
+    'tls-min-version': {
+      takes: 'value',
+      valueName: 'VERSION',
+      help: 'Least version of TLS that a client may use: 1.2 (default) or 1.3',
+    },
     port: { takes: 'value', valueName: 'PORT', help: `Port to listen on (default: ${DEFAULT_PORT}; 0: any)` },
     'plain-port': {
       takes: 'value',
@@ -96,6 +101,7 @@ export const tool: Tool<typeof definition.options> = {
       address: values.address ?? '127.0.0.1',
       port: parsePort(values.port),
       plainPort: values['plain-port'] === undefined ? undefined : parsePort(values['plain-port']),
+      minTlsVersion: parseTlsVersion(values['tls-min-version']),
       name: values.name,
       proxy: values.proxy === undefined ? undefined : parseProxy(values.proxy),
       pageFolder: values.page ?? join(findProjectFolder(), 'dist/page'),
@@ -110,6 +116,12 @@ export const tool: Tool<typeof definition.options> = {
     return 'ok' as const;
   },
 };
+
+function parseTlsVersion(text: string | undefined): ServerOptions['minTlsVersion'] {
+  if (text === undefined) return undefined;
+  if (text === '1.2' || text === '1.3') return `TLSv${text}`;
+  throw new ToolError('usage', `--tls-min-version ${text}: expected 1.2 or 1.3`);
+}
 
 function parseProxy(text: string): URL {
   const url = URL.parse(text);
@@ -137,6 +149,7 @@ function createServices(environment: Environment): ServerOptions['services'] {
   const validator = new SchemaValidator();
   return {
     account,
+    log: printLine,
     cluster: new Cluster({ connect, clock: hostTime }),
     agents: createAgents(environment),
     files: createNodeFiles(pathsOf(environment[NODE_FOLDER_VARIABLE])),

@@ -17,6 +17,7 @@ import type { XmlElement } from '../core/xml/element.ts';
 import { hideSecretsAndDigests } from '../planning/secrets.ts';
 import { type ClusterState, NO_CONNECTION } from './cluster.ts';
 import { ApiError } from './errors.ts';
+import { formatLogin } from './login.ts';
 import type { Services } from './services.ts';
 import { createSession, SESSION_SECONDS, type Session } from './sessions.ts';
 import { findTokenUser } from './tokens.ts';
@@ -57,6 +58,10 @@ export const acceptKey =
       ? createSession(services.account)
       : await services.sessions.read(key, 'ticket');
     if (session !== undefined) await setSessionCookie(context, services, session);
+    const attempt = { account: (session ?? services.account).user, address: findClientAddress(context) };
+    services.log?.(
+      formatLogin(attempt, session === undefined ? 'Login refused: wrong key' : 'accepted with a key'),
+    );
     url.searchParams.delete('key');
     return context.redirect(`/${url.search}`);
   };
@@ -65,8 +70,12 @@ export const acceptKey =
 const isKey = ({ key }: Services, text: string): boolean =>
   timingSafeEqual(hash('sha256', text, 'buffer'), hash('sha256', key, 'buffer'));
 
+/** A server on `::` gets IPv4 addresses with a prefix, which no rule of the host matches. A closed connection has none. */
 export const findClientAddress = (context: Context): string =>
-  (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.remoteAddress ?? '';
+  (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.remoteAddress?.replace(
+    /^::ffff:(?=\d+\.)/,
+    '',
+  ) ?? '';
 
 /** Accepts a session in the cookie, and a token or the key as `Authorization: Bearer …`. */
 export async function authenticate(context: Context, services: Services): Promise<Caller> {

@@ -1,7 +1,7 @@
 /** The certificate of the server. It changes when its file is renewed, or when the host gets a new address. */
 import { readFile } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
-import { createSecureContext, type Server } from 'node:tls';
+import { createSecureContext, type SecureContextOptions, type Server } from 'node:tls';
 import type { Certificate } from './authority.ts';
 
 const CHECK_INTERVAL_MS = 1000;
@@ -52,17 +52,22 @@ export function issueCertificates(secret: Buffer, listNames: () => readonly stri
 interface RenewalOptions {
   readonly source: CertificateSource;
   readonly first: Certificate;
+  /** Those of the server. A new certificate would reset them to the defaults of Node.js. */
+  readonly settings?: SecureContextOptions;
   readonly reportProblem: (text: string) => void;
 }
 
 /** Gives new connections the latest usable certificate. A problem is reported once. */
-export function renewCertificate(server: Server, { source, first, reportProblem }: RenewalOptions): void {
+export function renewCertificate(
+  server: Server,
+  { source, first, settings, reportProblem }: RenewalOptions,
+): void {
   let current = first;
   let lastProblem: string | undefined;
   const check = async (): Promise<void> => {
     try {
       const latest = await source();
-      if (latest !== current) server.setSecureContext(latest);
+      if (latest !== current) server.setSecureContext({ ...latest, ...settings });
       current = latest;
       lastProblem = undefined;
     } catch (error) {

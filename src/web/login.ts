@@ -16,7 +16,11 @@ type LoginReply =
   | { readonly ok: true; readonly user: User }
   | { readonly ok: false; readonly status: 401 | 503; readonly message: string };
 
-export type CheckPassword = (credentials: Credentials) => Promise<LoginReply>;
+export type CheckPassword = (credentials: Credentials, address: string) => Promise<LoginReply>;
+
+/** A line of the log. The client chooses the name, so it is quoted, and comes after the address. */
+export const formatLogin = ({ account, address }: Attempt, outcome: string): string =>
+  `login from ${address} as ${JSON.stringify(account)}: ${outcome}`.replace(/\p{Cc}/gu, ' ');
 
 /** One address alone cannot lock an account. */
 const MAX_FAILURES = { address: 10, account: 30 };
@@ -50,12 +54,12 @@ const LOGIN_TIMEOUT_MS = 30_000;
 /** Asks `pacemaker-login`, which systemd starts as root for each connection to the socket. */
 export const checkPasswordAt =
   (socketPath: string): CheckPassword =>
-  async ({ user, password }) => {
+  async ({ user, password }, address) => {
     try {
       const socket = connect(socketPath).setTimeout(LOGIN_TIMEOUT_MS, () =>
         socket.destroy(new Error('timeout')),
       );
-      socket.end(JSON.stringify({ user, password }));
+      socket.end(JSON.stringify({ user, password, address }));
       const reply: { readonly ok: boolean; readonly groups?: unknown; readonly message?: string } =
         JSON.parse(await text(socket));
       const account = { user, groups: reply.groups };

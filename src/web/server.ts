@@ -27,7 +27,10 @@ import type { Services } from './services.ts';
 import { Sessions } from './sessions.ts';
 
 export interface ServerOptions {
-  readonly services: Pick<Services, 'cluster' | 'agents' | 'files' | 'queryPlanner' | 'validate' | 'account'>;
+  readonly services: Pick<
+    Services,
+    'cluster' | 'agents' | 'files' | 'queryPlanner' | 'validate' | 'account' | 'log'
+  >;
   readonly paths: NodePaths;
   readonly address: string;
   readonly port: number;
@@ -39,8 +42,12 @@ export interface ServerOptions {
   readonly pageFolder: string;
   /** Default: the authority of the cluster. */
   readonly certificate?: CertificateSource | undefined;
+  /** Default: 1.2. */
+  readonly minTlsVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined;
 }
 
+/** For TLS 1.2, only ciphers with forward secrecy and authenticated encryption. All of TLS 1.3 have both. */
+const CIPHERS = 'ECDHE+AESGCM:ECDHE+CHACHA20';
 const LOOPBACK = /^(?:127\.\d+\.\d+\.\d+|::1|localhost)$/;
 const PEER_INTERVAL_MS = 5000;
 
@@ -101,7 +108,7 @@ function readSecret({ webSecretFile, webFolder }: NodePaths): Buffer {
 }
 
 async function createTlsServer(
-  { certificate, paths }: ServerOptions,
+  { certificate, paths, minTlsVersion = 'TLSv1.2' }: ServerOptions,
   secret: Buffer,
   name: string,
 ): Promise<Server> {
@@ -109,8 +116,9 @@ async function createTlsServer(
   const first = await source();
   if (first.authority !== undefined)
     replacePrivateFile(join(paths.webFolder, 'authority.pem'), first.authority);
-  const server = createSecureServer(first);
-  renewCertificate(server, { source, first, reportProblem: printError });
+  const settings = { ciphers: CIPHERS, minVersion: minTlsVersion };
+  const server = createSecureServer({ ...first, ...settings });
+  renewCertificate(server, { source, first, settings, reportProblem: printError });
   return server;
 }
 

@@ -58,6 +58,8 @@ export interface Services {
   readonly queryPlanner: QueryPlanner;
   readonly validate: WriteContext['validate'];
   readonly checkPassword: CheckPassword;
+  /** Writes a line to the log of the server, if it has one. */
+  readonly log?: (line: string) => void;
   readonly key: string;
   /** The address of a proxy with TLS, under which browsers reach this server. */
   readonly proxy?: URL | undefined;

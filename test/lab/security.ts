@@ -37,4 +37,21 @@ export async function checkLogins(hosts: Hosts, host: string): Promise<void> {
     logins.filter((_, index) => JSON.parse(replies[index] as string).ok),
     ['bob:right'],
   );
+  await hosts.execute(
+    host,
+    `printf '+:bob:10.77.0.2\\n-:bob:ALL EXCEPT LOCAL\\n' >/etc/security/access.conf
+     echo account required pam_access.so >>/etc/pam.d/pacemaker-web`,
+  );
+  for (const [address, isAdmitted] of [
+    ['10.77.0.2', true],
+    ['10.77.0.3', false],
+  ] as const) {
+    const request = JSON.stringify({ user: 'bob', password: 'right', address });
+    assert.equal(
+      JSON.parse(await hosts.execute(host, `echo '${request}' | pacemaker-login`)).ok,
+      isAdmitted,
+      address,
+    );
+  }
+  await hosts.execute(host, "sed -i '$d' /etc/pam.d/pacemaker-web");
 }

@@ -1,6 +1,7 @@
 /** Checks a password with PAM, as `login` and `ssh` do. Only root can check the passwords of other accounts. */
 import koffi from 'koffi';
 
+const ITEM_REMOTE_HOST = 4;
 const PROMPT_HIDDEN = 1;
 const PROMPT_VISIBLE = 2;
 /** Debian's rules have `nullok`: without this flag, an account without a password accepts any. */
@@ -25,6 +26,7 @@ function load() {
     start: pam.func(
       'int pam_start(const char *service, const char *user, pam_conv *conversation, _Out_ void **handle)',
     ),
+    setItem: pam.func('int pam_set_item(void *handle, int type, const char *value)'),
     authenticate: pam.func('int pam_authenticate(void *handle, int flags)'),
     checkAccount: pam.func('int pam_acct_mgmt(void *handle, int flags)'),
     describe: pam.func('const char *pam_strerror(void *handle, int status)'),
@@ -35,10 +37,15 @@ function load() {
 export interface Credentials {
   readonly user: string;
   readonly password: string;
+  /** Of the client. Without it, the rules of the host take the login for one at the console. */
+  readonly address?: string | undefined;
 }
 
 /** Returns why the login is refused, or nothing. `service` is the name of the file in `/etc/pam.d`. */
-export function findLoginProblem(service: string, { user, password }: Credentials): string | undefined {
+export function findLoginProblem(
+  service: string,
+  { user, password, address }: Credentials,
+): string | undefined {
   // PAM would check only the part before a zero byte. A directory service can take an empty password for an anonymous login.
   if (`${user}${password}`.includes('\0') || user === '' || password === '') return 'Authentication failure';
   const pam = load();
@@ -58,6 +65,7 @@ export function findLoginProblem(service: string, { user, password }: Credential
   const talk = koffi.register(answerPrompts, pam.talk);
   const handle: unknown[] = [null];
   let status: number = pam.start(service, user, { talk, data: null }, handle);
+  if (status === 0 && address !== undefined) status = pam.setItem(handle[0], ITEM_REMOTE_HOST, address);
   if (status === 0) status = pam.authenticate(handle[0], DISALLOW_NULL_AUTHTOK);
   if (status === 0) status = pam.checkAccount(handle[0], DISALLOW_NULL_AUTHTOK);
   const problem = status === 0 ? undefined : (pam.describe(handle[0], status) as string);

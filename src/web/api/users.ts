@@ -6,7 +6,7 @@ import { waitAtMost, waitForDisks } from '../../system/blocking-queue.ts';
 import { type Caller, findClientAddress, listAbilities, readState, setSessionCookie } from '../access.ts';
 import { commitChange } from '../commit.ts';
 import { ApiError, reportMissing } from '../errors.ts';
-import { CREDENTIALS, LoginLimit } from '../login.ts';
+import { CREDENTIALS, formatLogin, LoginLimit } from '../login.ts';
 import { createSession, isIdle, markActive } from '../sessions.ts';
 import { createToken, getRoleId, readTokens, TOKEN } from '../tokens.ts';
 import { defineRoute, type Route } from './route.ts';
@@ -111,8 +111,11 @@ export function createUserRoutes(): readonly Route[] {
     body: CREDENTIALS,
     reply: z.strictObject({ user: z.string() }),
     handle: async (caller, _, credentials) => {
-      const release = limit.count({ address: findClientAddress(caller.context), account: credentials.user });
-      const reply = await caller.checkPassword(credentials);
+      // PAM would take an empty address for the console.
+      const attempt = { address: findClientAddress(caller.context) || 'unknown', account: credentials.user };
+      const release = limit.count(attempt);
+      const reply = await caller.checkPassword(credentials, attempt.address);
+      caller.log?.(formatLogin(attempt, reply.ok ? 'accepted' : reply.message));
       if (reply.ok || reply.status !== 401) release();
       if (!reply.ok) throw new ApiError(reply.status, 'login-refused', reply.message);
       await setSessionCookie(caller.context, caller, createSession(reply.user));
