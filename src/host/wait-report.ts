@@ -1,4 +1,4 @@
-/** Logs what a start or a shutdown of the node waits for, so that neither hangs in silence. */
+/** Logs the step at which a start or a shutdown of the node waits, so that neither hangs in silence. */
 import type { ControllerState } from '../core/daemons/controller/state.ts';
 import type { Log } from './log.ts';
 

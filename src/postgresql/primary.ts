@@ -209,7 +209,7 @@ export async function tendPrimary(context: Context, successor?: string): Promise
   }
 }
 
-/** Once after each promotion. Beside the replication, the role may do what `pg_rewind` needs. */
+/** Once after each promotion. Beside the replication, the role has the permissions for `pg_rewind`. */
 function createReplicationRole({ instance, run }: Context): void {
   const password = readPassword(instance);
   if (password === undefined || run.state?.hasReplicationRole) return;

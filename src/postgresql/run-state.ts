@@ -36,7 +36,7 @@ export class RunFolder {
     return readText(join(this.path, name));
   }
 
-  /** Returns whether the file has changed. The server reads its settings here, whatever the umask is. */
+  /** Returns whether the file has changed. The server reads its settings here, so the umask must not apply. */
   write(name: RunFile, text: string): boolean {
     if (this.read(name) === text) return false;
     runAsRoot(() => {

@@ -1,4 +1,4 @@
-/** What an administrator sees of `self-heal`, and what endless attempts cost. */
+/** The reports of `self-heal`, and the cost of endless attempts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isAttempting } from '../core/cib/healing-notes.ts';

@@ -100,7 +100,7 @@ export interface Clearing extends Place {
   readonly keepsCount?: boolean;
 }
 
-/** What the DC does for `self-heal` before it starts a transition. */
+/** The DC writes these changes of `self-heal` before it starts a transition. */
 export interface HealingStep {
   readonly notes: HealingNotes;
   readonly clearings: readonly Clearing[];

@@ -90,7 +90,7 @@ function selectWave(
   const wave: Candidate[] = [];
   for (const candidate of due) {
     const { id, attempts, spares } = candidate.retry;
-    // A service that has just lost its last good node does not wait for those that fail again and again.
+    // A service that has just lost its last good node does not wait for services that fail again and again.
     const isFailover =
       attempts === 0 && spares.includes(candidate.node) && recent.every(other => other.attempts > 1);
     const hasRoom = isFailover ? wave.length < Math.max(room, 1) : !isWaveRunning && wave.length < room;

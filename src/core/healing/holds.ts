@@ -15,7 +15,7 @@ type Verdict = Pick<Retry, 'hold' | 'subject'>;
 
 const hold = (kind: Hold, subject = ''): Verdict => ({ hold: kind, subject });
 
-/** The lasting reasons come first, because they need a command. `failures` are those that would be cleared. */
+/** The lasting reasons come first, because they need a command. The step would clear `failures`. */
 export const findHold = (
   status: ClusterStatus,
   service: Service,

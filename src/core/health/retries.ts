@@ -1,4 +1,4 @@
-/** The services that `self-heal` works on or has given up, and those that it would help. */
+/** The services that `self-heal` works on or has given up, and the advice to set it. */
 
 import { formatList } from '../base/text.ts';
 import { instant } from '../base/time.ts';

@@ -47,7 +47,7 @@ export const digestDefinition = ({ agentKey, xml }: ResourceStatus): string =>
     [agentKey, ...xml.children.filter(({ name }) => name !== 'meta_attributes').map(fingerprintOf)].join(),
   );
 
-/** Those that still apply to the resource. */
+/** The failures that still apply to the resource. */
 export const listFencedFailures = (
   { cib }: ClusterStatus,
   resource: ResourceStatus,

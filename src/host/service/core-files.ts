@@ -23,7 +23,7 @@ export function raiseCoreLimitOfAgents(): void {
 /** `undefined`: agents inherit the limit of this process. */
 export const findCoreLimitOfAgents = (): bigint | undefined => limitOfAgents;
 
-/** A change of the user turns core files off, whatever the limit is. The limit stays, because a dump delays the restart. */
+/** A change of the user turns core files off, with any limit. The limit stays, because a dump delays the restart. */
 export function applyOwnCoreLimit(): void {
   if (readLimits().soft === 0n) return;
   libc().prctl(linuxNumbers().PR_SET_DUMPABLE, 'unsigned long', 1);

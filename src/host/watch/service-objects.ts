@@ -54,7 +54,7 @@ export class ServiceObjects {
     this.#records.update(resource, { objects: [] });
   }
 
-  /** The keys of those that exist. */
+  /** The keys of the objects that exist. */
   list(service: Service): readonly string[] {
     const { objects, foreignObjects } = this.#records.get(service.resource);
     if (objects.length > 0) return listKeys(listNamedObjects(service)).filter(key => objects.includes(key));

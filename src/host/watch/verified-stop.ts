@@ -22,7 +22,7 @@ const MAX_LOGGED_PROCESSES = 20;
 export interface Remains {
   /** The service itself, unlike its workers and the programs that it has started. */
   readonly main: readonly ProcessEntry[];
-  /** All processes that may get a signal: those that the service does not share. */
+  /** Only the processes that the service does not share may get a signal. */
   readonly own: readonly ProcessEntry[];
 }
 

@@ -1,4 +1,4 @@
-/** The failures in a CIB, and what the configuration says about them. */
+/** The failures in a CIB, and their configured reactions. */
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { attribute } from '../../core/xml/element.ts';

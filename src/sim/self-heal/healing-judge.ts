@@ -22,7 +22,7 @@ interface Cleanup {
   readonly node?: string;
 }
 
-/** Adds the checkers for `self-heal=true`, and judges the end. Its administrator cleans up only what the healing must leave to a person. */
+/** Adds the checkers for `self-heal=true`, and judges the end. Its administrator cleans up only the failures that the healing must leave to a person. */
 export class HealingJudge {
   readonly rests: Rests;
   /** Until this virtual time, a person or a fault without a `Defect` is at work. */

@@ -1,4 +1,4 @@
-/** What a person could gain by a cleanup. Uses the scheduler without `self-heal`, and nothing of the healing itself. */
+/** The services that a cleanup would start. Uses the scheduler without `self-heal`, and nothing of the healing itself. */
 import type { Instant } from '../../core/base/time.ts';
 import { NO_INJECTIONS } from '../../core/injection/inject.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';

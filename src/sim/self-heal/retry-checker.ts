@@ -13,7 +13,7 @@ const isProbe = ({ action, parameters }: AgentRun): boolean =>
   action === 'monitor' && Number(parameters.CRM_meta_interval ?? 0) === 0;
 
 /**
- * Judges what a cluster at rest does by itself (`rests.ts`).
+ * Judges the actions of a cluster at rest (`rests.ts`).
  *
  * 1. `healing-stop`: it stops, demotes or migrates no service that was running.
  * 2. `retry-probe`: it starts a failed service only after new probes on all nodes that do not run it.

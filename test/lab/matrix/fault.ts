@@ -1,4 +1,4 @@
-/** What a cell does to a service, as shell commands, in this order. */
+/** The fault of a cell, as shell commands, in this order. */
 export interface Fault {
   onAllNodes?: string;
   /** Runs where the service is. */

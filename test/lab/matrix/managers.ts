@@ -11,7 +11,7 @@ export type Manager = 'pacemaker' | 'pacemaker-ts';
 export const PACEMAKER_FILE = '/usr/lib/pacemaker/pacemaker-controld';
 const CRM = join(import.meta.dirname, '../../../bin/crm');
 
-/** This project gets whatever `crm cluster init` sets. Pacemaker gets the same token timeout and stickiness. */
+/** This project gets the defaults of `crm cluster init`. Pacemaker gets the same token timeout and stickiness. */
 export async function startCluster(nodes: Hosts, manager: Manager): Promise<void> {
   if (manager === 'pacemaker') {
     const configuration = formatCorosyncConfiguration(nodes.names).replace('token: 1000', 'token: 3000');

@@ -1,4 +1,4 @@
-/** What happens around a healthy service on an ordinary day. The matrix treats each like a fault. */
+/** The events around a healthy service on an ordinary day. The matrix treats each like a fault. */
 import type { Fault } from './fault.ts';
 
 /** With its stop and its start, a pause fits between two monitors. */

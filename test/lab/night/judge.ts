@@ -10,7 +10,7 @@ import { DATABASE, NODES, SERVICES } from './services.ts';
 export interface Verdict {
   /** Why a person was needed. */
   needs: string[];
-  /** What no person could have made good. */
+  /** Damage that no person could have repaired. */
   harms: string[];
   /** From the end of the cause to the end of the last outage. */
   returnSeconds: number;
@@ -40,7 +40,7 @@ async function listMissing(site: Site, since: number, proof?: string): Promise<s
   return proof === undefined || (await succeedsOnAnyNode(site, proof)) ? [] : [`"${proof}" fails`];
 }
 
-/** Returns what is still missing at the limit. */
+/** Returns the problems that remain at the limit. */
 async function awaitHealing(site: Site, limitMs: number, proof?: string): Promise<string[]> {
   const since = Date.now();
   await wait(STEADY_MS);
