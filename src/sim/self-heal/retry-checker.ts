@@ -1,10 +1,14 @@
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { NodeStatus } from '../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { Families } from '../../core/transition/families.ts';
+import { childrenNamed } from '../../core/xml/element.ts';
+import { readCibOfDc } from '../remote/faults.ts';
 import { GUEST_BUNDLE } from '../remote/settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
-import { findPrimitive, listFailures, listFinalFailures } from './failures.ts';
+import { findPrimitive, listFailures, listFinalFailures, listPrimitives } from './failures.ts';
 import type { Rest, Rests } from './rests.ts';
 
 const INTERRUPTIONS = ['stop', 'demote', 'migrate_to'];
@@ -42,12 +46,30 @@ export class RetryChecker extends Checker {
     if (action === 'start' || isProbe(run)) this.#checkPermission(run, rest);
     if (action === 'start') this.#checkProbes(run, rest);
     if (!INTERRUPTIONS.includes(action)) return;
-    if (rest.copies.has(`${service} ${node}`) && this.#world.truth.roleOn(service, node) !== undefined)
-      this.#world.fail(
+    const world = this.#world;
+    if (!rest.copies.has(`${service} ${node}`) || world.truth.roleOn(service, node) === undefined)
+      world.verdicts.judge('healing-stop');
+    else if (this.#isPrimaryOutscored(service, rest)) world.verdicts.excuse('outscored-primary');
+    else
+      world.fail(
         'healing-stop',
         `${action} of the running ${service} on ${node}, without a fault or a request`,
       );
-    this.#world.verdicts.judge('healing-stop');
+  }
+
+  /** In the family of the service, an agent has given a replica its first promotion score, and that is above the primary's. */
+  #isPrimaryOutscored(service: string, { status }: Rest): boolean {
+    const { nodes } = readClusterStatus({ cib: readCibOfDc(this.#world) ?? status.cib, now: status.now });
+    const families = new Families(childrenNamed(status.cib, 'configuration'));
+    return listPrimitives(status).some(({ id, role, activeOn: [primary] }) => {
+      if (role !== 'Promoted' || families.of(id) !== families.of(service)) return false;
+      const key = `master-${stripInstanceNumber(id)}`;
+      return nodes.some(
+        ({ name, attributes }) =>
+          !status.nodeByName.get(name)?.attributes.has(key) &&
+          Number(attributes.get(key)) > Number(primary?.attributes.get(key)),
+      );
+    });
   }
 
   #checkPermission({ service, node, action }: AgentRun, { status }: Rest): void {

@@ -56,6 +56,7 @@ export const ASSUMPTIONS = {
   'ignored-failure': 'healing',
   'engaged-brake': 'healing',
   'interrupting-retry': 'healing',
+  'outscored-primary': 'healing-stop',
 } as const;
 
 /** The checker of each case that is no fault, but that the checker cannot tell from one. */
