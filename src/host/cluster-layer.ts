@@ -26,6 +26,7 @@ export interface ClusterHandlers {
 export interface NodeHandlers extends ClusterHandlers {
   /** See the event `ring-change`. */
   readonly ringChange: (isPending: boolean) => void;
+  readonly quorumRules: (text: string | undefined) => void;
   readonly deviceVote: (isMissing: boolean) => void;
   /** The names that the CIB has for the ids of nodes. */
   readonly listKnownNames: () => NamesById;

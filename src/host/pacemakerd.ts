@@ -198,6 +198,7 @@ export class Pacemakerd {
         this.#hasHadMembership = true;
         this.#loop.post({ kind: 'membership', ...membership });
       },
+      quorumRules: text => this.#loop.post({ kind: 'quorum-rules', text }),
       deviceVote: isMissing => this.#loop.post({ kind: 'device-vote', isMissing }),
       ringChange: isPending => this.#loop.post({ kind: 'ring-change', isPending }),
       message: (from, payload) => this.#handleMessage(from, payload),

@@ -108,6 +108,8 @@ export type SupervisorEvent =
   | { readonly kind: 'ring-change'; readonly isPending: boolean }
   /** Repeated every few seconds while a quorum device is configured. */
   | { readonly kind: 'device-vote'; readonly isMissing: boolean }
+  /** After each reading of Corosync's configuration: see `model/quorum-rules.ts`. */
+  | { readonly kind: 'quorum-rules'; readonly text: string | undefined }
   /** A message from a peer, or a multicast of this node, which arrives at its place in the total order, too. */
   | { readonly kind: 'message'; readonly from: NodeName; readonly message: PeerMessage }
   | { readonly kind: 'executor-connected' }

@@ -104,7 +104,7 @@ export class CorosyncConnection {
     const changed = this.#register(library.callbacks.changed, () => this.#handlers.reconfigured());
     check('cmap_initialize', library.initialize(handle));
     this.#cleanups.push(() => library.finalize(handle[0]));
-    for (const prefix of ['nodelist.', 'quorum.device.', 'runtime.config.totem.'])
+    for (const prefix of ['nodelist.', 'quorum.', 'runtime.votequorum.ev_barrier', 'runtime.config.totem.'])
       check('cmap_track_add', library.track(handle[0], prefix, TRACK_PREFIX_CHANGES, changed, null, [0]));
     this.#poll(handle[0], library);
   }

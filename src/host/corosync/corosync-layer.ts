@@ -18,6 +18,7 @@ import {
 } from '../../core/cluster/process-group-state.ts';
 import { PROTOCOL } from '../../core/cluster/protocol.ts';
 import { type NodeName, nodeId } from '../../core/model/names.ts';
+import { formatQuorumRules } from '../../core/model/quorum-rules.ts';
 import { now } from '../../system/clock.ts';
 import type { ClusterLayer, NodeHandlers } from '../cluster-layer.ts';
 import type { Log } from '../log.ts';
@@ -206,6 +207,7 @@ export class CorosyncLayer implements ClusterLayer {
     const previous = this.#configuration.self;
     this.#configuration = readCorosyncConfiguration();
     this.#deviceVote.update(this.#configuration);
+    handlers.quorumRules(formatQuorumRules(this.#configuration.quorumRules));
     const { id, name } = this.#configuration.self;
     if (id !== initial.self.id)
       handlers.replaced(`the id of this node has changed from ${initial.self.id} to ${id}`);

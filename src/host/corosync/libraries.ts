@@ -125,6 +125,7 @@ function loadCmap() {
     finalize: library.func('int cmap_finalize(uint64_t handle)'),
     getText: library.func('int cmap_get_string(uint64_t handle, const char *key, _Out_ cmap_text *value)'),
     getNumber: library.func('int cmap_get_uint32(uint64_t handle, const char *key, _Out_ uint32_t *value)'),
+    getByte: library.func('int cmap_get_uint8(uint64_t handle, const char *key, _Out_ uint8_t *value)'),
     setByte: library.func('int cmap_set_uint8(uint64_t handle, const char *key, uint8_t value)'),
     startIteration: library.func(
       'int cmap_iter_init(uint64_t handle, const char *prefix, _Out_ uint64_t *iteration)',

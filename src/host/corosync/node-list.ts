@@ -10,6 +10,7 @@ import {
 import type { Node } from '../../core/cluster/process-frames.ts';
 import type { ConfiguredNode } from '../../core/cluster/votes.ts';
 import { nodeId, nodeName } from '../../core/model/names.ts';
+import type { QuorumRules } from '../../core/model/quorum-rules.ts';
 import { CS_OK, cmap, describeFailedCall } from './libraries.ts';
 
 export interface CorosyncConfiguration {
@@ -19,6 +20,7 @@ export interface CorosyncConfiguration {
   readonly nodes: readonly (Node & ConfiguredNode)[];
   /** Milliseconds until the other nodes have formed a ring without a node that has failed. */
   readonly detectionTime: number;
+  readonly quorumRules: QuorumRules;
   readonly hasQuorumDevice: boolean;
   /** Without one, Corosync never reports the quorum of a ring. */
   readonly hasQuorumProvider: boolean;
@@ -53,10 +55,39 @@ export function readCorosyncConfiguration(): CorosyncConfiguration {
     const clusterName = readText(handle[0], 'totem.cluster_name');
     const hasQuorumDevice = readText(handle[0], 'quorum.device.model') !== undefined;
     const hasQuorumProvider = ownId !== undefined || readText(handle[0], 'quorum.provider') !== undefined;
-    return { self, clusterName, nodes, detectionTime: token + consensus, hasQuorumDevice, hasQuorumProvider };
+    return {
+      self,
+      clusterName,
+      nodes,
+      detectionTime: token + consensus,
+      quorumRules: readQuorumRules(handle[0], nodes),
+      hasQuorumDevice,
+      hasQuorumProvider,
+    };
   } finally {
     cmap().finalize(handle[0]);
   }
+}
+
+/** The keys below `runtime` have the values in effect: Corosync drops options that contradict each other. */
+function readQuorumRules(handle: unknown, nodes: CorosyncConfiguration['nodes']): QuorumRules {
+  const ids = nodes.map(({ id }) => id).sort((left, right) => Number(left) - Number(right));
+  const listed = readText(handle, 'quorum.auto_tie_breaker_node')?.match(/\d+/g) ?? [];
+  const defaultVotes = readText(handle, 'quorum.device.net.algorithm') === 'lms' ? nodes.length - 1 : 1;
+  const hasDevice = readText(handle, 'quorum.device.model') !== undefined;
+  const deviceVotes = hasDevice ? (readNumber(handle, 'quorum.device.votes') ?? defaultVotes) : 0;
+  return {
+    votes: new Map(nodes.map(({ id, votes }) => [id, votes])),
+    expectedVotes:
+      readNumber(handle, 'runtime.votequorum.ev_barrier') ||
+      nodes.reduce((sum, { votes }) => sum + votes, deviceVotes),
+    deviceVotes,
+    isTwoNode: readFlag(handle, 'runtime.votequorum.two_node'),
+    isLastManStanding: readFlag(handle, 'quorum.last_man_standing'),
+    // The types are: none, lowest, highest, and a list.
+    tieBreakers:
+      [[], ids, ids.toReversed(), listed][readNumber(handle, 'runtime.votequorum.atb_type') ?? 0] ?? [],
+  };
 }
 
 function readNode(handle: unknown, position: number): CorosyncConfiguration['nodes'][number] | undefined {
@@ -90,6 +121,11 @@ function listPositions(handle: unknown): readonly number[] {
 function readNumber(handle: unknown, key: string): number | undefined {
   const value = [0];
   return cmap().getNumber(handle, key, value) === CS_OK ? value[0] : undefined;
+}
+
+function readFlag(handle: unknown, key: string): boolean {
+  const value = [0];
+  return cmap().getByte(handle, key, value) === CS_OK && value[0] !== 0;
 }
 
 function readText(handle: unknown, key: string): string | undefined {

@@ -57,7 +57,6 @@ import {
 import { handleMembership } from './membership.ts';
 import { trackIncomingMigrations } from './migration/target.ts';
 import { endBurstIfDue } from './node/burst.ts';
-import { recordDeviceVote } from './node/device-vote.ts';
 import { checkExecutor, handleAnswer } from './node/executor-check.ts';
 import { updateExecutorOptions } from './node/executor-options.ts';
 import { executeHistoryRequests } from './node/history-requests.ts';
@@ -78,6 +77,7 @@ import {
   startShutdown,
 } from './node/shutdown.ts';
 import { handleStorageChange } from './node/storage.ts';
+import { recordDeviceVote, recordQuorumRules } from './node/votes.ts';
 import { handleRecordOutcome, rejectOverdueOrders, startWaitingOrders } from './node/waiting-orders.ts';
 import { readOptions } from './options.ts';
 import { routeExecutorReply } from './remote/connections.ts';
@@ -110,6 +110,7 @@ export type Event =
       | 'membership'
       | 'ring-change'
       | 'device-vote'
+      | 'quorum-rules'
       | 'executor-connected'
       | 'executor-disconnected'
       | 'executor-reply'
@@ -187,6 +188,9 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'membership':
       handleMembership(turn, event);
+      return;
+    case 'quorum-rules':
+      recordQuorumRules(turn, event);
       return;
     case 'device-vote':
       recordDeviceVote(turn, event);

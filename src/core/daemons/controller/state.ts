@@ -28,6 +28,7 @@ export interface ControllerState {
   readonly lastStepAt: Instant | undefined;
   readonly view: View;
   readonly configuredNodes: readonly ConfiguredNode[];
+  readonly quorumRules: string | undefined;
   /** Since the start of this controller. */
   readonly hasHadQuorum: boolean;
   /**
@@ -339,6 +340,7 @@ export interface FencingFailures {
 export const INITIAL_STATE: ControllerState = {
   view: EMPTY_VIEW,
   configuredNodes: [],
+  quorumRules: undefined,
   hasHadQuorum: false,
   quorumMembers: new Set(),
   options: DEFAULT_OPTIONS,

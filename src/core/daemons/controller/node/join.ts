@@ -12,6 +12,7 @@ import { scheduleRewrite } from './history-writes.ts';
 import { restoreOrder } from './local-probes.ts';
 import { applyStartState } from './start-state.ts';
 import { updateStorageAttributes } from './storage.ts';
+import { publishQuorumRules } from './votes.ts';
 
 export function continueJoin(turn: Turn): void {
   const { join, dc, cib, local } = turn.state;
@@ -64,6 +65,7 @@ export function handleJoinAnswer(turn: Turn, from: NodeName, answer: JoinAnswer)
   updateState(turn, { join: { id: answer.join, phase: 'accepted' } });
   onAllNodes(turn, scheduleRewrite);
   writeNodeAttribute(turn, turn.env.node.name, '#feature-set', FEATURE_SET);
+  publishQuorumRules(turn);
   updateStorageAttributes(turn);
   deleteOldErrorAttribute(turn);
 }
