@@ -1,17 +1,15 @@
 /** Starts a configuration that has no status on paper, so that failures can be simulated without a cluster. */
 
-import { simulateNodeLosses } from '../core/healing/node-losses.ts';
-import { lacksPrimary } from '../core/health/expectations.ts';
-import { indexResources, listPrimitiveIds } from '../core/health/ties.ts';
+import { readConnectionValues } from '../core/health/settings.ts';
+import { listPrimitiveIds } from '../core/health/ties.ts';
+import { listPromotables } from '../core/health/weaknesses.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
-import { type NodeLoss, simulateAssumptions } from '../core/rehearsal/node-loss.ts';
+import { releaseFollowers } from '../core/rehearsal/agent-attributes.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
-import { isConnectionTest, readConnectionTest } from '../core/scheduler/explain/connectivity.ts';
 import { PROMOTION_SCORE_PREFIX } from '../core/scheduler/model/node.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
-import { readParameters } from '../core/status/configuration/attribute-sets.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { findTickets } from '../core/status/tickets.ts';
 import { child, type XmlElement } from '../core/xml/element.ts';
@@ -21,7 +19,7 @@ const PROMOTION_SCORE = '10';
 export const hasNodeStates = (cib: XmlElement): boolean =>
   child(child(cib, 'status') ?? cib, 'node_state') !== undefined;
 
-/** Assumes the best: all nodes join, the site has all tickets, each replica can be promoted, and all networks work. */
+/** Assumes the best: all nodes join, the site has all tickets, each replica can be promoted, all networks work, and agents set their attributes. */
 export function assumeStarted(input: ScheduleInput): ScheduleInput {
   const status = readClusterStatus(input);
   const nodesUp = status.nodes.flatMap(({ kind, name }) => (kind === 'cluster' ? name : []));
@@ -43,26 +41,8 @@ export function assumeStarted(input: ScheduleInput): ScheduleInput {
     for (const node of status.nodes)
       if (!node.attributes.has(name)) draft.setTransientAttribute(node.name, name, value);
   };
-  for (const [id, resource] of indexResources(status)) {
-    if (isConnectionTest(resource)) {
-      const test = readConnectionTest(resource, readParameters(status, resource, undefined));
-      setEverywhere(test.attribute, test.fullValue);
-    }
-    if (((resource.clone ?? resource.bundle)?.promotedMax ?? 0) > 0)
-      for (const primitive of listPrimitiveIds(status, id))
-        setEverywhere(`${PROMOTION_SCORE_PREFIX}${primitive}`, PROMOTION_SCORE);
-  }
-  return { ...input, cib: settle({ ...input, cib: draft.toCib() }).status.cib };
-}
-
-/** For a started configuration. A missing primary counts as inactive, and a fence device does not. */
-export function simulateServiceLosses(input: ScheduleInput, lost: 'node' | 'pair'): readonly NodeLoss[] {
-  const { resources, resourceById } = readClusterStatus(input);
-  const hasPrimaries = resources.some(({ clone, bundle }) => (clone ?? bundle)?.promotedMax);
-  return simulateNodeLosses(input, lost).map(loss => {
-    const status = hasPrimaries ? simulateAssumptions(input, { lostNodes: loss.nodes }).status : undefined;
-    const primaries = status?.resources.filter(resource => lacksPrimary(status, resource)) ?? [];
-    const services = loss.inactive.filter(id => !resourceById.get(id)?.flags.fenceDevice);
-    return { ...loss, inactive: [...services, ...primaries.map(({ id }) => `the primary of ${id}`)] };
-  });
+  for (const [name, value] of readConnectionValues(status)) setEverywhere(name, value);
+  for (const id of listPromotables(status).flatMap(clone => listPrimitiveIds(status, clone.id)))
+    setEverywhere(`${PROMOTION_SCORE_PREFIX}${id}`, PROMOTION_SCORE);
+  return { ...input, cib: settle({ ...input, cib: releaseFollowers(status, draft.toCib()) }).status.cib };
 }

@@ -34,7 +34,8 @@ import { type ChangeProblem, getConfiguration, withConfiguration } from './chang
 import { planStops } from './deletion-stops.ts';
 import { listChangedObjects } from './intents.ts';
 import { listUncertainties, type Uncertainty } from './primaries.ts';
-import { listRisks } from './risks/check.ts';
+import { judgeChange } from './risks/check.ts';
+import type { Effort } from './risks/new-findings.ts';
 import type { Risk } from './risks/risk.ts';
 import { hideSecrets } from './secrets.ts';
 import { type Difference, splitStatements } from './statements.ts';
@@ -68,6 +69,8 @@ export interface PlanOptions {
   readonly isQuick?: boolean;
   /** The plan is that of the CIB itself, so no action counts as due anyway. */
   readonly isReplay?: boolean;
+  /** With it, the risks include the services that would no longer survive the loss of a node. */
+  readonly effort?: Effort;
 }
 
 export const createFailedPlan = (cib: XmlElement, problems: readonly ChangeProblem[]): Plan => ({
@@ -91,7 +94,8 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     checkAssumptions(readClusterStatus({ ...input, cib: changed }), options.assumptions);
   if (unknownNames?.length) return createFailedPlan(input.cib, unknownNames);
   const first = scheduleAfterStops(input, changed, options);
-  const transitions = options.isQuick ? first : settle(input, { begun: first }).transitions;
+  const settled = options.isQuick ? undefined : settle(input, { begun: first });
+  const transitions = settled?.transitions ?? first;
   const actions = collectActions(transitions, options.durations);
   const allEffects = collectEffects(transitions);
   const due = options.isReplay || allEffects.length === 0 ? NOTHING_DUE : findDue(input, options);
@@ -112,8 +116,21 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     ),
     uncertainties: listUncertainties(first[0], { effects, differences }),
   };
-  const risks = listRisks(input, changed, { steps: options.steps, interruptions: plan.interruptions });
-  return { ...plan, risks, token: createToken(plan, options) };
+  const { steps, effort, assumptions } = options;
+  const settleUnchanged = () => scheduleUnchanged(input).status;
+  const outlook =
+    settled && effort && !assumptions ? { settleUnchanged, changed: settled.status, effort } : undefined;
+  const { risks, unwatched } = judgeChange(input, changed, {
+    steps,
+    interruptions: plan.interruptions,
+    outlook,
+  });
+  return {
+    ...plan,
+    risks,
+    warnings: [...warnings, ...unwatched],
+    token: createToken(plan, options),
+  };
 }
 
 /** The work of the cluster without a change: the texts of the effects, and the actions of each resource. */
@@ -124,10 +141,10 @@ interface Due {
 
 const NOTHING_DUE: Due = { effects: new Set(), changes: new Map() };
 
-const scheduleUnchanged = memoize((input: ScheduleInput) => settle(input).transitions);
+const scheduleUnchanged = memoize((input: ScheduleInput) => settle(input));
 
 function findDue(input: ScheduleInput, { isQuick }: PlanOptions): Due {
-  const transitions = scheduleUnchanged(input).slice(0, isQuick ? 1 : undefined);
+  const transitions = scheduleUnchanged(input).transitions.slice(0, isQuick ? 1 : undefined);
   return {
     effects: new Set(collectEffects(transitions).map(({ text }) => text)),
     changes: describeChanges(collectActions(transitions)),

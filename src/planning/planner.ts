@@ -2,7 +2,7 @@
 
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
-import { simulateNodeLoss, simulateNodeLosses } from '../core/healing/node-losses.ts';
+import { rehearseLoss, simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
 import { type Assumptions, simulateAssumptions } from '../core/rehearsal/node-loss.ts';
@@ -168,7 +168,10 @@ export class Planner {
   /** The plan, the request that commits its change of the configuration, and the checks for the agents. */
   prepare(change: Change & PlanOptions) {
     const { cib, problems, warnings } = applyChange(this.#input.cib, change, this.#input.now);
-    const plan = problems.length > 0 ? createFailedPlan(cib, problems) : createPlan(this.#input, cib, change);
+    const plan =
+      problems.length > 0
+        ? createFailedPlan(cib, problems)
+        : createPlan(this.#input, cib, { ...change, effort: 'brief' });
     return {
       plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
       write: createWrite(this.#input.cib, cib),
@@ -199,10 +202,10 @@ export class Planner {
 
   /** The loss of nodes, now or after a change has taken effect. */
   loss({ nodes, change }: { readonly nodes: readonly string[]; readonly change?: Change }) {
-    if (change === undefined) return simulateNodeLoss(this.#input, this.#status, nodes);
+    if (change === undefined) return rehearseLoss(this.#status, nodes).loss;
     const key = JSON.stringify(change);
     if (this.#settled?.key !== key) this.#settled = { key, status: settle(this.#change(change)).status };
-    return simulateNodeLoss(this.#input, this.#settled.status, nodes);
+    return rehearseLoss(this.#settled.status, nodes).loss;
   }
 
   sweep(lost: 'node' | 'pair') {

@@ -59,13 +59,16 @@ test('the sweep has the remote nodes, and names one that nothing can fence', () 
   assert.match(loss?.obstacles?.join() ?? '', /far cannot be fenced/);
   assert.deepEqual(
     start(unfenced).overview.problems.map(({ text }) => text),
-    ['Nothing can fence far'],
+    ['Nothing can fence far', 'inner, db lack a monitor'],
   );
 });
 
 test('the matrix shows the service of a bundle on the hosts of its containers', () => {
   const { planner, overview, listEffects } = start();
-  assert.deepEqual(overview.problems, []);
+  assert.deepEqual(
+    overview.problems.map(({ kind }) => kind),
+    ['no-monitor'],
+  );
   const { kind, host, isReplica } = overview.nodes.find(({ name }) => name === 'box') ?? {};
   assert.deepEqual([kind, host, isReplica], ['guest', 'node1', false]);
   const readCells = (id: string) =>

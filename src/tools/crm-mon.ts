@@ -9,8 +9,9 @@ import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import type { PageOptions } from '../core/report/outline-html.ts';
 import { restrictToSchema } from '../core/report/schema-versions.ts';
 import { simpleStatus } from '../core/report/status/simple-status.ts';
+import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
-import { element } from '../core/xml/element.ts';
+import { attribute, element } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { hostTime } from '../system/clock.ts';
 import { openOutputFile } from '../system/private-file.ts';
@@ -52,20 +53,7 @@ export const tool: Tool<typeof definition.options> = {
       const screen = path === undefined ? createPlainScreen(() => undefined) : createFileScreen(path);
       return showDisplay({ settings, interval, pageOptions, screen, agent }, invocation);
     }
-    if (values['simple-status']) {
-      const { cib, isLive } = await readSnapshot(values['xml-file'], report, invocation).catch(error =>
-        reportCritical(error, report),
-      );
-      const status = readClusterStatus({ cib, ...hostTime() });
-      const problems = isLive ? selectWarnings(createOverview(status).problems) : [];
-      report.line(
-        simpleStatus(
-          status,
-          problems.map(({ text }) => text),
-        ),
-      );
-      return 'ok';
-    }
+    if (values['simple-status']) return printSimpleStatus(values['xml-file'], report, invocation);
     if (isXml || pageOptions !== undefined || values['one-shot'] || values['xml-file'] !== undefined) {
       return printStatus({ values, settings, pageOptions }, report, invocation);
     }
@@ -76,6 +64,39 @@ export const tool: Tool<typeof definition.options> = {
     return showDisplay({ settings: { ...settings, sections }, interval, screen, agent }, invocation);
   },
 };
+
+async function printSimpleStatus(
+  file: string | undefined,
+  report: Report,
+  invocation: Invocation,
+): Promise<ExitCode> {
+  const { cib, isLive } = await readSnapshot(file, report, invocation).catch(error =>
+    reportCritical(error, report),
+  );
+  const status = readClusterStatus({ cib, ...hostTime() });
+  const failovers = isLive || isOwnFile(status) ? (await loadJudge(invocation, file))(status) : undefined;
+  const problems = failovers ? selectWarnings(createOverview(status, [], { failovers }).problems) : [];
+  report.line(
+    simpleStatus(
+      status,
+      problems.map(({ text }) => text),
+    ),
+  );
+  return 'ok';
+}
+
+/** From a cluster of this project, or started on paper. A file from a cluster of Pacemaker gets the line that Pacemaker prints. */
+const isOwnFile = ({ hasOwnStatus, options, nodes }: ClusterStatus): boolean =>
+  hasOwnStatus ||
+  (!options.values.has('dc-version') &&
+    nodes.some(({ nodeState }) => nodeState && attribute(nodeState, 'crm-debug-origin') === 'crm_simulate'));
+
+/** Only the health needs the scheduler. */
+async function loadJudge({ environment }: Invocation, file?: string) {
+  const { readFailoverFindings } = await import('./monitor/failovers.ts');
+  const source = file === undefined ? environment : { ...environment, CIB_file: file, CIB_shadow: undefined };
+  return (status: ClusterStatus) => readFailoverFindings(status, source);
+}
 
 /** Nagios reads only the standard output, and takes the exit status 2 as critical. */
 function reportCritical(error: unknown, report: Report): never {
@@ -152,7 +173,12 @@ async function printStatus(
   report: Report,
   invocation: Invocation,
 ): Promise<ExitCode> {
-  const options = getStatusOptions(await readSnapshot(values['xml-file'], report, invocation), settings);
+  const options = {
+    ...getStatusOptions(await readSnapshot(values['xml-file'], report, invocation), settings),
+    judgeFailovers: settings.sections.has('health')
+      ? await loadJudge(invocation, values['xml-file'])
+      : undefined,
+  };
   if (values['as-xml']) {
     const document = element('crm_mon', { version: PACEMAKER_VERSION }, statusElements(options));
     report.raw(formatXml(restrictToSchema(document, report.hostSchema ?? Infinity), { pretty: true }));
@@ -190,13 +216,14 @@ interface DisplaySettings {
   readonly agent?: ExternalAgent | undefined;
 }
 
-function showDisplay(
+async function showDisplay(
   { settings: initialSettings, interval, screen, pageOptions, agent }: DisplaySettings,
   invocation: Invocation,
 ): Promise<ExitCode> {
   let settings = initialSettings;
   let isKeyHelpShown = false;
   let connectionProblem = '';
+  const judgeFailovers = settings.sections.has('health') ? await loadJudge(invocation) : undefined;
   return runDisplay({
     interval,
     screen,
@@ -212,7 +239,7 @@ function showDisplay(
       }
       if (isKeyHelpShown) return formatKeyHelp(settings);
       if (snapshot === undefined) return `Waiting for the cluster …\n${connectionProblem}`;
-      const options = getStatusOptions(snapshot, settings);
+      const options = { ...getStatusOptions(snapshot, settings), judgeFailovers };
       return pageOptions === undefined ? formatStatusText(options) : formatStatusPage(options, pageOptions);
     },
     onKey: key => {

@@ -14,11 +14,17 @@ test('a plan and a commit have the warnings of the shell about agents, parameter
   for (const [update, warning] of [
     [
       'primitive new ocf:test:Echo params word=x wort=y',
-      /^new: .* has no parameter wort; did you mean word\?$/,
+      /^new: .* has no parameter wort; did you mean word\?\nnew: it has no monitor.*$/,
     ],
-    ['primitive new ocf:test:Echo', /^new: .* requires the parameter word$/],
-    ['primitive new ocf:test:Eco', /^new: .* is not installed on this host; did you mean ocf:test:Echo\?$/],
-    ['primitive new systemd:ecco', /^new: this host has no unit file for systemd:ecco$/],
+    ['primitive new ocf:test:Echo op monitor interval=9s', /^new: .* requires the parameter word$/],
+    [
+      'primitive new ocf:test:Eco op monitor interval=9s',
+      /^new: .* is not installed on this host; did you mean ocf:test:Echo\?$/,
+    ],
+    [
+      'primitive new systemd:ecco op monitor interval=9s',
+      /^new: this host has no unit file for systemd:ecco$/,
+    ],
     [
       'primitive db ocf:test:Echo params word=x meta taget-role=Stopped',
       /^db: unknown meta attribute taget-role$/,

@@ -17,6 +17,7 @@ import { addRoutes, MAX_BODY_BYTES } from './api/route.ts';
 import { createStatusRoutes } from './api/status.ts';
 import { createUserRoutes } from './api/users.ts';
 import { ApiError } from './errors.ts';
+import { FailoverWatch } from './failovers.ts';
 import { addHealthAddresses } from './health.ts';
 import { Metrics } from './metrics.ts';
 import { printError } from './output.ts';
@@ -26,6 +27,7 @@ import type { Services } from './services.ts';
 export function createMonitoringApp(services: Services): Hono {
   const app = new Hono();
   const metrics = new Metrics(services);
+  new FailoverWatch(services.cluster, services.queryPlanner).start();
   addHealthAddresses(app, services.cluster);
   app.get('/metrics', context => metrics.respond(context.req.query('names')));
   return app;

@@ -2,11 +2,14 @@
 
 import { EventEmitter } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { Connection } from '../client/connection.ts';
 import { selectReadablePart } from '../core/cib/access/read-access.ts';
 import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import { createOverview, type Overview } from '../core/health/overview.ts';
 import type { ClientReply, ClientRequest, Notification, User } from '../core/messages/client.ts';
+import { describeLosses, listJudgedNodes } from '../core/rehearsal/loss-findings.ts';
+import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
 import { type FencingEvent, readFencingHistory } from '../core/report/status/fencing-history.ts';
 import { readLease } from '../core/status/booth.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
@@ -36,6 +39,8 @@ export interface ClusterOptions {
 interface ClusterEvents {
   /** `state` has changed. Changes in quick succession are one event. */
   update: [];
+  /** A client has read the problems. */
+  read: [];
   cib: [cib: XmlElement];
   /** The record of events has changed from this order on. */
   events: [from: number];
@@ -65,6 +70,7 @@ export class Cluster extends EventEmitter<ClusterEvents> {
   /** Patchsets that arrive while the CIB is read. */
   #backlog: XmlElement[] | undefined;
   #fencing: readonly FencingEvent[] = [];
+  #losses: readonly NodeLoss[] = [];
   #histories: ClusterStatusInput['previousHistories'];
   #state: ClusterState | undefined;
   #updateTimer: NodeJS.Timeout | undefined;
@@ -87,6 +93,17 @@ export class Cluster extends EventEmitter<ClusterEvents> {
 
   get fencing(): readonly FencingEvent[] {
     return this.#fencing;
+  }
+
+  /** Of the last sweep, which can be older than the CIB. */
+  get losses(): readonly NodeLoss[] {
+    return this.#losses;
+  }
+
+  setLosses(losses: readonly NodeLoss[]): void {
+    const isVisible = !isDeepStrictEqual(describeLosses(losses), describeLosses(this.#losses));
+    this.#losses = losses;
+    if (isVisible) this.#changeState();
   }
 
   /** Computed on demand: without readers, changes of the CIB cost nothing more. */
@@ -229,7 +246,10 @@ export class Cluster extends EventEmitter<ClusterEvents> {
     const status = readClusterStatus({ cib, ...this.clock(), previousHistories: this.#histories });
     this.#histories = status.nodeHistories;
     if (cib === this.#cib) this.#watchLeases(status);
-    const overview = createOverview(status, this.#fencing);
+    // The sweep names resources that ACLs can hide.
+    const judged = cib === this.#cib ? listJudgedNodes(status) : [];
+    const failovers = describeLosses(this.#losses.filter(({ nodes }) => judged.includes(nodes.join())));
+    const overview = createOverview(status, this.#fencing, { failovers });
     this.#pauseMs = Math.min(
       Math.max(PAUSE_FACTOR * (performance.now() - startedAt), UPDATE_INTERVAL_MS),
       MAX_PAUSE_MS,

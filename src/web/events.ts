@@ -72,6 +72,7 @@ class EventStream {
     const { cluster, user, history } = this.#caller;
     const [sent, overview] = [this.#overview, cluster.readState(user)?.overview];
     this.#overview = overview;
+    cluster.emit('read');
     if (overview === undefined) return this.#send(cluster.cib === undefined ? 'disconnected' : 'denied', {});
     if (sent === undefined) await this.#send('overview', overview);
     else if (overview !== sent) await this.#send('change', findChange(sent, overview));

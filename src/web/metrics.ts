@@ -1,17 +1,13 @@
 /** Metrics in the OpenMetrics format. Gauges are computed at each request; counters follow the history. */
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';
 import type { JournalEntry } from '../planning/history-entries.ts';
-import type { ClusterState } from './cluster.ts';
 import { type GaugeValues, listExporterGauges, listGauges } from './gauges.ts';
 import { readLoopDelays } from './loop-delays.ts';
 import { METRICS, type MetricName } from './metric-definitions.ts';
 import type { Services } from './services.ts';
 
 const BUCKETS = [0.1, 0.5, 1, 5, 15, 60, 300];
-/** A sweep of a large cluster takes seconds. */
-const SWEEP_INTERVAL_MS = 10 * 60_000;
 
 export class Metrics {
   readonly #services: Services;
@@ -27,7 +23,6 @@ export class Metrics {
   readonly #startedAt: number;
   /** The id of the last counted entry of each kind. */
   readonly #countedIds = { fencing: 0, transition: 0 };
-  #sweep = { version: '', startedAt: Number.NEGATIVE_INFINITY, losses: [] as readonly NodeLoss[] };
 
   constructor(services: Services) {
     this.#services = services;
@@ -44,8 +39,8 @@ export class Metrics {
       const isIdle = state?.overview.resources.every(row => row.state !== 'busy') === true;
       this.#countEntries(isIdle);
       this.#countNearMisses();
-      if (isIdle) this.#handleIdle(state);
-      addGauges(registry, listGauges(state, this.#sweep.losses));
+      this.#services.cluster.emit('read');
+      addGauges(registry, listGauges(state, this.#services.cluster.losses));
       addGauges(registry, [await readLoopDelays(this.#services.cluster)]);
       for (const metric of [
         this.#operations,
@@ -94,17 +89,6 @@ export class Metrics {
       .filter(({ actions }) => kind === 'fencing' || actions.length > 0);
     this.#countedIds[kind] = taken.at(-1)?.id ?? this.#countedIds[kind];
     return taken;
-  }
-
-  /** A later request gets the result of the sweep. */
-  #handleIdle({ cib, overview: { version } }: ClusterState): void {
-    if (version === this.#sweep.version || performance.now() - this.#sweep.startedAt < SWEEP_INTERVAL_MS)
-      return;
-    this.#sweep.startedAt = performance.now();
-    this.#services.queryPlanner(cib, 'sweep', 'node').then(
-      losses => Object.assign(this.#sweep, { version, losses }),
-      () => undefined,
-    );
   }
 }
 

@@ -119,6 +119,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/daemons/fencer',
   ],
   'core/rehearsal': [
+    'core/cib',
     'core/operation-history',
     'core/health',
     'core/base',

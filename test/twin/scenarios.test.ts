@@ -8,7 +8,12 @@ const topics = [...(await loadTopics()).values()];
 const scenarios = topics.flatMap(topic => topic.scenarios);
 
 test('each accepted difference has a row with its reason in the manual', () => {
-  const manual = ['reference/differences', 'internals/records-and-races', 'operating/deleting']
+  const manual = [
+    'reference/differences',
+    'internals/records-and-races',
+    'operating/deleting',
+    'operating/checks',
+  ]
     .map(page => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8'))
     .join('');
   const rows = [...ACCEPTED, ...topics.flatMap(topic => topic.accepted ?? [])].map(({ row }) => row);

@@ -1,11 +1,20 @@
 /** The services that the loss of nodes would leave down, after the recovery and after the last resort of `self-heal`. */
 
 import { memoize } from '../base/memoize.ts';
-import { listInactive } from '../health/problems.ts';
-import { listRows } from '../health/rows.ts';
+import type { Finding } from '../health/problems.ts';
+import { assumeAgentAttributes } from '../rehearsal/agent-attributes.ts';
+import { type Casualty, listCasualties, nameCasualty } from '../rehearsal/casualties.ts';
 import { findFencingObstacle } from '../rehearsal/impossible-fencing.ts';
+import {
+  describeLosses,
+  describeVotes,
+  explainCasualty,
+  listJudgedNodes,
+  listLosableNodes,
+} from '../rehearsal/loss-findings.ts';
 import { groupNodes } from '../rehearsal/node-groups.ts';
 import { applyAssumptions, type NodeLoss } from '../rehearsal/node-loss.ts';
+import { findPinnedParts } from '../rehearsal/pins.ts';
 import { type SettledCluster, settle } from '../rehearsal/settle.ts';
 import { listOutages } from '../report/status/retries.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
@@ -16,36 +25,60 @@ import { rehearseOutage } from './attempts.ts';
 import { followOutages } from './pauses.ts';
 import { toInput } from './rehearse.ts';
 
+/** The findings for the health. They take a run of the scheduler for each node, so no daemon may call this in its event loop. */
+export const judgeFailovers = (status: ClusterStatus): readonly Finding[] =>
+  describeLosses(listJudgedNodes(status).map(node => rehearseLoss(status, [node]).loss));
+
 /** Simulates the failure of each online cluster node and remote node, or of each pair of them at the same time. */
-export function simulateNodeLosses(
-  input: ScheduleInput,
-  lost: 'node' | 'pair' = 'node',
-): readonly NodeLoss[] {
+export function rehearseLosses(input: ScheduleInput, lost: 'node' | 'pair'): readonly RehearsedLoss[] {
   const status = readClusterStatus(input);
-  const nodes = status.nodes.filter(({ kind, online }) => kind !== 'guest' && online).map(({ name }) => name);
-  return groupNodes(nodes, lost).map(group => simulateNodeLoss(input, status, group));
+  return groupNodes(listLosableNodes(status), lost).map(group => rehearseLoss(status, group));
 }
 
-/** `present` is the status of the input. The simulation ends as soon as all resources run. */
-export function simulateNodeLoss(
+export const simulateNodeLosses = (
   input: ScheduleInput,
-  present: ClusterStatus,
-  nodes: readonly string[],
-): NodeLoss {
-  const findInactive = memoize((status: ClusterStatus) => listInactive(listRows(status), nodes));
-  const cib = applyAssumptions(present, { lostNodes: nodes });
-  const settled = settle(
-    { ...input, cib, previousHistories: present.nodeHistories },
-    { isSufficient: status => findInactive(status).length === 0 },
-  );
-  const obstacles = listObstacles(settled.transitions[0]);
+  lost: 'node' | 'pair' = 'node',
+): readonly NodeLoss[] => rehearseLosses(input, lost).map(({ loss }) => loss);
+
+interface RehearsedLoss {
+  /** For the page and the API. */
+  readonly loss: NodeLoss;
+  readonly casualties: readonly Casualty[];
+  /** The casualties that are meant to end with these nodes. */
+  readonly pinned: readonly Casualty[];
+  /** The other ones that work now. */
+  readonly exposed: readonly Casualty[];
+}
+
+/** The simulation ends as soon as all resources run. */
+export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): RehearsedLoss {
+  const findCasualties = memoize((status: ClusterStatus) => listCasualties(present, status, nodes));
+  const cib = assumeAgentAttributes(present, applyAssumptions(present, { lostNodes: nodes }));
+  const settled = settle(toInput(present, cib), {
+    isSufficient: status => findCasualties(status).length === 0,
+  });
+  const [first] = settled.transitions;
+  const obstacles = listObstacles(first);
   const { status, retried } = tryLastResorts(present, settled);
-  return {
+  const casualties = findCasualties(status);
+  const services = casualties.filter(({ parts }) => parts.length > 0);
+  const pins = services.length === 0 ? new Set() : findPinnedParts(first.cluster, nodes);
+  const pinned = services.filter(({ parts }) => parts.every(part => pins.has(part)));
+  const exposed = services.filter(({ workingParts }) => workingParts.some(part => !pins.has(part)));
+  const loss = {
     nodes,
-    inactive: findInactive(status),
+    inactive: casualties.flatMap(({ id, isPrimary }) => (isPrimary ? [] : id)),
+    ...(exposed[0] && {
+      exposed: exposed.map(nameCasualty),
+      causes:
+        obstacles.length > 0
+          ? [...obstacles, ...describeVotes(present, nodes)]
+          : explainCasualty(settled.scheduleEnd(), exposed[0], nodes),
+    }),
     ...(obstacles.length > 0 && { obstacles }),
     ...(retried.length > 0 && { retried }),
   };
+  return { loss, casualties, pinned, exposed };
 }
 
 /** The attempts are taken to succeed, but only those for services that work now. */

@@ -52,7 +52,7 @@ test('rows show where each resource is active and in which role', () => {
   assert.deepEqual(rowOf(overview, 'old'), ['off', 'stopped', {}]);
   const parents = overview.resources.map(({ id, parent }) => `${parent ?? ''}/${id}`);
   assert.deepEqual(parents.toSorted(), ['/copies', '/old', '/site', 'copies/db', 'site/disk', 'site/web']);
-  assert.deepEqual(problemsOf(overview), ['Fencing is disabled']);
+  assert.deepEqual(problemsOf(overview), ['disk, web, db lack a monitor', 'Fencing is disabled']);
 });
 
 test('an unmanaged clone without a probe is unknown on that node', () => {
@@ -73,7 +73,11 @@ test('a resource that should run and does not is a problem, and so is its failur
   const stopped = overviewOf({ history: ALL_RUNNING.slice(2) });
   assert.deepEqual(rowOf(stopped, 'site'), ['failed', 'not running', {}]);
   // The members of a stopped group are not listed again.
-  assert.deepEqual(problemsOf(stopped), ['site is not running', 'Fencing is disabled']);
+  assert.deepEqual(problemsOf(stopped), [
+    'site is not running',
+    'disk, web, db lack a monitor',
+    'Fencing is disabled',
+  ]);
 });
 
 test('resources on a lost node may be active, and the problem tells how its fencing goes', () => {

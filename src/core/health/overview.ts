@@ -7,7 +7,7 @@ import type { FencingEvent } from '../report/status/fencing-history.ts';
 import { formatNodeState } from '../report/status/node-text.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { isShownOnline } from '../status/node-state.ts';
-import { findProblems, type Problem } from './problems.ts';
+import { type Finding, findProblems, type Problem } from './problems.ts';
 import { listRows, type ResourceRow, type Viewpoint } from './rows.ts';
 
 export interface Overview {
@@ -53,10 +53,11 @@ export interface NodeSummary {
   readonly active: number;
 }
 
+/** `failovers` are the findings of the rehearsed losses of nodes. They take long, so each caller decides when to compute them. */
 export function createOverview(
   status: ClusterStatus,
   fencing: readonly FencingEvent[] = [],
-  viewpoint: Viewpoint = {},
+  viewpoint: Viewpoint & { readonly failovers?: readonly Finding[] | undefined } = {},
 ): Overview {
   const resources = listRows(status, viewpoint);
   return {

@@ -144,6 +144,7 @@ test('a minority does not judge the nodes and services outside its partition', (
       'The cluster has no quorum',
       'The state of n2 is unknown from here',
       'The state of n3 is unknown from here',
+      'db, web lack a monitor',
       'Fencing is disabled',
     ],
   );

@@ -45,6 +45,10 @@ export const PROBLEM_KINDS = [
   'replica-not-ready',
   'database-copy',
   'missing-vote',
+  'no-failover',
+  'last-resort',
+  'no-monitor',
+  'unsafe-setting',
   'running-procedure',
   'unfinished-procedure',
   'lost-connection',
@@ -99,6 +103,7 @@ interface ProblemInput extends Viewpoint {
   readonly status: ClusterStatus;
   readonly rows: readonly ResourceRow[];
   readonly fencing: readonly FencingEvent[];
+  readonly failovers?: readonly Finding[] | undefined;
 }
 
 const SEVERITIES: readonly Problem['severity'][] = ['failed', 'attention', 'note'];
@@ -124,6 +129,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findLostConnections(input.status),
     ...findStalledActions(input.status),
     ...(listUnreachable(input).length > 0 ? [] : findLostRedundancy(input.status)),
+    ...(input.failovers ?? []),
     ...(input.isSimulated ? [] : findWeaknesses(input.status)),
     ...(input.isSimulated ? [] : findDatabaseProblems(input.status)),
     ...findFencingSettings(input),
@@ -136,7 +142,14 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
 export const selectFailures = (problems: readonly Problem[]): readonly Problem[] =>
   problems.filter(({ severity }) => severity === 'failed');
 
-const WEAKNESSES: readonly Problem['kind'][] = ['replica-not-ready', 'missing-vote', 'unfinished-procedure'];
+const WEAKNESSES: readonly Problem['kind'][] = [
+  'replica-not-ready',
+  'missing-vote',
+  'no-failover',
+  'no-monitor',
+  'unsafe-setting',
+  'unfinished-procedure',
+];
 
 /** For `CLUSTER WARN`. */
 export const selectWarnings = (problems: readonly Problem[]): readonly Problem[] =>

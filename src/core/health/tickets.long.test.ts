@@ -37,7 +37,7 @@ function startSite(text: string, state = {}) {
 
 const listProblems = (text: string, state = {}) =>
   createOverview(startSite(text, state), [])
-    .problems.filter(({ kind }) => kind !== 'fencing-disabled')
+    .problems.filter(({ kind }) => kind !== 'fencing-disabled' && kind !== 'no-monitor')
     .map(problem => `${problem.severity}: ${problem.text}`);
 
 for (const [title, state, expected] of [

@@ -20,7 +20,8 @@ function listWarnings(attributes: readonly string[], text = ''): readonly string
   );
 }
 
-const DATABASE = 'primitive db ocf:pacemaker:Stateful\nclone store db meta promotable=true\n';
+const DATABASE =
+  'primitive db ocf:pacemaker:Stateful op monitor interval=9s op monitor interval=8s role=Promoted\nclone store db meta promotable=true\n';
 const UNREADY = 'store on n2 is not ready to take over';
 
 for (const [title, scores, expected, more = ''] of [
@@ -53,6 +54,6 @@ test('a missing vote is a failure if the next loss of a node would cost the quor
 });
 
 test('the constraints of a killed drain are an unfinished procedure', () => {
-  const text = 'primitive web ocf:pacemaker:Dummy\nlocation cli-drain-web web inf: n1';
+  const text = 'primitive web ocf:pacemaker:Dummy op monitor interval=9s\nlocation cli-drain-web web inf: n1';
   assert.deepEqual(listWarnings(['', ''], text), ['attention: "crm node drain" is unfinished']);
 });

@@ -1,4 +1,6 @@
 /** Faults that no operation reports, and that turn the next failure into an outage: see `events/weaknesses.ts`. */
+
+import { formatList } from '../base/text.ts';
 import { listProcedures } from '../cib/procedure-records.ts';
 import { sectionOf } from '../cib/sections.ts';
 import type { Assessment, Weakness } from '../events/weaknesses.ts';
@@ -9,9 +11,12 @@ import { getActiveNodes, getDisplayId, hasPart } from '../report/status/resource
 import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
-import { lacksPrimary } from './expectations.ts';
+import { isStoppedOnPurpose, lacksPrimary } from './expectations.ts';
 import type { Finding } from './problems.ts';
+import { countVotesWithout } from './quorum.ts';
 import { hasFailedOn } from './redundancy.ts';
+import { listMissingMonitors, listUnsafeSettings } from './settings.ts';
+import { indexResources } from './ties.ts';
 
 /** An active instance of a promotable clone or bundle. */
 interface Instance {
@@ -22,7 +27,7 @@ interface Instance {
   readonly score: number | undefined;
 }
 
-const listPromotables = ({ resources }: ClusterStatus): readonly ResourceStatus[] =>
+export const listPromotables = ({ resources }: ClusterStatus): readonly ResourceStatus[] =>
   resources.filter(({ clone, bundle }) => ((clone ?? bundle)?.promotedMax ?? 0) > 0);
 
 const listInstances = ({ bundle, children }: ResourceStatus): readonly Instance[] =>
@@ -89,18 +94,48 @@ const findUnreadyReplicas = (status: ClusterStatus): readonly Finding[] =>
     }),
   );
 
-function findMissingVotes({ nodes }: ClusterStatus): readonly (Finding & { readonly subject: string })[] {
-  const voters = nodes.filter(({ kind }) => kind === 'cluster');
-  const online = voters.filter(node => node.online);
-  const isNeeded = 2 * (online.length - 1) <= voters.length;
+function findMissingVotes(status: ClusterStatus): readonly (Finding & { readonly subject: string })[] {
+  const online = status.nodes.filter(node => node.kind === 'cluster' && node.online);
   return online
     .filter(({ attributes }) => attributes.has(MISSING_VOTE))
-    .map(({ name }) => ({
-      kind: 'missing-vote',
-      severity: isNeeded ? 'failed' : 'attention',
-      subject: name,
-      text: `${name} has no vote from the quorum device`,
-      details: `${isNeeded ? 'It loses the quorum if another node fails. ' : ''}Check corosync-qdevice on ${name}, and corosync-qnetd on the host of the device.`,
+    .map(({ name }) => {
+      const isNeeded = online.some(
+        lost => !countVotesWithout(status, lost.name === name ? [] : [lost.name]).isQuorate,
+      );
+      return {
+        kind: 'missing-vote',
+        severity: isNeeded ? 'failed' : 'attention',
+        subject: name,
+        text: `${name} has no vote from the quorum device`,
+        details: `${isNeeded ? 'It loses the quorum if another node fails. ' : ''}Check corosync-qdevice on ${name}, and corosync-qnetd on the host of the device.`,
+      };
+    });
+}
+
+/** One finding for all, so that they do not bury an outage. */
+function findMissingMonitors(status: ClusterStatus): readonly Finding[] {
+  const flaws = listMissingMonitors(status).filter(({ object }) => {
+    const service = indexResources(status).get(object);
+    return service?.flags.managed && !isStoppedOnPurpose(service);
+  });
+  const [first, second] = flaws;
+  if (first === undefined) return [];
+  const text = second ? `${formatList(flaws.map(({ object }) => object))} lack a monitor` : first.message;
+  const details =
+    'A service without one counts as started after its crash. "crm configure monitor" adds one; a promotable clone needs one for each role.';
+  return [{ kind: 'no-monitor', severity: 'attention', subject: second ? '' : first.object, text, details }];
+}
+
+function findUnsafeSettings(status: ClusterStatus): readonly Finding[] {
+  const isPair = status.nodes.filter(({ kind }) => kind === 'cluster').length <= 2;
+  // Disabled fencing has its own kind. Of two nodes, each has the quorum anyway.
+  return listUnsafeSettings(status)
+    .filter(({ object }) => object !== 'fencing-enabled' && !(object === 'no-quorum-policy' && isPair))
+    .map(({ object, message }) => ({
+      kind: 'unsafe-setting',
+      severity: 'attention',
+      subject: indexResources(status).has(object) ? object : '',
+      text: `Unsafe setting: ${message}`,
     }));
 }
 
@@ -115,6 +150,8 @@ export const findWeaknesses = (status: ClusterStatus): readonly Finding[] => [
   ...findUnreadyReplicas(status),
   ...findMissingVotes(status),
   ...findProcedures(status),
+  ...findMissingMonitors(status),
+  ...findUnsafeSettings(status),
 ];
 
 /** For the recorder, with each transition. It reads the procedures itself, because their marks expire without one. */

@@ -1,5 +1,6 @@
 /** Simulates the loss of nodes and tickets, and nodes in standby. */
 
+import { countVotesWithout } from '../health/quorum.ts';
 import { listRows } from '../health/rows.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { NO_INJECTIONS } from '../injection/inject.ts';
@@ -49,7 +50,7 @@ export function applyAssumptions(status: ClusterStatus, assumptions: Partial<Ass
     draft.setTransientAttribute(name, 'standby', 'on');
   const injections = {
     ...NO_INJECTIONS,
-    ...(lostNodes.length > 0 && !keepsQuorum(status, lostNodes) && { quorum: false }),
+    ...(lostNodes.length > 0 && !countVotesWithout(status, lostNodes).isQuorate && { quorum: false }),
     [status.options.fencingEnabled ? 'nodesFailed' : 'nodesDown']: lostNodes,
     ticketsRevoked: revokedTickets,
     operations: [
@@ -108,20 +109,14 @@ function formatFailedMonitor(status: ClusterStatus, id: string, node: string): s
   return `${id}_monitor_${interval}@${node}=${OCF.unknownError}`;
 }
 
-/**
- * The CIB contains neither the votes of the nodes nor a quorum device. So each node has one vote here, and of two nodes
- * either keeps the quorum, as Corosync's option `two_node` does.
- */
-function keepsQuorum({ nodes }: ClusterStatus, lostNodes: readonly string[]): boolean {
-  const members = nodes.filter(({ kind }) => kind === 'cluster');
-  const remaining = members.filter(({ name, online }) => online && !lostNodes.includes(name)).length;
-  return members.length === 2 ? remaining > 0 : remaining > members.length / 2;
-}
-
 export interface NodeLoss {
   readonly nodes: readonly string[];
   /** Resources that should run and do not, after the cluster has recovered. */
   readonly inactive: readonly string[];
+  /** The services and primaries that work now, would stay down, and are not pinned; absent if there is none. */
+  readonly exposed?: readonly string[];
+  /** Why the first of those would stay down. */
+  readonly causes?: readonly string[];
   /** Sentences on missing quorum and impossible fencing; absent if there is neither. */
   readonly obstacles?: readonly string[];
   /** Services that depend on an attempt of `self-heal` on a node where they have failed; absent if there is none. */

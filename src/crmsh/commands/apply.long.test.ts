@@ -278,8 +278,11 @@ test('without a cluster, the exit status shows whether the services of a file su
   });
   for (const [text, ok, expected] of [
     [PAIR, true, /^without ash: all run\nwithout elm: all run\n/],
-    [`${PAIR}; location l a -inf: elm`, false, /without ash: a down/],
-    [`${PAIR}; location l db role=Promoted -inf: elm`, false, /without ash: a, the primary of db down/],
+    [`${PAIR}; location l a -inf: elm`, true, /without ash: a down\n.*pinned there.*: a/],
+    [`${PAIR}; location l a rule -inf: store-status ne PRI`, true, /without ash: all run/],
+    [`${PAIR}; location l a rule -inf: defined #uname`, false, /without ash: a down/],
+    [`${PAIR}; primitive b Dummy; colocation apart -inf: b a`, false, /without ash: b down/],
+    [`${PAIR}; location l db role=Promoted -inf: elm`, true, /without ash: a, the primary of db down/],
     [PAIR.replace('"ash elm"', 'elm'), false, /ash cannot be fenced/],
     [`${PAIR}; order o Mandatory: a ghost`, false, /ERROR: .*ghost/],
     [OLD_PAIR.replace('node ash', 'node ash:normal'), true, /all run.*schema pacemaker-2.10/s],
@@ -302,7 +305,9 @@ test('the sweep of a CIB file without a status fails if a service does not survi
   const { crm, createShell, takeOutput, file } = createBench(context);
   assert.ok(
     await createShell(
-      toLines(`node ash; node elm; ${A}; location l a -inf: elm; property stonith-enabled=false`),
+      toLines(
+        `node ash; node elm; ${A}; primitive b Dummy; colocation c -inf: a b; property stonith-enabled=false`,
+      ),
     ).executeLine('apply -'),
   );
   const before = readFileSync(file, 'utf8');

@@ -1,5 +1,6 @@
 import { parseDocument } from '../../core/corosync/document.ts';
 import { listDowntimes } from '../../core/events/last-events.ts';
+import { judgeFailovers } from '../../core/healing/node-losses.ts';
 import { createOverview, type Overview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
 import { formatDownServices, listCauses, listDownServices } from '../../core/health/summary.ts';
@@ -63,7 +64,7 @@ async function reportOutage(session: Session, overview: Overview): Promise<void>
 
 function checkStatus(session: Session, status: ClusterStatus, fencing: readonly FencingEvent[]): boolean {
   let ok = true;
-  for (const problem of createOverview(status, fencing).problems) {
+  for (const problem of createOverview(status, fencing, { failovers: judgeFailovers(status) }).problems) {
     if (problem.severity === 'failed') ok = session.error(formatProblem(problem));
     else if (problem.kind !== 'failed-operation') session.warn(formatProblem(problem));
   }

@@ -34,7 +34,10 @@ export async function planCommand(
     });
   const changed = cib && (await runOnCopy(session, cib, run));
   if (cib === undefined || !changed) return false;
-  const plan = createPlan({ cib, ...hostTime() }, changed, { durations: await queryDurations(session) });
+  const plan = createPlan({ cib, ...hostTime() }, changed, {
+    effort: 'brief',
+    durations: await queryDurations(session),
+  });
   for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
   if (plan.problems.length > 0) return false;
   const rejections = await listRejections(session, { before: cib, after: changed });

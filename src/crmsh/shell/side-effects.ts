@@ -50,7 +50,8 @@ async function warnOfSideEffects(
   { before, after, steps = [], isFromText = false }: Change,
 ): Promise<boolean> {
   const { findSideEffects } = await import('../../planning/side-effects.ts');
-  const { risks, interruptions } = findSideEffects({ cib: before, ...hostTime() }, after, steps);
+  const { risks, interruptions, warnings } = findSideEffects({ cib: before, ...hostTime() }, after, steps);
+  for (const { object, message } of warnings) session.warn(`${object}: ${message}`);
   const hasWarned = warnOfRisks(session, risks, { isFromText });
   const { stopped, returning } = Object.groupBy(interruptions, ({ durationMs }) =>
     durationMs === null ? 'stopped' : 'returning',

@@ -28,7 +28,10 @@ export function planApplication(
 ): Application & { readonly cib: XmlElement } {
   const { cib, kept, ignored, ...merged } = mergeFile(input.cib, file);
   const problems = [...merged.problems, ...listUnstoppable(input, cib)];
-  const plan = problems.length > 0 ? createFailedPlan(input.cib, problems) : createPlan(input, cib, options);
+  const plan =
+    problems.length > 0
+      ? createFailedPlan(input.cib, problems)
+      : createPlan(input, cib, { effort: 'thorough', ...options });
   const warnings =
     ignored.length === 0 ? [] : [{ message: `this state in the file is ignored: ${ignored.join(', ')}` }];
   return {

@@ -1,8 +1,8 @@
-/** The limits of a file for `apply`. The merge and the plan of a larger one would exhaust the memory of a small host. */
+/** The limits of a file for `apply` and `configure load`. The merge and the plan of a larger one would exhaust the memory of a small host. */
 
 import type { ParsedStatement } from '../../core/crm-language/parse/parse-configuration.ts';
+import { parseConfiguration } from '../../core/crm-language/parse/parse-configuration.ts';
 import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
-import type { ChangeProblem } from '../change.ts';
 
 const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 /** 100 for each resource of the largest supported cluster. */
@@ -13,8 +13,8 @@ const describeExcess = (limit: string): string =>
   `the file is too large: in this line it exceeds the limit of ${limit}`;
 
 /** Has the line in which the text exceeds a limit. */
-export function findSizeProblem(text: string): ChangeProblem | undefined {
-  const describe = (offset: number, limit: string): ChangeProblem => ({
+export function findSizeProblem(text: string): SyntaxProblem | undefined {
+  const describe = (offset: number, limit: string): SyntaxProblem => ({
     line: text.slice(0, offset).split('\n').length,
     message: describeExcess(limit),
   });
@@ -30,4 +30,12 @@ export function findSizeProblem(text: string): ChangeProblem | undefined {
 export function checkStatementCount(statements: readonly ParsedStatement[]): readonly SyntaxProblem[] {
   const line = statements[MAX_FILE_STATEMENTS]?.line;
   return line === undefined ? [] : [{ line, message: describeExcess(`${MAX_FILE_STATEMENTS} statements`) }];
+}
+
+/** All limits, for a caller that does not have the statements. A statement has at least one line. */
+export function checkTextSize(text: string): readonly SyntaxProblem[] {
+  const excess = findSizeProblem(text);
+  if (excess !== undefined) return [excess];
+  const isShort = text.split('\n').length <= MAX_FILE_STATEMENTS;
+  return isShort ? [] : checkStatementCount(parseConfiguration(text, { nodes: [] }).statements);
 }

@@ -8,7 +8,7 @@ import { createBench } from '../../testing/shell-fixture.ts';
 import { startServer } from '../../testing/simulated-server.ts';
 import { readStatedCluster } from '../../testing/stated-cluster.ts';
 import { Planner } from '../planner.ts';
-import { listRisks as checkChange } from './check.ts';
+import { judgeChange } from './check.ts';
 import { keepAgentNotes } from './keep-notes.ts';
 import { repeatAsWarnings } from './risk.ts';
 
@@ -265,8 +265,8 @@ test('the plan of an undo warns of a kept password, and of a deleted ticket cons
 });
 
 const listMessages = (cib, changed, circumstances = {}) =>
-  checkChange({ cib, now }, changed, { interruptions: [], ...circumstances })
-    .map(({ message }) => message)
+  judgeChange({ cib, now }, changed, { interruptions: [], ...circumstances })
+    .risks.map(({ message }) => message)
     .join('\n');
 
 test('to turn fencing off is a risk once the cluster has a device, or has run an agent', () => {

@@ -1,5 +1,6 @@
 /** The one check that each change of the shell, the page and the API passes. Only a host can add the rejections of its agents. */
 
+import type { Flaw } from '../../core/health/settings.ts';
 import type { Interruption } from '../../core/rehearsal/interruptions.ts';
 import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
@@ -11,6 +12,7 @@ import { getConfiguration } from '../change.ts';
 import type { Step, Verb } from '../steps.ts';
 import { compareConfigurations } from './comparison.ts';
 import { listEscapedStates } from './effective-state.ts';
+import { listUnwatched, type Outlook } from './new-findings.ts';
 import { listLostProtections } from './protections.ts';
 import { dropIntended, type Risk } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
@@ -18,20 +20,26 @@ import { listEndedStates, listRewoundNotes } from './state.ts';
 interface Circumstances {
   readonly steps?: readonly Step[] | undefined;
   readonly interruptions: readonly Interruption[];
+  readonly outlook?: Outlook | undefined;
 }
 
-/** The risks that endanger data come first. */
-export function listRisks(
+/** The risks that endanger data come first. A new resource without a monitor takes no protection away, so it is no risk. */
+export function judgeChange(
   input: ScheduleInput,
   changed: XmlElement,
-  { steps = [], interruptions }: Circumstances,
-): readonly Risk[] {
+  { steps = [], interruptions, outlook }: Circumstances,
+): { readonly risks: readonly Risk[]; readonly unwatched: readonly Flaw[] } {
+  let unwatched: readonly Flaw[] = [];
   const risks = [...listGrants(input, changed, steps), ...listDistantStops(input, steps)];
   if (getConfiguration(input.cib) !== getConfiguration(changed)) {
     const comparison = compareConfigurations(input, changed);
     const ended = listEndedStates(comparison);
+    unwatched = listUnwatched(comparison, 'new').map(({ object, message }) => ({
+      object,
+      message: message.replace(object, 'it'),
+    }));
     risks.push(
-      ...listLostProtections(comparison),
+      ...listLostProtections(comparison, outlook),
       ...listRewoundNotes(comparison),
       ...ended,
       ...listEscapedStates(comparison, ended),
@@ -43,7 +51,10 @@ export function listRisks(
       object: resource,
       message: `this ${durationMs === null ? 'stops' : 'interrupts'} ${resource}`,
     });
-  return dropIntended([...new Map(risks.map(risk => [risk.message, risk])).values()], steps);
+  return {
+    unwatched,
+    risks: dropIntended([...new Map(risks.map(risk => [risk.message, risk])).values()], steps),
+  };
 }
 
 /** Tickets and confirmations for which the cluster has only the word of the administrator. A step goes through booth, if there is one. */

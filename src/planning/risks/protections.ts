@@ -14,22 +14,24 @@ import {
 import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
 import { findDataRisk, isStorage } from '../../core/scheduler/explain/data-risks.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
-import type { ClusterOptions, ClusterStatus } from '../../core/status/cluster-status.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, idOf } from '../../core/xml/element.ts';
 import { listReferences } from '../details.ts';
 import { formatNames } from '../names.ts';
 import type { Comparison } from './comparison.ts';
+import { listLostFailovers, listNewFlaws, type Outlook } from './new-findings.ts';
 import type { Risk } from './risk.ts';
 
 type Loss = Omit<Risk, 'kind'>;
 
-export const listLostProtections = (comparison: Comparison): readonly Risk[] =>
+export const listLostProtections = (comparison: Comparison, outlook: Outlook | undefined): readonly Risk[] =>
   [
     ...listLostTickets(comparison),
     ...listLostTies(comparison, 'colocation'),
     ...listLostTies(comparison, 'order'),
     ...listLostLocations(comparison),
-    ...listUnsafeOptions(comparison),
+    ...listNewFlaws(comparison),
+    ...(outlook && comparison.isInUse ? listLostFailovers(comparison, outlook) : []),
   ].map(loss => ({ kind: 'protection', ...loss }));
 
 function listLostTickets({ before, after, objects, remains }: Comparison): readonly Loss[] {
@@ -104,27 +106,3 @@ function listLostLocations({ before, objects, remains }: Comparison): readonly L
     return risk === undefined ? [] : { object: id, message: formatDataRisk(risk) };
   });
 }
-
-const SAFE_OPTIONS: readonly (Loss & { readonly isSafe: (options: ClusterOptions) => boolean })[] = [
-  {
-    object: 'fencing-enabled',
-    isSafe: options => options.fencingEnabled,
-    message: formatDataRisk({ kind: 'fencing' }),
-  },
-  {
-    object: 'startup-fencing',
-    isSafe: options => options.startupFencing || !options.fencingEnabled,
-    message: 'without startup-fencing, the services of a node that does not answer can run twice',
-  },
-  {
-    object: 'no-quorum-policy',
-    isSafe: options => options.noQuorumPolicy !== 'ignore',
-    message: 'with no-quorum-policy=ignore, both sides of a broken network can run the services',
-  },
-];
-
-/** The defaults of a new cluster protect nothing yet. */
-const listUnsafeOptions = ({ before, after, isInUse }: Comparison): readonly Loss[] =>
-  SAFE_OPTIONS.flatMap(({ isSafe, ...loss }) =>
-    (isInUse || before.options.haveFencing) && isSafe(before.options) && !isSafe(after.options) ? loss : [],
-  );

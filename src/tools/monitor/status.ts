@@ -2,6 +2,7 @@
 
 import type { Instant } from '../../core/base/time.ts';
 import { createOverview } from '../../core/health/overview.ts';
+import type { Finding } from '../../core/health/problems.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { formatOutline, type Outline, section } from '../../core/report/outline.ts';
 import { formatHtmlPage, type PageOptions } from '../../core/report/outline-html.ts';
@@ -46,6 +47,8 @@ export interface StatusOptions {
   readonly sections: ReadonlySet<Section>;
   readonly now: Instant;
   readonly fencing: readonly FencingEvent[];
+  /** For the section Health. */
+  readonly judgeFailovers?: ((status: ClusterStatus) => readonly Finding[]) | undefined;
   /** Whether the text shows all events, not only the latest of equal ones. XML always has all. */
   readonly isFullFencingHistory: boolean;
   readonly daemonState?: SummaryOptions['daemonState'];
@@ -111,9 +114,9 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
   ];
 }
 
-function healthOutline({ status, fencing }: StatusOptions): readonly Outline[] {
-  const lines = createOverview(status, fencing).problems.map(({ severity, text, details }) =>
-    `${severity}: ${text}. ${details}`.trim(),
+function healthOutline({ status, fencing, judgeFailovers }: StatusOptions): readonly Outline[] {
+  const lines = createOverview(status, fencing, { failovers: judgeFailovers?.(status) }).problems.map(
+    ({ severity, text, details }) => `${severity}: ${text}. ${details}`.trim(),
   );
   return [section('Health', lines.length === 0 ? ['No problems'] : lines)];
 }

@@ -23,6 +23,10 @@ const ROUTES = [
     reply: OVERVIEW,
     handle: caller => {
       const { overview } = readState(caller);
+      caller.cluster.emit('read');
+      // A sweep adds and ends these without a new version.
+      if (overview.problems.some(({ kind }) => kind === 'no-failover' || kind === 'last-resort'))
+        return overview;
       const unchanged = checkVersion(caller, overview.version);
       // A lease ends without a new version.
       return overview.problems.some(({ kind }) => kind.startsWith('ticket-'))
@@ -70,6 +74,10 @@ const ROUTES = [
       z.strictObject({
         nodes: NAMES,
         inactive: NAMES,
+        exposed: NAMES.optional().describe(
+          'The services and primaries that work now, would stay down, and are not pinned',
+        ),
+        causes: NAMES.optional().describe('Why the first of those would stay down'),
         obstacles: NAMES.optional().describe('Missing quorum and impossible fencing'),
         retried: NAMES.optional().describe(
           'Services that depend on an attempt on a node where they have failed',

@@ -115,6 +115,12 @@ export const scenarios: readonly Scenario[] = Object.entries(CHANGES).map(([name
 }));
 
 export const accepted: readonly AcceptedDifference[] = [
+  {
+    row: 'the operations',
+    step: /^shell-(?:pushes-other-address|renames-member|undoes-new-member)/,
+    fact: /^command 0 errors$/,
+    ours: /^WARNING: \S+ it has no monitor.*\n(?:INFO: waiting for the stop of address\n)?$/,
+  },
   // 0.4.0 has stopped services that 0.3.0 left alone, and has left `target-role=Stopped` behind.
   {
     row: 'What stops',

@@ -151,6 +151,9 @@ const reportGroupUsage = (session: Session): false => session.error(`usage: modg
 async function changeGroup(session: Session, words: readonly string[]): Promise<boolean> {
   const [group, action, resource, side, neighbor] = words;
   if (group === undefined || resource === undefined) return reportGroupUsage(session);
+  if ((await openDraft(session)) === undefined) return false;
+  // As with a text, the end of a stop or a ban of the member is not the purpose of the command.
+  session.hasLoadedText = true;
   if (action === 'remove') {
     return editDraft(session, draft => removeGroupMember(draft.cib, group, resource));
   }

@@ -12,6 +12,7 @@ import type { ParsedStatement } from '../../../core/crm-language/parse/parse-con
 import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
 import { COMMENT, type XmlElement } from '../../../core/xml/element.ts';
 import { parseXml } from '../../../core/xml/parse.ts';
+import { checkTextSize } from '../../../planning/apply/file-size.ts';
 import { keepAgentNotes } from '../../../planning/risks/keep-notes.ts';
 import { type InputText, readInputFile, readInputStream } from '../../../system/input-file.ts';
 import { withTemporaryFolder } from '../../../system/temporary-folder.ts';
@@ -114,12 +115,14 @@ async function loadText(
   draft: Draft,
   { text, isXml, method }: { readonly text: string; readonly isXml: boolean; readonly method: LoadMethod },
 ): Promise<readonly SyntaxProblem[]> {
+  const isCrmText = !isXml && !text.trimStart().startsWith('<');
+  const excess = isCrmText ? checkTextSize(text) : [];
+  if (excess.length > 0) return excess;
   const before = draft.cib;
   session.hasLoadedText = true;
-  const problems =
-    isXml || text.trimStart().startsWith('<')
-      ? loadXml(draft, text, method)
-      : draft.load(text, method, type => findDefaultProvider(session, type));
+  const problems = isCrmText
+    ? draft.load(text, method, type => findDefaultProvider(session, type))
+    : loadXml(draft, text, method);
   // A saved configuration must also load on a host whose agents are not installed yet.
   await checkChangedAgents(session, { before, after: draft.cib }, 'warning');
   return problems;

@@ -1,0 +1,165 @@
+/** The settings against which the manual warns. The health lists them, and a change that adds one has a risk. */
+
+import { memoize } from '../base/memoize.ts';
+import { sectionOf } from '../cib/sections.ts';
+import { parseRole } from '../model/role.ts';
+import { MINUS_INFINITY, parseScore } from '../model/score.ts';
+import { formatDataRisk } from '../report/explanation/edit-text.ts';
+import { getActiveNodes, getTopResource } from '../report/status/resource-properties.ts';
+import { isConnectionTest, readConnectionTest } from '../scheduler/explain/connectivity.ts';
+import { readWatchdogOption } from '../scheduler/fence-coverage.ts';
+import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { readParameters } from '../status/configuration/attribute-sets.ts';
+import { attribute, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';
+import { indexResources, listPrimitiveIds } from './ties.ts';
+
+export interface Flaw {
+  /** The resource, constraint or option. */
+  readonly object: string;
+  /** A sentence without its full stop, which names the object. */
+  readonly message: string;
+}
+
+/** The configured primitives, without fence devices, and without the parts that the cluster adds to a bundle or a guest. */
+export const listServices = memoize((status: ClusterStatus): readonly (readonly [string, ResourceStatus])[] =>
+  [...indexResources(status)].filter(
+    ([, { kind, flags, parent, launcher }]) =>
+      kind === 'primitive' &&
+      !flags.fenceDevice &&
+      parent?.kind !== 'bundle' &&
+      !(flags.remoteConnection && launcher),
+  ),
+);
+
+export const listConstraints = ({ cib }: ClusterStatus, name: string): readonly XmlElement[] =>
+  childrenNamed(sectionOf(cib, 'constraints') ?? cib, name);
+
+export const listMissingMonitors = (status: ClusterStatus): readonly Flaw[] =>
+  listServices(status).flatMap(([object, service]) => {
+    const roles = service.operations
+      .filter(({ name, enabled, interval }) => name === 'monitor' && enabled && interval > 0)
+      .map(({ xml }) => parseRole(attribute(xml, 'role') ?? 'Started'))
+      .filter(role => role !== 'Stopped');
+    const needed = getTopResource(service).flags.promotable ? ['Promoted', 'Unpromoted'] : ['Started'];
+    const missing = needed.filter(
+      name => !roles.some(role => (role === 'Promoted') === (name === 'Promoted')),
+    );
+    const scope = missing.length < needed.length ? ` for the role ${missing[0]}` : '';
+    return missing.length === 0 ? [] : { object, message: `${object} has no monitor${scope}` };
+  });
+
+export const listUnsafeSettings = (status: ClusterStatus): readonly Flaw[] => [
+  ...listUnsafeOptions(status),
+  ...listIgnoredFailures(status),
+  ...listEarlyStarts(status),
+  ...listSkippedProbes(status),
+  ...listWeakPreferences(status),
+  ...listOrdersAfterGuests(status),
+];
+
+function listUnsafeOptions(status: ClusterStatus): readonly Flaw[] {
+  const { fencingEnabled, startupFencing, noQuorumPolicy } = status.options;
+  const hasDisks = [...indexResources(status).values()].some(({ agent }) =>
+    /^(?:fence_|external\/)sbd$/.test(agent?.type ?? ''),
+  );
+  return Object.entries({
+    'fencing-enabled': !fencingEnabled && formatDataRisk({ kind: 'fencing' }),
+    'startup-fencing':
+      fencingEnabled &&
+      !startupFencing &&
+      'without startup-fencing, the services of a node that does not answer can run twice',
+    'no-quorum-policy':
+      noQuorumPolicy === 'ignore' &&
+      'with no-quorum-policy=ignore, both sides of a broken network can run the services',
+    'fencing-watchdog-timeout':
+      hasDisks &&
+      readWatchdogOption(status) !== 0 &&
+      'with fencing-watchdog-timeout, a node that still reaches the disks of sbd can count as fenced while it runs',
+  }).flatMap(([object, message]) => (message ? { object, message } : []));
+}
+
+const listIgnoredFailures = (status: ClusterStatus): readonly Flaw[] =>
+  listServices(status).flatMap(([object, { operations }]) =>
+    operations
+      .filter(
+        ({ name, xml }) => (name === 'stop' || name === 'demote') && attribute(xml, 'on-fail') === 'ignore',
+      )
+      .map(({ name }) => ({
+        object,
+        message: `with on-fail=ignore, ${object} can run twice after a failed ${name}`,
+      })),
+  );
+
+/** The instances of an anonymous clone run side by side anyway. */
+const listEarlyStarts = (status: ClusterStatus): readonly Flaw[] =>
+  listServices(status).flatMap(([object, service]) => {
+    const { flags, meta } = service;
+    const requires = meta.get('requires');
+    const runsOnce = (flags.unique || getTopResource(service).flags.promotable) && !flags.remoteConnection;
+    return status.options.fencingEnabled && runsOnce && (requires === 'quorum' || requires === 'nothing')
+      ? {
+          object,
+          message: `with requires=${requires}, ${object} starts before its lost node is fenced, and can run twice`,
+        }
+      : [];
+  });
+
+const listSkippedProbes = (status: ClusterStatus): readonly Flaw[] =>
+  listConstraints(status, 'rsc_location').flatMap(location => {
+    const object = idOf(location) ?? '';
+    const isBan = [location, ...location.children].some(
+      part => parseScore(attribute(part, 'score') ?? '') === MINUS_INFINITY,
+    );
+    return attribute(location, 'resource-discovery') === 'never' && !isBan
+      ? {
+          object,
+          message: `with resource-discovery=never, ${object} hides a second copy on a node where its resource may run`,
+        }
+      : [];
+  });
+
+/** The attributes of `ping` and `ethmonitor`, with their values while all connections work. */
+export const readConnectionValues = memoize(
+  (status: ClusterStatus): ReadonlyMap<string, string> =>
+    new Map(
+      [...indexResources(status).values()]
+        .filter(isConnectionTest)
+        .map(test => readConnectionTest(test, readParameters(status, test, undefined)))
+        .map(test => [test.attribute, test.fullValue]),
+    ),
+);
+
+const listWeakPreferences = (status: ClusterStatus): readonly Flaw[] =>
+  listConstraints(status, 'rsc_location').flatMap(location => {
+    const [object = '', id = ''] = [idOf(location), attribute(location, 'rsc')];
+    const [score] = location.children.flatMap(
+      rule => readConnectionValues(status).get(attribute(rule, 'score-attribute') ?? '') ?? [],
+    );
+    if (score === undefined || indexResources(status).get(id)?.kind === 'clone') return [];
+    const stickiness = listPrimitiveIds(status, id).reduce(
+      (sum, member) => sum + (indexResources(status).get(member)?.stickiness ?? 0),
+      0,
+    );
+    return Number(score) > stickiness
+      ? []
+      : {
+          object,
+          message: `the stickiness of ${id} outweighs ${object}, so it stays on a node that has lost its connection`,
+        };
+  });
+
+const listOrdersAfterGuests = (status: ClusterStatus): readonly Flaw[] =>
+  listConstraints(status, 'rsc_order').flatMap(order => {
+    const [group, clone] = ['first', 'then'].map(name =>
+      status.resourceById.get(attribute(order, name) ?? ''),
+    );
+    const isMandatory = (attribute(order, 'kind') ?? 'Mandatory') === 'Mandatory';
+    if (group?.kind !== 'group' || clone?.kind !== 'clone' || !isMandatory) return [];
+    const object = idOf(order) ?? '';
+    return getActiveNodes(group).some(({ kind }) => kind === 'guest')
+      ? {
+          object,
+          message: `${clone.id} can continue while the guest of ${group.id} restarts, unless ${object} names the last member of that group`,
+        }
+      : [];
+  });

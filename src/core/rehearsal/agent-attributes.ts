@@ -1,0 +1,80 @@
+/** A rehearsal runs no agent, so the node attributes of agents do not follow their resources. These assumptions replace them. */
+
+import { memoize } from '../base/memoize.ts';
+import { pathOfSection, sectionOf } from '../cib/sections.ts';
+import { listServices, readConnectionValues } from '../health/settings.ts';
+import { listPrimitiveIds } from '../health/ties.ts';
+import { listPromotables } from '../health/weaknesses.ts';
+import { CibDraft } from '../injection/cib-draft.ts';
+import { isAgentNote } from '../model/agent-notes.ts';
+import { getActiveNodes } from '../report/status/resource-properties.ts';
+import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import { updateElementAt } from '../xml/edit.ts';
+import { attribute, element, idOf, walk, withChildren, type XmlElement } from '../xml/element.ts';
+
+const listValues = (root: XmlElement | undefined, name: string): readonly string[] =>
+  [...(root ? walk(root) : [])].flatMap(part => attribute(part, name) ?? []);
+
+const listConfiguredAttributes = memoize(
+  ({ cib }: ClusterStatus): ReadonlySet<string> =>
+    new Set(listValues(sectionOf(cib, 'nodes'), 'name').filter(name => !isAgentNote(name))),
+);
+
+/** The node attributes in a location constraint or a rule whose values the configuration does not decide. */
+export const listChangingAttributes = (status: ClusterStatus, rule: XmlElement): readonly string[] =>
+  listValues(rule, 'attribute').filter(
+    name => !/^#(?!health)/.test(name) && !listConfiguredAttributes(status).has(name),
+  );
+
+/** The health and the connections of a node stay as they are when a resource moves. */
+const followsAgent = (status: ClusterStatus, rule: XmlElement): boolean =>
+  listChangingAttributes(status, rule).some(
+    name => !/^#|^pingd$/.test(name) && !readConnectionValues(status).has(name),
+  );
+
+/** Makes each location rule on an attribute of an agent allow all nodes. */
+export function releaseFollowers(status: ClusterStatus, cib: XmlElement): XmlElement {
+  const path = pathOfSection(cib, 'constraints');
+  const isFollower = (constraint: XmlElement): boolean =>
+    constraint.name === 'rsc_location' && followsAgent(status, constraint);
+  if (path === undefined || !sectionOf(cib, 'constraints')?.children.some(isFollower)) return cib;
+  const release = (rule: XmlElement): XmlElement => {
+    if (!followsAgent(status, rule)) return rule;
+    const operation = attribute(rule, 'score')?.startsWith('-') ? 'not_defined' : 'defined';
+    return withChildren(rule, [
+      element('expression', { id: `${idOf(rule)}-assumed`, attribute: '#uname', operation }),
+    ]);
+  };
+  return updateElementAt(cib, path, section =>
+    withChildren(
+      section,
+      section.children.map(xml => (isFollower(xml) ? withChildren(xml, xml.children.map(release)) : xml)),
+    ),
+  );
+}
+
+/** Of the usual agents, only those with a primary and `ocf:pacemaker:attribute` set an attribute after a failover. */
+const hasMovingAttributes = (status: ClusterStatus): boolean =>
+  listPromotables(status).length > 0 ||
+  listServices(status).some(
+    ([, { agent }]) =>
+      agent?.type === 'attribute' || !/^(?:heartbeat|pacemaker)?$/.test(agent?.provider ?? ''),
+  );
+
+/** For a running cluster. An instance that has yet to start gets a promotion score. */
+export function assumeAgentAttributes(status: ClusterStatus, cib: XmlElement): XmlElement {
+  if (!hasMovingAttributes(status)) return cib;
+  const draft = new CibDraft(releaseFollowers(status, cib));
+  for (const clone of listPromotables(status)) {
+    const active = getActiveNodes(clone);
+    const spares = status.nodes.filter(
+      node => node.online && !node.connection?.flags.bundled && !active.includes(node),
+    );
+    for (const name of listPrimitiveIds(status, clone.id).map(id => `${PROMOTION_SCORE_PREFIX}${id}`))
+      if (active.some(({ attributes }) => attributes.has(name)))
+        for (const node of spares.filter(({ attributes }) => !attributes.has(name)))
+          draft.setTransientAttribute(node.name, name, '1');
+  }
+  return draft.toCib();
+}

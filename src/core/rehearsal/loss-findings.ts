@@ -1,0 +1,83 @@
+/** The part of the health that the rehearsed losses of nodes give. */
+
+import { formatList } from '../base/text.ts';
+import type { Finding } from '../health/problems.ts';
+import { countVotesWithout } from '../health/quorum.ts';
+import { type AnswerReason, describeReasons } from '../report/explanation/answer.ts';
+import { explain } from '../scheduler/explain/explain.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { Casualty } from './casualties.ts';
+import type { NodeLoss } from './node-loss.ts';
+
+/** A guest is judged with the node of its machine. */
+export const listLosableNodes = ({ nodes }: ClusterStatus): readonly string[] =>
+  nodes.flatMap(({ name, kind, online }) => (kind !== 'guest' && online ? name : []));
+
+/** None during a failure: the health has that one, and its outcome is open. */
+export function listJudgedNodes(status: ClusterStatus): readonly string[] {
+  const canAct = status.quorate || status.options.noQuorumPolicy === 'ignore';
+  const isAlone = status.nodes.length === 1;
+  return canAct && !isAlone && !status.nodes.some(({ unclean }) => unclean) ? listLosableNodes(status) : [];
+}
+
+/** The work of one rehearsal. A unit takes about 25 µs. */
+export const estimateRehearsal = ({ nodes, resourceById }: ClusterStatus): number =>
+  nodes.length * resourceById.size;
+
+/** Nodes with the same outcome share a finding. */
+export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] {
+  const outcomes = Map.groupBy(losses, ({ exposed, causes, retried }) =>
+    JSON.stringify([exposed, causes, retried]),
+  );
+  return [...outcomes.values()].flatMap(same => {
+    const { exposed, causes = [], retried } = same[0] ?? {};
+    const nodes = same.flatMap(loss => loss.nodes);
+    const loss = `the loss of ${nodes.length > 2 ? `one of ${formatList(nodes)}` : nodes.join(' or ')}`;
+    const common = { kind: 'no-failover', subject: nodes.length === 1 ? nodes.join() : '' } as const;
+    const findings: Finding[] = [];
+    if (exposed !== undefined) {
+      const details = causes.length === 0 ? '' : `Cause: ${causes.join('; ')}.`;
+      findings.push({
+        ...common,
+        severity: 'attention',
+        text: `${formatList(exposed)} would stay down after ${loss}`,
+        details,
+      });
+    }
+    if (retried !== undefined) {
+      const text = `After ${loss}, ${formatList(retried)} would need a new attempt on a node where it has failed`;
+      findings.push({ ...common, kind: 'last-resort', severity: 'note', text });
+    }
+    return findings;
+  });
+}
+
+export function describeVotes(status: ClusterStatus, lostNodes: readonly string[]): readonly string[] {
+  const { votes, neededVotes, isQuorate } = countVotesWithout(status, lostNodes);
+  if (isQuorate || status.options.noQuorumPolicy === 'ignore') return [];
+  const isPair = status.nodes.filter(({ kind }) => kind === 'cluster').length === 2;
+  const advice = isPair
+    ? ['two nodes need "two_node: 1" in corosync.conf, or the vote of a quorum device']
+    : [];
+  return [`they have ${votes} of the ${neededVotes} votes that they need`, ...advice];
+}
+
+const MAX_CAUSES = 3;
+
+/** The deepest reasons of `--why`, without the loss itself. */
+export function explainCasualty(
+  end: Schedule,
+  { id, isPrimary }: Casualty,
+  lostNodes: readonly string[],
+): readonly string[] {
+  if (isPrimary) return [`no other instance of ${id} can be promoted`];
+  const explanations = explain(end, { about: 'resource', resource: id });
+  const listRoots = ({ text, node = '', because = [] }: AnswerReason): readonly string[] => {
+    if (lostNodes.includes(node)) return [];
+    const roots = because.flatMap(listRoots);
+    return roots.length > 0 ? roots : [text];
+  };
+  const reasons = 'unknown' in explanations ? [] : (explanations[0]?.reasons ?? []);
+  return [...new Set(describeReasons(reasons).flatMap(listRoots))].slice(0, MAX_CAUSES);
+}

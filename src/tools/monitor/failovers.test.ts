@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { chmodSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { instant } from '../../core/base/time.ts';
+import { withAttribute } from '../../core/xml/element.ts';
+import { formatXml } from '../../core/xml/format.ts';
+import { withTemporaryFolder } from '../../system/temporary-folder.ts';
+import { startOnPaper } from '../../testing/paper-cluster.ts';
+import { runToolOnCib } from '../../testing/run-tool-on-cib.ts';
+import { tool } from '../crm-mon.ts';
+import { readFailoverFindings } from './failovers.ts';
+
+const repeat = (length: number, format: (n: number) => string): string =>
+  Array.from({ length }, (_, i) => `${format(i + 1)}\n`).join('');
+
+/** Only n1 is not in standby. */
+const start = (size: number, options = '') =>
+  startOnPaper(
+    `${repeat(size, n => `node ${n}: n${n} attributes standby=${n > 1}`)}${repeat(size, n => `primitive r${n} Dummy op monitor interval=9s`)}property stonith-enabled=false ${options}`,
+    instant(Date.now()),
+  );
+
+test('the line for monitoring warns of a missing spare node, but not for a file of Pacemaker', async () => {
+  const { exit, out } = await runToolOnCib(
+    tool,
+    formatXml(withAttribute(start(2).cib, 'dc-uuid', '1')),
+    '-s',
+  );
+  assert.deepEqual([exit, out], ['ok', 'CLUSTER WARN: r1, r2 would stay down after the loss of n1\n']);
+  const foreign = withAttribute(start(2, 'dc-version=2.1.5').cib, 'dc-uuid', '1');
+  assert.match((await runToolOnCib(tool, formatXml(foreign), '-s')).out, /^CLUSTER OK/);
+});
+
+test('a large cluster is rehearsed in the background, one at a time, and again after a change', () =>
+  withTemporaryFolder(async TMPDIR => {
+    const status = start(16);
+    const started = [];
+    const count = (minutes: number, cib = status.cib) =>
+      readFailoverFindings(
+        { ...status, cib, now: instant(Date.now() + minutes * 60_000) },
+        { TMPDIR },
+        environment => started.push(environment),
+      ).length;
+    assert.deepEqual([count(0), count(2), started.length], [0, 0, 1]);
+    readFailoverFindings(status, started[0]);
+    const changed = withAttribute(status.cib, 'epoch', '99');
+    assert.deepEqual([count(2), count(0, changed), started.length], [1, 1, 1]);
+    assert.deepEqual([count(2, changed), started.length], [1, 2]);
+    // A folder that others can write is not used.
+    chmodSync(join(TMPDIR, readdirSync(TMPDIR)[0]), 0o777);
+    assert.deepEqual([count(60), started.length], [1, 2]);
+  }));

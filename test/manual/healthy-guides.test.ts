@@ -1,0 +1,69 @@
+/** The cluster of each recipe and guide, started on paper, has no warning, and its set-up takes no protection away. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { instant } from '../../src/core/base/time.ts';
+import { fillTemplate, TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
+import { judgeFailovers } from '../../src/core/healing/node-losses.ts';
+import { createOverview } from '../../src/core/health/overview.ts';
+import { readClusterStatus } from '../../src/core/status/read-cluster-status.ts';
+import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
+import { applyChange } from '../../src/planning/change.ts';
+import { assumeStarted } from '../../src/planning/paper-start.ts';
+import { createPlan } from '../../src/planning/plan.ts';
+import { createCib } from '../../src/playground/example.ts';
+import { readFile } from './pages.ts';
+
+const now = instant(Date.UTC(2030, 0, 1));
+const POWER = 'primitive power stonith:fence_apc';
+
+function setUp(nodeCount: number, changes: readonly string[]): void {
+  const nodes = Array.from({ length: nodeCount }, (_, i) => `node ${i + 1}: node${i + 1}\n`).join('');
+  let input = assumeStarted({ cib: createCib(`${nodes}rsc_defaults resource-stickiness=1`), now });
+  for (const update of changes.join().includes('stonith:') ? changes : [POWER, ...changes]) {
+    const { cib, problems } = applyChange(input.cib, { update }, now);
+    const plan = createPlan(input, cib, { effort: 'thorough' });
+    assert.deepEqual(
+      [...problems, ...plan.problems, ...plan.risks.filter(({ kind }) => kind !== 'interruption')],
+      [],
+      update,
+    );
+    input = assumeStarted({ cib, now });
+  }
+  const status = readClusterStatus(input);
+  assert.deepEqual(createOverview(status, [], { failovers: judgeFailovers(status) }).problems, []);
+}
+
+for (const [name, template] of Object.entries({ ...TEMPLATES, postgresql: SETUP }))
+  test(`the recipe ${name} gives a healthy cluster`, () => {
+    const values = Object.entries(template.parameters).map(([key, parameter]) => [
+      key,
+      parameter.default ?? 'site',
+    ]);
+    const filled = fillTemplate(name, template, Object.fromEntries(values));
+    assert.ok(filled.ok);
+    for (const count of [2, 3]) setUp(count, ['primitive site Dummy op monitor interval=10s', filled.text]);
+  });
+
+const CHANGE =
+  /^crm configure (?:load update - <<END\n([\s\S]*?)^END|load update \S+\/(docs\/\S+)|((?:primitive|group|clone|location|colocation|order|property|fencing_topology) .*))$/gm;
+
+/** The other guides run a recipe. */
+const GUIDES = {
+  'start/three-servers': 3,
+  'operating/drbd': 2,
+  'operating/fencing': 3,
+  'operating/pgsqlms': 3,
+  'operating/shared-storage': 2,
+  'operating/systemd-services': 2,
+  'operating/two-sites': 2,
+  'operating/virtual-machines': 2,
+};
+
+for (const [page, count] of Object.entries(GUIDES))
+  test(`the guide ${page} gives a healthy cluster`, () => {
+    const changes = [...readFile(`docs/${page}.md`).matchAll(CHANGE)].map(([, text, file, line]) =>
+      file === undefined ? (text ?? line).replaceAll('\\$', '$') : readFile(file),
+    );
+    assert.notEqual(changes.length, 0);
+    setUp(count, changes);
+  });
