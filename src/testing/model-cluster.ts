@@ -30,6 +30,8 @@ const createHost = (name: string) => ({
   hasNewPackage: false,
   hasDlm: false,
   runsShop: false,
+  /** They replace the model's outputs of these probes. */
+  outputs: {} as Readonly<Record<string, string>>,
 });
 export type ModelHost = ReturnType<typeof createHost>;
 

@@ -2,7 +2,8 @@
 
 import { findValues } from '../core/corosync/document.ts';
 import type { ModelCluster, ModelHost } from './model-cluster.ts';
-import { readLoadedNodes } from './model-cluster.ts';
+import { readLoadedNodes, SBD_FILE } from './model-cluster.ts';
+import { NEW_HOST, type ProbeOutputs } from './probe-outputs.ts';
 
 const formatPair = (id: string, name: string, value: string): string =>
   `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`;
@@ -46,42 +47,49 @@ export const formatMonitor = ({ online, isQuorate, shopHosts }: ModelCluster): s
   `<result><current_dc present="true" with_quorum="${isQuorate}"/><nodes>${online.map(({ name }) => `<node name="${name}" online="true"/>`).join('')}</nodes>
 <resource id="shop" role="Started">${shopHosts.map(name => `<node name="${name}"/>`).join('')}</resource></result>`;
 
-function formatCorosync(cluster: ModelCluster, host: ModelHost): readonly string[] {
-  if (host.loaded === undefined) return [];
+function formatVotes(cluster: ModelCluster, host: ModelHost): string {
+  if (host.loaded === undefined) return '';
   const { members, hasVote, total, quorum, isQuorate } = cluster.countVotes(host);
-  const addresses = readLoadedNodes(host.loaded).flatMap(node => [...node.addresses.values()]);
   return [
     `Node ID:  ${cluster.identify(host)}\nQuorate:  ${isQuorate ? 'Yes' : 'No'}\nTotal votes:  ${total}\nQuorum:  ${quorum}  `,
     ...members.map(member => `         ${cluster.identify(member)}          1    A,V,NMW ${member.name}`),
     `         0          ${Number(hasVote)}            Qdevice`,
-    ...[...addresses, ...findValues(host.loaded, 'quorum.device.net.host')].map(
-      address => `loaded ${address}`,
-    ),
-  ];
+  ].join('\n');
 }
 
-export const formatState = (cluster: ModelCluster, host: ModelHost): string =>
+function formatLoadedAddresses({ loaded }: ModelHost): string {
+  if (loaded === undefined) return '';
+  const addresses = readLoadedNodes(loaded).flatMap(node => [...node.addresses.values()]);
+  return [...addresses, ...findValues(loaded, 'quorum.device.net.host')].join('\n');
+}
+
+const formatUnits = ({ active, enabled }: ModelHost): string =>
   [
     ...['corosync', 'pacemaker', 'corosync-qdevice', 'sbd'].map(
-      unit => `${host.active.has(unit) ? '' : 'in'}active ${unit}`,
+      unit => `${active.has(unit) ? '' : 'in'}active ${unit}`,
     ),
-    ...[...host.enabled].map(unit => `enabled ${unit}`),
-    host.hasDlm ? 'has dlm' : '',
-    host.hasCib && (cluster.cib.hasShop || cluster.cib.resources.size > 0) ? 'has resources' : '',
-    ...formatCorosync(cluster, host),
-    `configuration\n${cluster.readConfiguration(host.name)}`,
+    ...[...enabled].map(unit => `enabled ${unit}`),
   ].join('\n');
 
 /** Each host is in two networks, with IPv4 and IPv6. */
-export const formatFacts = (cluster: ModelCluster, { name }: ModelHost): string =>
-  [
-    `name ${name}\ntime ${Date.now() / 1000}\nplatform none`,
-    ...['systemctl', 'corosync', 'corosync-qdevice', 'pacemakerd'].map(program => `program ${program}`),
-    ...[0, 1].map(
-      i => `address eth${i} 10.0.${i}.${name.at(-1)}/24\naddress eth${i} fd0${i}::${name.at(-1)}/64`,
-    ),
-    `configuration\n${cluster.readConfiguration(name)}`,
-  ].join('\n');
+const formatAddresses = ({ name }: ModelHost): string =>
+  [0, 1].map(i => `eth${i} 10.0.${i}.${name.at(-1)}/24\neth${i} fd0${i}::${name.at(-1)}/64\n`).join('');
+
+export const listProbeOutputs = (cluster: ModelCluster, host: ModelHost): ProbeOutputs => ({
+  ...NEW_HOST,
+  name: host.name,
+  nodeName: host.name,
+  addresses: () => formatAddresses(host),
+  ownAddresses: () => formatAddresses(host).replace(/^\S+ |\/\d+$/gm, ''),
+  units: () => formatUnits(host),
+  sbd: () => `${SBD_FILE}\nMonday\n${cluster.files.get(`${host.name}:${SBD_FILE}`) ?? ''}`,
+  hasDlm: host.hasDlm ? 'yes' : '',
+  hasResources: host.hasCib && (cluster.cib.hasShop || cluster.cib.resources.size > 0) ? 'yes' : '',
+  votes: () => formatVotes(cluster, host),
+  loadedAddresses: () => formatLoadedAddresses(host),
+  configuration: cluster.readConfiguration(host.name),
+  ...host.outputs,
+});
 
 /** A third network is not yet in use. */
 export function formatLinks(cluster: ModelCluster, { name, loaded }: ModelHost): string {

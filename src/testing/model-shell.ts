@@ -1,10 +1,12 @@
 /** Runs the shell on a host of a `ModelCluster`, in virtual time. A script that the model does not know fails the test. */
+
 import { COROSYNC_CONF } from '../crmsh/hosts/cluster-hosts.ts';
 import { Shell } from '../crmsh/shell/shell.ts';
 import { hostTime } from '../system/clock.ts';
 import type { CommandRunner, HostCommand, HostResult } from '../system/ssh/host-command.ts';
 import { type ModelCluster, type ModelHost, SBD_FILE } from './model-cluster.ts';
-import { formatCib, formatFacts, formatLinks, formatMonitor, formatState } from './model-outputs.ts';
+import { formatCib, formatLinks, formatMonitor, listProbeOutputs } from './model-outputs.ts';
+import { answerProbes } from './probe-outputs.ts';
 import type { CommandResult } from './procedure-judge.ts';
 import { createTestSession } from './test-session.ts';
 
@@ -22,8 +24,7 @@ const KEY = 'a2V5';
 const readFile = ({ cluster, host }: Call, path = '') => cluster.files.get(`${host.name}:${path}`);
 
 const READS: readonly Program[] = [
-  [/^# observe/, ({ cluster, host }) => formatState(cluster, host)],
-  [/^echo "name/, ({ cluster, host }) => formatFacts(cluster, host)],
+  [/^(# observe .*)/, ({ cluster, host }, title) => answerProbes(title, listProbeOutputs(cluster, host))],
   [/^ip -o addr/, ({ cluster, host }) => formatLinks(cluster, host)],
   [/^(?:timeout 10 )?cibadmin --query/, ({ cluster }) => formatCib(cluster)],
   [/^crm_node --quorum/, ({ cluster, host }) => `${Number(cluster.countVotes(host).isQuorate)}\n`],
@@ -34,18 +35,8 @@ const READS: readonly Program[] = [
   [/^\[ ! -e \S+ \] \|\| cat (\S+)$/, readFile],
   [/^\{ base64/, call => `${KEY}\n${readFile(call, COROSYNC_CONF)}`],
   [
-    /^echo "host/,
-    call =>
-      `host ${call.host.name}\nnode ${call.host.name}\npacemaker active\nfree 900\nconfiguration\n${readFile(call, COROSYNC_CONF)}`,
-  ],
-  [
     / -s install/,
     ({ host }) => `package manager: apt-get\n${host.hasNewPackage ? '' : 'Remv pacemaker [2]\n'}`,
-  ],
-  [
-    /^# inspect sbd/,
-    call =>
-      `${SBD_FILE}\n${call.host.active.has('sbd') ? '' : 'in'}active ${call.host.enabled.has('sbd') ? 'en' : 'dis'}abled\nMonday\n${readFile(call, SBD_FILE) ?? ''}`,
   ],
   [
     /^sbd -d '(.*)' dump/,

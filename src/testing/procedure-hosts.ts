@@ -1,9 +1,11 @@
 /** The hosts of a simulated cluster, as the scripts of a roll, a drill and a restore find them. They record each unsafe step. */
+
 import assert from 'node:assert/strict';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { readCib } from '../sim/steered-cluster.ts';
 import type { HostCommand, HostResult } from '../system/ssh/host-command.ts';
+import { answerProbes, NEW_HOST, OBSERVATION, type ProbeOutputs } from './probe-outputs.ts';
 import type { Step } from './procedure-sweep.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
@@ -116,6 +118,7 @@ export class ProcedureHosts {
   }
 
   readonly #scripts: readonly Script[] = [
+    [OBSERVATION, 'facts', 'read', (name, { script }) => answerProbes(script, this.#listOutputs(name))],
     [/^cat --/, 'corosync.conf', 'read', () => this.#formatCorosync()],
     [/^uname/, 'names', 'read', name => [name, ...this.names].join('\n')],
     [/^# start of process 1\n/, 'boot', 'read', name => `boot${this.cluster.node(name).boots}`],
@@ -136,8 +139,6 @@ export class ProcedureHosts {
     [/^systemctl stop pacemaker-drill/, 'end-fault', 'change', () => ''],
     [/^# read the files/, 'files', 'read', name => this.#formatFiles(name)],
     [/^# write the files/, 'write', 'change', (name, { input }) => this.#write(name, `${input}`)],
-    [/^# inspect the cluster/, 'inspection', 'read', name => this.#inspect(name)],
-    [/echo "name /, 'facts', 'read', name => this.#formatFacts(name)],
     [/read -r configuration/, 'install', 'change', (name, { input }) => this.#install(name, `${input}`)],
     [/^sbd .* dump$/, 'header', 'read', () => (this.sbdDisk === 'header' ? 'UUID : 1' : 1)],
     [/blkid/, 'disk', 'read', () => (this.sbdDisk === 'data' ? 1 : '')],
@@ -222,28 +223,28 @@ export class ProcedureHosts {
     return `${Math.floor(this.cluster.node(name).clock())}\n`;
   }
 
-  #inspect(name: string): string {
-    const { isUsed, startsAtBoot } = this.host(name);
-    const lines = [
-      isUsed && 'used',
-      this.cluster.node(name).isPowered && 'active',
-      startsAtBoot && 'enabled pacemaker',
-    ];
-    return `${lines.filter(Boolean).join('\n')}\n`;
+  #formatUnits(name: string): string {
+    const active = this.cluster.node(name).isPowered ? 'active corosync\nactive pacemaker\n' : '';
+    return active + (this.host(name).startsAtBoot ? 'enabled pacemaker\n' : '');
   }
 
   #formatFiles(name: string): string {
     const files = new Map([[COROSYNC_CONF, btoa(this.#formatCorosync())], ...this.host(name).files]);
     return (
-      this.#inspect(name) + [...files].map(([path, text]) => `600 root root :${text} ${path}\n`).join('')
+      this.#formatUnits(name) + [...files].map(([path, text]) => `600 root root :${text} ${path}\n`).join('')
     );
   }
 
-  #formatFacts(name: string): string {
-    const units = this.cluster.node(name).isPowered ? 'active corosync\nactive pacemaker\n' : '';
-    return `name ${name}\naddress eth0 192.0.2.${this.names.indexOf(name) + 1}/24
-program systemctl\nprogram corosync\nprogram pacemakerd
-${units}configuration\n${atob(this.host(name).files.get(COROSYNC_CONF) ?? '')}`;
+  #listOutputs(name: string): ProbeOutputs {
+    const { isUsed, files } = this.host(name);
+    return {
+      ...NEW_HOST,
+      name,
+      addresses: `eth0 192.0.2.${this.names.indexOf(name) + 1}/24`,
+      units: this.#formatUnits(name),
+      hasResources: isUsed ? 'yes' : '',
+      configuration: atob(files.get(COROSYNC_CONF) ?? ''),
+    };
   }
 
   #write(name: string, input: string): undefined {

@@ -42,3 +42,17 @@ const parseOptions = (text: string): readonly (readonly [letter: string, value: 
     ...[...flags].map(flag => [flag, ''] as const),
     ...(letter === undefined ? [] : [[letter, value] as const]),
   ]);
+
+/** `mounts` is the text of /proc/mounts, and `groups` has the group ids of `pacemakerd`, which does not run as root. */
+export function describeHiddenSbd(mounts: string, groups: readonly string[]): string | undefined {
+  const options =
+    mounts
+      .match(/(?<= \/proc proc )\S+/g)
+      ?.at(-1)
+      ?.split(',') ?? [];
+  const hiding = options.find(option => /^hidepid=(?!0|off)/.test(option));
+  const isExempt = hiding !== 'hidepid=ptraceable' && groups.some(id => options.includes(`gid=${id}`));
+  return hiding === undefined || isExempt
+    ? undefined
+    : `pacemakerd cannot see sbd, because /proc is mounted with ${hiding}; remove that option, or add gid= with the number of the group haclient`;
+}

@@ -29,7 +29,9 @@ export async function checkHealth(session: Session): Promise<boolean> {
   // Without this file, the nodes are not connected by Corosync.
   const corosync = file.status === 0 ? parseDocument(file.output).document : undefined;
   const { areHostsHealthy, pauses } =
-    corosync === undefined ? { areHostsHealthy: true, pauses: [] } : await checkHosts(session, corosync);
+    corosync === undefined
+      ? { areHostsHealthy: true, pauses: [] }
+      : await checkHosts(session, corosync, status);
   if (status === undefined) return false;
   const isStatusHealthy = checkStatus(session, status, fencing);
   // A host with a cluster on the local bus can have the example file of its distribution.

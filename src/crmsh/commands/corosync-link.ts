@@ -17,11 +17,11 @@ import {
 } from '../../core/corosync/links.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import { normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { findHostFailure, runOnHosts } from '../hosts/run-on-hosts.ts';
 import { withConfigurationLock } from '../setup/configuration-lock.ts';
-import { normalizeAddress } from '../setup/links.ts';
 import type { Facts } from '../setup/observation.ts';
 import { applyChange, revertChange } from '../setup/reconfigure.ts';
 import { runSetup, surveyHosts } from '../setup/steps.ts';

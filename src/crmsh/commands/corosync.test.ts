@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { answerProbes, NEW_HOST } from '../../testing/probe-outputs.ts';
 import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
 import { createTestSession } from '../../testing/test-session.ts';
 import { Shell } from '../shell/shell.ts';
@@ -114,8 +115,9 @@ function createLinkBench({ down = [], isRunning = true, unreachable = '' } = {})
     if (host === unreachable) return { status: 255, output: '', errors: 'No route to host' };
     if (script.startsWith('# observe')) {
       const text = bench.read(host) ?? TEXT;
-      const loaded = [...text.matchAll(/_addr: (.*)/g)].map(([, address]) => `loaded ${address}\n`).join('');
-      return `${isRunning ? `active corosync\nQuorum: 1\n${loaded}` : ''}configuration\n${text}`;
+      const loadedAddresses = text.match(/(?<=_addr: ).*/g).join('\n');
+      const running = { units: 'active corosync', votes: 'Total votes: 1\nQuorum: 1', loadedAddresses };
+      return answerProbes(script, { ...NEW_HOST, configuration: text, ...(isRunning && running) });
     }
     if (!script.startsWith('ip -o addr')) return undefined;
     const id = host === 'node2' ? 2 : 1;

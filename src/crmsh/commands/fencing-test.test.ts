@@ -37,7 +37,7 @@ test('a host whose test did not finish is an error', () => {
 });
 
 test('a node whose peer could not be asked is not checked, and not without a device', () => {
-  const stopped = { host: 'node2', lines: ['inactive pacemaker', 'tested'] };
+  const stopped = { host: 'node2', lines: ['tested'], isStopped: true };
   for (const answers of [[outputs[0]], [outputs[0], stopped]]) {
     const { session, takeOutput, takeErrors } = createTestSession(() => Promise.reject(new Error('unused')));
     reportFencingTest(session, ['node1', 'node2'], answers);

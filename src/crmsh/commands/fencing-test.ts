@@ -16,6 +16,8 @@ echo tested`;
 interface TestOutput {
   readonly host: string;
   readonly lines: readonly string[];
+  /** The cluster does not run there. */
+  readonly isStopped: boolean;
 }
 
 /**
@@ -28,7 +30,7 @@ export function reportFencingTest(
   outputs: readonly TestOutput[],
 ): boolean {
   const has = (output: TestOutput, line: string) => output.lines.includes(line);
-  const isComplete = (output: TestOutput) => has(output, 'tested') && !has(output, 'inactive pacemaker');
+  const isComplete = (output: TestOutput) => has(output, 'tested') && !output.isStopped;
   const devices = new Set(
     outputs.flatMap(({ lines }) => lines.flatMap(line => /^(?:works|fails) (\S+)/.exec(line)?.[1] ?? [])),
   );

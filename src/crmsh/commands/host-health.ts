@@ -3,82 +3,110 @@
 import { readNodes } from '../../core/corosync/configuration.ts';
 import type { Section } from '../../core/corosync/document.ts';
 import type { Pause } from '../../core/health/recommendations.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
-import { describeAgentSettings, formatAgentSettingScript } from '../hosts/agent-settings.ts';
-import { type ClockOffset, findClockDifference, PRINT_TIME, runWithClock } from '../hosts/clock-offset.ts';
-import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { describeAgentSettings } from '../hosts/agent-settings.ts';
+import { findClockDifference } from '../hosts/clock-offset.ts';
+import { findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { type Observation, observeHosts, probeLines, probeNumber, probeText } from '../hosts/observe.ts';
+import { selectProbes } from '../hosts/probes.ts';
+import { getWatchdog } from '../hosts/settings-file.ts';
+import { checkAllServices } from '../requirements/check-services.ts';
+import {
+  CHECK_FOLDERS,
+  findDoubleQuorum,
+  findSbdProblems,
+  MAX_DISK_PERCENT,
+  SBD_PROBES,
+} from '../requirements/node.ts';
+import { type Cause, findSeparationCauses } from '../requirements/separation.ts';
 import type { Session } from '../shell/session.ts';
 import { createFencingTest, reportFencingTest } from './fencing-test.ts';
 
-/** Prints `KEY VALUE` lines. */
-const CHECK_SCRIPT = `for unit in corosync pacemaker; do
-  systemctl --quiet is-active $unit || echo "inactive $unit"
-  systemctl --quiet is-enabled $unit || echo "disabled $unit"
-done
-echo "configuration $(cat /etc/corosync/corosync.conf /etc/corosync/authkey 2>/dev/null | sha256sum)"
-${formatAgentSettingScript()}
-echo "version $(pacemakerd --version | head -n 1)"
-echo "disk $(df --output=pcent /var/lib/pacemaker | tail -n 1 | tr -dc 0-9)"
-corosync-cmapctl -m stats stats.schedmiss 2>/dev/null | sed -n 's/.*[.]delay .*= /pause /p'
-corosync-cfgtool -s | sed -n 's/^LINK ID \\([0-9]*\\).*/\\1/; t keep; s/.*nodeid: *\\([0-9]*\\):.*disconnected.*/\\1/; t show; b; :keep; h; b; :show; G; s/\\n/ /; s/^/disconnected /; p'`;
+const PROBES = {
+  ...SBD_PROBES,
+  ...selectProbes('version', 'agentSettings', 'votes', 'configuration'),
+  key: probeText('sha256sum </etc/corosync/authkey'),
+  usedPercent: probeNumber('df --output=pcent /var/lib/pacemaker | tail -n 1'),
+  folders: CHECK_FOLDERS,
+  pauses: probeLines(`corosync-cmapctl -m stats stats.schedmiss | sed -n 's/.*[.]delay .*= //p'`),
+  /** `NODE-ID LINK` */
+  brokenLinks: probeLines(
+    `corosync-cfgtool -s | sed -n 's/^LINK ID \\([0-9]*\\).*/\\1/; t keep; s/.*nodeid: *\\([0-9]*\\):.*disconnected.*/\\1/; t show; b; :keep; h; b; :show; G; s/\\n/ /; p'`,
+  ),
+};
 
-const MAX_DISK_PERCENT = 95;
+type HostCheck = Observation<typeof PROBES>;
 
-/** Checks all hosts in corosync.conf. */
+const UNITS = ['corosync', 'pacemaker'];
+
+/** Checks all hosts in corosync.conf. Without a status, their services are unknown. */
 export async function checkHosts(
   session: Session,
   corosync: Section,
+  status: ClusterStatus | undefined,
 ): Promise<{ readonly areHostsHealthy: boolean; readonly pauses: readonly Pause[] }> {
   const nodes = readNodes(corosync);
   const hosts = await findClusterHosts(session, nodes);
   const names = hosts.map(({ name }) => name);
-  const script = `${PRINT_TIME}\n${CHECK_SCRIPT}${createFencingTest(names)}\n${PRINT_TIME}`;
-  const results = await Promise.all(
-    hosts.map(host => runWithClock(session, host, { script, timeoutSeconds: 90 })),
-  );
+  const probes = { ...PROBES, fencing: probeLines(createFencingTest(names)) };
+  const observations = await observeHosts(session, hosts, probes, { timeoutSeconds: 90 });
   let ok = true;
-  const checks: HostCheck[] = [];
-  for (const [index, host] of hosts.entries()) {
-    const result = results[index];
-    if (result === undefined || result.status === 255) {
-      ok = session.error(
-        `cannot connect to ${host.name} over ssh${result === undefined ? '' : `: ${describeFailure(result)}`}`,
-      );
-    } else checks.push({ host, lines: result.output.split('\n'), clockOffset: result.clockOffset });
-  }
+  for (const { host, failure } of observations)
+    if (failure !== undefined) ok = session.error(`cannot connect to ${host.name} over ssh: ${failure}`);
+  const checks = observations.filter(({ failure }) => failure === undefined);
   const getNodeName = (id: string) => names[nodes.findIndex(node => String(node.id) === id)] ?? id;
   for (const check of checks) ok = checkHost(session, check, getNodeName) && ok;
-  const outputs = checks.map(({ host, lines }) => ({ host: host.name, lines }));
+  if (checks.some(({ facts }) => facts.votes?.members.size !== nodes.length))
+    for (const { kind, text } of await findSeparationCauses(session, nodes, hosts))
+      if (!REPORTED_CAUSES.includes(kind)) session.warn(text);
+  if (status !== undefined)
+    await checkAllServices(
+      session,
+      status,
+      checks.map(({ host }) => host),
+    );
+  const outputs = checks.map(({ host, facts }) => ({
+    host: host.name,
+    lines: facts.fencing,
+    isStopped: !facts.units.activeUnits.includes('pacemaker'),
+  }));
   ok = reportFencingTest(session, names, outputs) && ok;
-  const pauses = checks.flatMap(check =>
-    listValues(check, 'pause').map(text => ({ node: check.host.name, ms: Number(text) || 0 })),
+  const pauses = checks.flatMap(({ host, facts }) =>
+    facts.pauses.map(text => ({ node: host.name, ms: Number(text) || 0 })),
   );
   return { areHostsHealthy: compareHosts(session, checks) && ok, pauses };
 }
 
-interface HostCheck {
-  readonly host: ClusterHost;
-  readonly lines: readonly string[];
-  readonly clockOffset: ClockOffset;
-}
+/** The check of each host has printed these. */
+const REPORTED_CAUSES: readonly Cause['kind'][] = ['silent', 'stopped', 'sbd'];
 
-const listValues = ({ lines }: HostCheck, key: string): readonly string[] =>
-  lines.flatMap(line => (line.startsWith(`${key} `) ? [line.slice(key.length + 1)] : []));
-
-function checkHost(session: Session, check: HostCheck, getNodeName: (id: string) => string): boolean {
-  const { name } = check.host;
+function checkHost(
+  session: Session,
+  { host: { name }, facts }: HostCheck,
+  getNodeName: (id: string) => string,
+): boolean {
+  const { activeUnits, enabledUnits } = facts.units;
   let ok = true;
-  for (const unit of listValues(check, 'inactive')) ok = session.error(`${name}: ${unit} does not run`);
-  for (const unit of listValues(check, 'disabled'))
-    session.warn(`${name}: ${unit} does not start after a boot`);
-  for (const text of listValues(check, 'disconnected')) {
+  for (const unit of UNITS)
+    if (!activeUnits.includes(unit)) ok = session.error(`${name}: ${unit} does not run`);
+  for (const unit of UNITS)
+    if (!enabledUnits.includes(unit)) session.warn(`${name}: ${unit} does not start after a boot`);
+  for (const text of facts.brokenLinks) {
     const [id = '', link = ''] = text.split(' ');
     session.warn(`${name}: link ${link} to ${getNodeName(id)} is disconnected`);
   }
-  for (const warning of describeAgentSettings(name, check.lines)) session.warn(warning);
-  const usedPercent = Number(listValues(check, 'disk')[0]);
-  if (usedPercent > MAX_DISK_PERCENT) {
-    ok = session.error(`${name}: the file system of /var/lib/pacemaker is ${usedPercent} % full`);
+  for (const warning of describeAgentSettings(name, facts.agentSettings)) session.warn(warning);
+  for (const text of [
+    ...facts.folders,
+    ...findSbdProblems(facts),
+    ...findDoubleQuorum(facts.configuration, facts.votes?.quorum),
+  ])
+    session.warn(`${name}: ${text}`);
+  // A choice for tests, of which the set-up has warned.
+  if (activeUnits.includes('sbd') && getWatchdog(facts.sbd) === '/dev/null')
+    session.info(`${name}: sbd has no watchdog (/dev/null), so nothing resets the host if it hangs`);
+  if (facts.usedPercent > MAX_DISK_PERCENT) {
+    ok = session.error(`${name}: the file system of /var/lib/pacemaker is ${facts.usedPercent} % full`);
   }
   return ok;
 }
@@ -89,8 +117,8 @@ function compareHosts(session: Session, [first, ...others]: readonly HostCheck[]
   let ok = true;
   for (const check of others) {
     const names = `${check.host.name} and ${first.host.name}`;
-    const differs = (key: string) => listValues(check, key)[0] !== listValues(first, key)[0];
-    if (differs('configuration')) {
+    const differs = (fact: 'configuration' | 'key' | 'version') => check.facts[fact] !== first.facts[fact];
+    if (differs('configuration') || differs('key')) {
       ok = session.error(`corosync.conf or authkey differ between ${names}; see "crm corosync diff"`);
     }
     if (differs('version')) session.warn(`${names} have different versions of Pacemaker`);

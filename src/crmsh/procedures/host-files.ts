@@ -22,11 +22,10 @@ export const nameSecrets = (files: readonly SavedFile[]): readonly string[] =>
 
 const SETTINGS = ['pacemaker', 'pacemaker-web', 'corosync', 'corosync-qdevice', 'sbd'];
 
-export const PRINT_ENABLED_UNITS =
+const PRINT_ENABLED_UNITS =
   'for unit in corosync pacemaker corosync-qdevice; do ! systemctl --quiet is-enabled $unit 2>/dev/null || echo "enabled $unit"; done';
 
-export const parseEnabledUnits = (output: string): readonly string[] =>
-  output.match(/(?<=^enabled )\S+$/gm) ?? [];
+const parseEnabledUnits = (output: string): readonly string[] => output.match(/(?<=^enabled )\S+$/gm) ?? [];
 
 /** Prints a line for each file and folder. The certificates of a quorum server belong to another cluster. */
 const READ_SCRIPT = `# read the files of the cluster

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { createConfiguration } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
+import { answerProbes, NEW_HOST, OBSERVATION } from '../../testing/probe-outputs.ts';
 import { ScriptedCluster } from '../../testing/scripted-cluster.ts';
 import { createBench } from '../../testing/shell-fixture.ts';
 import { describeInstallation, prepareHosts } from './restore-hosts.ts';
@@ -29,7 +30,7 @@ function createHosts(context: TestContext) {
   const hosts = {
     log: [] as string[],
     configurations: new Map<string, string>(),
-    state: '',
+    state: {},
     name: 'b',
     hasHeader: false,
   };
@@ -37,14 +38,17 @@ function createHosts(context: TestContext) {
     const answer = (output = '', status = 0) => ({ status, output, errors: '' });
     const configuration = hosts.configurations.get(host) ?? '';
     if (script.startsWith('uname')) return answer('a\na\nb');
-    if (script.includes('echo "name ')) {
-      const programs = ['systemctl', 'corosync', 'pacemakerd'].map(name => `program ${name}\n`).join('');
-      const units = configuration && 'active corosync\nactive pacemaker\n';
+    if (OBSERVATION.test(script))
       return answer(
-        `name ${host === 'a' ? host : hosts.name}\naddress eth0 198.51.100.${NAMES.indexOf(host) + 1}/24\n${programs}${units}configuration\n${configuration}`,
+        answerProbes(script, {
+          ...NEW_HOST,
+          name: host === 'a' ? host : hosts.name,
+          addresses: `eth0 198.51.100.${NAMES.indexOf(host) + 1}/24`,
+          units: configuration && 'active corosync\nactive pacemaker',
+          configuration,
+          ...(host === 'b' && hosts.state),
+        }),
       );
-    }
-    if (script.startsWith('# inspect the cluster')) return answer(host === 'b' ? hosts.state : '');
     if (script.endsWith(' dump')) return answer('UUID : 1', Number(!hosts.hasHeader));
     hosts.hasHeader ||= script.endsWith(' create');
     if (script.endsWith(' create')) hosts.log.push(script);
@@ -101,7 +105,7 @@ test('a host with another name, or with a running cluster, is refused', async co
   hosts.name = 'other';
   assert.equal(await prepare(), false);
   assert.match(takeErrors(), /b has the name other, and needs the name b/);
-  Object.assign(hosts, { name: 'b', state: 'used\nactive\n' });
+  Object.assign(hosts, { name: 'b', state: { hasResources: 'yes' } });
   hosts.configurations.set('b', formatDocument(corosync));
   assert.equal(await prepare(), false);
   assert.match(takeErrors(), /b runs the cluster shop with resources.*crm cluster join -c b/);
@@ -110,7 +114,7 @@ test('a host with another name, or with a running cluster, is refused', async co
 
 test('without the start at boot in the backup, a former node keeps its setting, and the plan names the others', async context => {
   const { hosts, prepare } = createHosts(context);
-  hosts.state = 'used\nenabled corosync\n';
+  hosts.state = { hasResources: 'yes', units: 'enabled corosync' };
   const installation = await prepare();
   assert.deepEqual(Object.fromEntries(installation.enabledUnits), {
     a: ['corosync', 'pacemaker'],

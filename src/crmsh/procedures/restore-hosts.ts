@@ -1,4 +1,5 @@
 /** Checks the hosts on which a restore creates the cluster of a backup, and plans their installation. */
+
 import { ObservationError } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
@@ -7,16 +8,15 @@ import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
 import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
-import { runOnHosts } from '../hosts/run-on-hosts.ts';
+import { observeHosts } from '../hosts/observe.ts';
+import { selectProbes } from '../hosts/probes.ts';
 import { checkUnusedDisk, readDiskHeader } from '../sbd/hosts.ts';
 import { type CandidateHost, checkHosts, inspectHosts } from '../setup/candidates.ts';
 import { selectLinks } from '../setup/links.ts';
 import { ensureAccess } from '../setup/ssh-access.ts';
 import type { Session } from '../shell/session.ts';
 import { type Backup, selectHost } from './backup-file.ts';
-import { PRINT_ENABLED_UNITS, parseEnabledUnits } from './host-files.ts';
 
 export interface Installation {
   readonly backup: Backup;
@@ -33,11 +33,6 @@ export interface Installation {
   readonly newDisks: Backup['sbdDisks'];
 }
 
-const INSPECT_SCRIPT = `# inspect the cluster
-! grep -qs '<primitive ' /var/lib/pacemaker/cib/cib.xml || echo used
-! systemctl --quiet is-active pacemaker || echo active
-${PRINT_ENABLED_UNITS}`;
-
 export interface HostState {
   readonly name: string;
   /** Its disk has the resources of a cluster. */
@@ -51,14 +46,16 @@ export async function readHostStates(
   session: Session,
   hosts: readonly ClusterHost[],
 ): Promise<readonly HostState[]> {
-  return (await runOnHosts(session, hosts, { script: INSPECT_SCRIPT })).map((result, i) => {
-    const [name = '', lines] = [hosts[i]?.name, result.output.split('\n')];
-    if (result.status !== 0) throw new ObservationError(`cannot inspect ${name}: ${describeFailure(result)}`);
+  const observations = await observeHosts(session, hosts, selectProbes('hasResources', 'units'), {
+    required: ['units'],
+  });
+  return observations.map(({ host: { name }, facts: { hasResources, units }, failure }) => {
+    if (failure !== undefined) throw new ObservationError(`cannot inspect ${name}: ${failure}`);
     return {
       name,
-      isUsed: lines.includes('used'),
-      isActive: lines.includes('active'),
-      enabledUnits: parseEnabledUnits(result.output),
+      isUsed: hasResources,
+      isActive: units.activeUnits.includes('pacemaker'),
+      enabledUnits: units.enabledUnits,
     };
   });
 }

@@ -17,6 +17,7 @@ import {
 } from '../../planning/procedures/decision.ts';
 import { RESTORE_ADVICE } from '../../planning/procedures/restore-steps.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import { parseVariables } from '../hosts/settings-file.ts';
 import {
   checkDevices,
   checkSharedDisks,
@@ -26,7 +27,6 @@ import {
   runEverywhere,
   skipStartDelay,
 } from '../sbd/hosts.ts';
-import { parseVariables } from '../sbd/settings-file.ts';
 import type { CandidateHost } from '../setup/candidates.ts';
 import { AUTHKEY, installNode } from '../setup/install-node.ts';
 import { exchangeKeys } from '../setup/ssh-access.ts';
@@ -133,7 +133,7 @@ async function startHosts(session: Session, installation: Installation): Promise
   // An interrupted restore has started some hosts already.
   const isStarted = ({ name, facts }: CandidateHost): boolean =>
     facts.configuration === configuration &&
-    facts.activeUnits.includes('pacemaker') &&
+    facts.units.activeUnits.includes('pacemaker') &&
     !usedHosts.includes(name);
   const starts = hosts
     .filter(host => !isStarted(host))

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ModelCluster, SBD_FILE as PATH } from '../../testing/model-cluster.ts';
 import { createModelShell } from '../../testing/model-shell.ts';
+import { parseVariables, setVariables } from '../hosts/settings-file.ts';
 import { Shell } from '../shell/shell.ts';
 import { copySbdSettings } from './hosts.ts';
-import { parseVariables, setVariables } from './settings-file.ts';
 
 const DISK_DEVICE = '<primitive id="pill" class="stonith" type="fence_sbd"/>';
 

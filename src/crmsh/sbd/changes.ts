@@ -7,6 +7,7 @@ import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { getWatchdog, setVariables } from '../hosts/settings-file.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { withMarkOnHosts } from '../setup/marks.ts';
 import { REPEAT } from '../setup/steps.ts';
@@ -24,16 +25,15 @@ import {
   checkUnusedDisk,
   createDisk,
   DISK_TIMEOUTS,
-  getWatchdog,
   inspectSbdHosts,
   readDiskHeader,
   runEverywhere,
   type SbdHost,
+  warnOfSbdProblems,
   writeSettings,
   writeStartTimeout,
 } from './hosts.ts';
 import { restartCluster } from './restart.ts';
-import { setVariables } from './settings-file.ts';
 import {
   createCibCommands,
   createDelayVariable,
@@ -117,6 +117,7 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
   const problem = findProblem(cluster, setup);
   if (problem !== undefined) return session.error(problem);
   if (!(await checkDevices(session, hosts, watchdog, disks))) return false;
+  await warnOfSbdProblems(session, hosts, { isPlanned: true });
   const isInUse = (disk: string) =>
     hosts.some(({ isActive, settings }) => isActive && settings.disks.includes(disk));
   const newDisks = disks.filter(disk => !isInUse(disk));

@@ -1,58 +1,39 @@
 /** The state of `sbd` on hosts, and the commands that check and change it. */
+
 import type { Failure } from '../../core/base/failure.ts';
-import { readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { writeHostFile } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { GLANCE, observeHosts } from '../hosts/observe.ts';
+import { type SbdFile, selectProbes } from '../hosts/probes.ts';
 import { findHostFailure, reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { getWatchdog } from '../hosts/settings-file.ts';
+import { findHiddenProcesses, findSbdProblems, SBD_PROBES } from '../requirements/node.ts';
 import type { Session } from '../shell/session.ts';
-import { parseVariables, type Variables } from './settings-file.ts';
 import { createTimeoutScript, parseStartDelay, SKIP_DELAY_SCRIPT } from './start-delay.ts';
 
-export interface SbdHost extends ClusterHost {
-  /** Of the file with the settings; it depends on the distribution. Empty if `sbd` is not installed. */
-  readonly path: string;
-  readonly text: string;
-  readonly variables: Variables;
-  readonly settings: SbdSettings;
+export interface SbdHost extends ClusterHost, SbdFile {
   readonly isActive: boolean;
   readonly isEnabled: boolean;
-  readonly since: string;
 }
-
-const INSPECT_SCRIPT = `# inspect sbd
-path=$(systemctl show --value -p EnvironmentFiles sbd | sed -n '1s/ .*//p')
-echo "$path"
-echo "$(systemctl is-active sbd) $(systemctl is-enabled sbd 2>/dev/null)"
-systemctl show --value -p StateChangeTimestamp sbd
-[ ! -e "$path" ] || cat "$path"`;
 
 /** Leaves out the hosts that cannot be reached; `failure` names them. */
 export async function inspectReachableHosts(
   session: Session,
   hosts: readonly ClusterHost[],
 ): Promise<{ readonly reached: readonly SbdHost[]; readonly failure: Failure | undefined }> {
-  const results = await runOnHosts(session, hosts, { script: INSPECT_SCRIPT });
-  const reached = hosts.flatMap((host, i) => {
-    if (results[i]?.status !== 0) return [];
-    const [path = '', states = '', since = '', ...lines] = results[i].output.split('\n');
-    const [active, enabled] = states.split(' ');
-    const text = lines.join('\n');
-    const variables = parseVariables(text);
-    const settings = readSbdSettings(variables);
-    return [
-      {
-        ...host,
-        path,
-        text,
-        variables,
-        settings,
-        since,
-        isActive: active === 'active',
-        isEnabled: enabled === 'enabled',
-      },
-    ];
+  const observations = await observeHosts(session, hosts, selectProbes('sbd', 'units'), {
+    required: ['sbd'],
   });
+  const reached = observations
+    .filter(({ failure }) => failure === undefined)
+    .map(({ host, facts: { sbd, units } }) => ({
+      ...host,
+      ...sbd,
+      isActive: units.activeUnits.includes('sbd'),
+      isEnabled: units.enabledUnits.includes('sbd'),
+    }));
+  const results = observations.map(({ result }) => result);
   return { reached, failure: findHostFailure(hosts, results, 'read the settings of sbd') };
 }
 
@@ -62,6 +43,17 @@ export async function inspectSbdHosts(
 ): Promise<readonly SbdHost[] | Failure> {
   const { reached, failure } = await inspectReachableHosts(session, hosts);
   return failure ?? reached;
+}
+
+/** `isPlanned`: `sbd` is about to get new settings, so the present ones do not count. */
+export async function warnOfSbdProblems(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  { isPlanned = false } = {},
+): Promise<void> {
+  for (const { host, facts } of await observeHosts(session, hosts, SBD_PROBES, GLANCE))
+    for (const text of isPlanned ? findHiddenProcesses(facts) : findSbdProblems(facts))
+      session.warn(`${host.name}: ${text}`);
 }
 
 /** Prints the failures. `purpose` completes "cannot …". */
@@ -242,5 +234,3 @@ async function readDelaySeconds(session: Session, host: SbdHost): Promise<number
   const header = disk === undefined ? undefined : await readDiskHeader(session, host, disk);
   return header?.timeouts.msgwait ?? (2 * host.settings.watchdogTimeout) / 1000;
 }
-
-export const getWatchdog = ({ variables }: SbdHost): string => variables.SBD_WATCHDOG_DEV || '/dev/watchdog';

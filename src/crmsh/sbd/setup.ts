@@ -1,6 +1,7 @@
 /** A complete setup of `sbd`, and everything that follows from it: variables, timeouts of the cluster, the fence device. */
 import { parseInterval } from '../../core/model/interval.ts';
 import { attribute, walk } from '../../core/xml/element.ts';
+import type { Variables } from '../hosts/settings-file.ts';
 import {
   formatOptionCommand,
   formatParameterCommand,
@@ -9,7 +10,6 @@ import {
   type SbdCluster,
 } from './cluster.ts';
 import type { DiskTimeouts } from './hosts.ts';
-import type { Variables } from './settings-file.ts';
 import { parseStartDelay, type StartDelay } from './start-delay.ts';
 
 /** All times are seconds. */

@@ -1,14 +1,16 @@
 /** `crm sbd status` and `crm sbd configure show`. */
+
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
+import { getWatchdog } from '../hosts/settings-file.ts';
 import type { Session } from '../shell/session.ts';
 import { listDiskDevices, readSbdCluster } from './cluster.ts';
 import {
-  getWatchdog,
   inspectReachableHosts,
   inspectSbdHosts,
   readDiskHeader,
   type SbdHost,
+  warnOfSbdProblems,
 } from './hosts.ts';
 
 export async function printSbdStatus(session: Session): Promise<boolean> {
@@ -44,6 +46,7 @@ export async function printSbdStatus(session: Session): Promise<boolean> {
     hosts.some(host => !host.isActive || formatSettings(host) !== formatSettings(active))
   )
     session.warn('sbd does not run with the same settings on all nodes');
+  await warnOfSbdProblems(session, hosts);
   return hosts.length === all.length;
 }
 

@@ -4,12 +4,26 @@ import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
-import { type ClockOffset, findClockDifference, runWithClock } from '../hosts/clock-offset.ts';
+import { isLoopback } from '../hosts/addresses.ts';
+import { type ClockOffset, findClockDifference } from '../hosts/clock-offset.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { type FactsOf, observeHost } from '../hosts/observe.ts';
+import { selectProbes } from '../hosts/probes.ts';
 import type { Session } from '../shell/session.ts';
-import { FACTS_COMMAND, type HostFacts, parseFacts } from './host-facts.ts';
 import { type Facts, type HostState, isOnline, isStopped, listNames } from './observation.ts';
+
+const PROBES = selectProbes(
+  'name',
+  'connection',
+  'addresses',
+  'programs',
+  'units',
+  'version',
+  'platform',
+  'configuration',
+);
+
+export type HostFacts = FactsOf<typeof PROBES>;
 
 /** A host that may become a node. */
 export interface CandidateHost extends ClusterHost {
@@ -26,10 +40,11 @@ export async function inspectHosts(
   const hosts = await Promise.all(
     targets.map(async target => {
       const node = { name: target ?? 'this host', ...(target === undefined ? {} : { host: target }) };
-      const result = await runWithClock(session, node, FACTS_COMMAND);
-      if (result.status !== 0) problems.push(`${node.name}: ${describeFailure(result)}`);
-      const facts = parseFacts(result);
-      return { ...node, name: facts.name, facts, clockOffset: result.clockOffset };
+      const { facts, failure, clockOffset } = await observeHost(session, node, PROBES, {
+        timeoutSeconds: 30,
+      });
+      if (failure !== undefined) problems.push(`${node.name}: ${failure}`);
+      return { ...node, name: facts.name, facts, clockOffset };
     }),
   );
   return failWithAny(problems) ?? hosts;
@@ -96,5 +111,3 @@ export async function confirmReplacement(
   }
   return true;
 }
-
-const isLoopback = (address: string): boolean => /^127\.|^::1$|^localhost$/.test(address);

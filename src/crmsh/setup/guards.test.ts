@@ -16,7 +16,10 @@ function pretendUse(name: string, begin = /^/) {
     if (command.host === name && command.script.startsWith('systemctl stop pacemaker')) phase = 'stopped';
     const result = await next(command);
     return phase === 'used' && command.host === name
-      ? { ...result, output: result.output.replace('inactive pacemaker', 'active pacemaker\nhas resources') }
+      ? {
+          ...result,
+          output: result.output.replace(/inactive (pacemaker.*hasResources --\n)/s, 'active $1yes'),
+        }
       : result;
   };
 }

@@ -148,7 +148,7 @@ function installAll(now: Situation, files: ClusterFiles, { isForced }: InitOptio
   return (
     refuseIf(!isForced && findErasureProblem(now.hosts)) ??
     stopUnit(now, now.hosts, 'pacemaker') ??
-    performOnce(now, { purpose: INSTALL, run })
+    performOnce(now, { purpose: INSTALL, startsNodes: true, run })
   );
 }
 

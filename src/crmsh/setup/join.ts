@@ -18,6 +18,7 @@ import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { findUser, splitDestination, USERS_FILE } from '../../system/ssh/logins.ts';
+import { isInNetwork, normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { withRunContext } from '../procedures/client.ts';
@@ -34,7 +35,6 @@ import {
 } from './candidates.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
 import { type ClusterFiles, installNode, readClusterFiles, uninstallNode } from './install-node.ts';
-import { isInNetwork, normalizeAddress } from './links.ts';
 import { type Facts, type HostState, isActive, listServices, selectStates } from './observation.ts';
 import { CERTIFICATE_FOLDER } from './quorum-server.ts';
 import { applyChange, type Change, checkChange, deleteFromCib, revertChange } from './reconfigure.ts';
@@ -240,7 +240,11 @@ function install(now: Situation, { node, change, files, copyFiles, isForced }: G
     performOnce(now, { purpose: 'copy the keys and the settings', run: copyFiles }) ??
     stopUnit(now, [own], 'pacemaker') ??
     applyChange(now, change) ??
-    performOnce(now, { purpose: INSTALL, run: session => installNode(session, own, files, { enabledUnits }) })
+    performOnce(now, {
+      purpose: INSTALL,
+      startsNodes: true,
+      run: session => installNode(session, own, files, { enabledUnits }),
+    })
   );
 }
 

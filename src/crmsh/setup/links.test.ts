@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type HostFacts, parseFacts } from './host-facts.ts';
+import { parseAddresses } from '../hosts/addresses.ts';
 import { selectLinks } from './links.ts';
 
 /** Creates a host with addresses such as `eth0 10.0.0.1/24`. `client`: the address of the first host in the ssh connection. */
-function createHost(name: string, addresses: readonly string[], client?: string): HostFacts {
-  const lines = [
-    `name ${name}`,
-    ...(client === undefined ? [] : [`connection ${client} 50000 203.0.113.9 22`]),
-    ...addresses.map(address => `address ${address}`),
-  ];
-  return parseFacts({ status: 0, output: `${lines.join('\n')}\nconfiguration\n`, errors: '' });
+function createHost(name: string, addresses: readonly string[], client?: string) {
+  return {
+    name,
+    addresses: parseAddresses(addresses.join('\n')),
+    connection: client && { client, own: '203.0.113.9' },
+  };
 }
 
 const DEFAULTS = { interfaces: [], usesIpv6: false };

@@ -1,8 +1,10 @@
 /** Selects the networks that connect the nodes, and the address of each node in them. */
-import { BlockList, isIPv6, SocketAddress } from 'node:net';
+
+import { isIPv6 } from 'node:net';
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { MAX_LINKS } from '../../core/corosync/links.ts';
-import type { HostFacts, InterfaceAddress } from './host-facts.ts';
+import { type InterfaceAddress, isInNetwork, normalizeAddress } from '../hosts/addresses.ts';
+import type { HostFacts } from './candidates.ts';
 
 /** The address of each host in one network, in the order of the hosts. */
 export type Link = readonly string[];
@@ -74,18 +76,6 @@ function removeNetworkDuplicates(addresses: readonly InterfaceAddress[]): Interf
     (candidate, index) =>
       !addresses.slice(0, index).some(previous => isInNetwork(previous, candidate.address)),
   );
-}
-
-/** An IPv6 address has several spellings. */
-export const normalizeAddress = (address: string): string =>
-  isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
-
-export function isInNetwork({ address, prefixLength }: InterfaceAddress, other: string): boolean {
-  const family = isIPv6(address) ? 'ipv6' : 'ipv4';
-  if (isIPv6(other) !== isIPv6(address)) return false;
-  const network = new BlockList();
-  network.addSubnet(address, prefixLength, family);
-  return network.check(other, family);
 }
 
 const findAddressInNetwork = ({ addresses }: HostFacts, network: InterfaceAddress): string | undefined =>

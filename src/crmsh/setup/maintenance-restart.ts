@@ -284,7 +284,7 @@ function takeStage(
     if (printsTitles) session.writeLine(`${stages.indexOf(stage) + 1}/${stages.length} ${stage.title}`);
     return stage.run(progress, now);
   };
-  return stage.check?.(now) ?? act({ purpose: stage.title, run });
+  return stage.check?.(now) ?? act({ purpose: stage.title, startsNodes: stage === START, run });
 }
 
 /** Prints the errors. */

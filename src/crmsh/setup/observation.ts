@@ -1,33 +1,20 @@
-/** The facts from which the commands of the set-up choose their next step. They are read with programs that Pacemaker has, too. */
+/** The facts from which the commands of the set-up choose their next step. */
 
-import { parseVotes, type Votes } from '../../core/corosync/votes.ts';
+import type { Votes } from '../../core/corosync/votes.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { hostTime } from '../../system/clock.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
-import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { type FactsOf, observeHost } from '../hosts/observe.ts';
+import { selectProbes, type Unit, type UnitStates } from '../hosts/probes.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
-export type Unit = 'corosync' | 'pacemaker' | 'corosync-qdevice' | 'sbd';
+const PROBES = selectProbes('units', 'hasDlm', 'hasResources', 'votes', 'loadedAddresses', 'configuration');
 
-export interface HostState extends ClusterHost {
-  /** A unit that starts or stops is neither active nor stopped. */
-  readonly activeUnits: readonly string[];
-  readonly stoppedUnits: readonly string[];
-  readonly enabledUnits: readonly string[];
-  readonly hasDlm: boolean;
-  /** In the CIB on its disk. */
-  readonly hasResources: boolean;
-  /** Absent if Corosync does not answer. */
-  readonly votes: Votes | undefined;
-  /** Those of the nodes and of the quorum device, as the running Corosync has them. */
-  readonly loadedAddresses: readonly string[];
-  /** The text of corosync.conf; empty if there is none. */
-  readonly configuration: string;
-}
+export type HostState = ClusterHost & UnitStates & Omit<FactsOf<typeof PROBES>, 'units'>;
 
 export interface SilentHost extends ClusterHost {
   readonly reason: string;
@@ -41,38 +28,14 @@ export interface Facts {
   readonly status: ClusterStatus | undefined;
 }
 
-const SCRIPT = `# observe the host
-units='corosync pacemaker corosync-qdevice sbd'
-set -- $(systemctl is-active $units); [ $# = 4 ] || exit 1
-for unit in $units; do
-  echo "$1 $unit"; shift
-  for link in /etc/systemd/system/*/$unit.service; do [ ! -L "$link" ] || echo "enabled $unit"; done
-done
-! pidof dlm_controld >/dev/null || echo 'has dlm'
-! grep -Eqs '<(primitive|bundle) ' /var/lib/pacemaker/cib/cib.xml || echo 'has resources'
-timeout 10 corosync-quorumtool -s -i 2>/dev/null
-timeout 10 corosync-cmapctl nodelist.node quorum.device 2>/dev/null | sed -En 's/.*(ring._addr|net.host) .* = /loaded /p'
-echo configuration
-[ ! -e ${COROSYNC_CONF} ] || cat ${COROSYNC_CONF}`;
-
-async function observeHost(session: Session, { name, host }: ClusterHost): Promise<HostState | SilentHost> {
+async function readState(session: Session, { name, host }: ClusterHost): Promise<HostState | SilentHost> {
   const place = { name, ...(host !== undefined && { host }) };
-  const result = await runOnHost(session, place, { script: SCRIPT, timeoutSeconds: 40 });
-  if (result.status !== 0) return { ...place, reason: describeFailure({ ...result, output: '' }) };
-  const [, text = '', configuration = ''] = /^(.*?)^configuration\n(.*)/ms.exec(result.output) ?? [];
-  const list = (keys: string) =>
-    [...text.matchAll(new RegExp(`^(?:${keys}) (.*)`, 'gm'))].map(([, value = '']) => value);
-  return {
-    ...place,
-    activeUnits: list('active|reloading'),
-    stoppedUnits: list('inactive|failed|unknown'),
-    enabledUnits: list('enabled'),
-    hasDlm: list('has').includes('dlm'),
-    hasResources: list('has').includes('resources'),
-    votes: parseVotes(text),
-    loadedAddresses: list('loaded'),
-    configuration,
-  };
+  const { facts, failure } = await observeHost(session, place, PROBES, {
+    required: ['units', 'configuration'],
+    timeoutSeconds: 40,
+  });
+  const { units, ...others } = facts;
+  return failure === undefined ? { ...place, ...units, ...others } : { ...place, reason: failure };
 }
 
 /** `outsider`: the name of a host that joins or leaves. Its view may be that of another cluster. */
@@ -81,7 +44,7 @@ export async function observeCluster(
   places: readonly ClusterHost[],
   outsider?: string,
 ): Promise<Facts> {
-  const states = await Promise.all(places.map(place => observeHost(session, place)));
+  const states = await Promise.all(places.map(place => readState(session, place)));
   const hosts = states.filter(state => 'votes' in state);
   const sources = hosts
     .filter(({ name }) => name !== outsider)

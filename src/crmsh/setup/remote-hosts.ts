@@ -13,6 +13,8 @@ import { hostTime } from '../../system/clock.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
+import { observeHost, observeHosts, probeText } from '../hosts/observe.ts';
+import { selectProbes } from '../hosts/probes.ts';
 import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { addRemoteNode, findRemoteNode, type RemoteNode } from './remote-configuration.ts';
@@ -26,12 +28,12 @@ const DEFAULT_PORT = String(REMOTE_PORT);
 /** The daemon computes its parameters for TLS before it listens. */
 const LISTEN_SECONDS = 30;
 
-const INSPECT = `${FIND_KEY}
-echo "name $(uname -n)"
-echo "port $(setting PCMK_remote_port)"
-echo "unit $(systemctl show -P LoadState ${UNIT})"
-for unit in ${UNIT} pacemaker corosync; do echo "$unit $(systemctl is-active $unit)"; done
-echo "watchdog $(systemctl is-enabled sbd_remote 2>/dev/null)"`;
+const remotePort = probeText(`${FIND_KEY}\nsetting PCMK_remote_port`);
+const PROBES = {
+  ...selectProbes('name', 'units'),
+  remotePort,
+  loadState: probeText(`systemctl show -P LoadState ${UNIT}`),
+};
 
 const formatStart = (port: string): string => `if command -v firewall-cmd && firewall-cmd --state; then
   firewall-cmd --permanent --add-port=${port}/tcp && firewall-cmd --add-port=${port}/tcp
@@ -83,37 +85,37 @@ async function findDefaultPort(
   session: Session,
   members: readonly ClusterHost[],
 ): Promise<string | undefined> {
-  const results = await runOnHosts(session, members, { script: `${FIND_KEY}\nsetting PCMK_remote_port` });
-  return results.some(({ output }) => output.trim() !== '') ? DEFAULT_PORT : undefined;
+  const observations = await observeHosts(session, members, { remotePort });
+  return observations.some(({ facts }) => facts.remotePort !== '') ? DEFAULT_PORT : undefined;
 }
 
 /** Fails if the host cannot become a node. */
 async function inspectHost(session: Session, cib: XmlElement, { host, name, container }: AddOptions) {
-  const result = await session.io.runCommand({ host, script: INSPECT });
-  const read = (key: string): string => new RegExp(`^${key} (.*)`, 'm').exec(result.output)?.[1] ?? '';
+  const { facts, failure } = await observeHost(session, { name: host, host }, PROBES);
+  const { activeUnits, enabledUnits } = facts.units;
   const { host: address } = splitDestination(host);
   const node = {
-    name: name ?? (isIpAddress(address) ? read('name') : address),
+    name: name ?? (isIpAddress(address) ? facts.name : address),
     address,
-    port: /^\d+$/.exec(read('port'))?.[0],
+    port: /^\d+$/.exec(facts.remotePort)?.[0],
     container,
   };
   const added = addRemoteNode(cib, node);
   const twin = listRemoteNodeNames(cib).find(other => findRemoteNode(cib, other)?.address === address);
   const needsWatchdog = container === undefined && isFencedByWatchdog(readStatus(cib), node.name);
   const problem = [
-    result.status !== 0 && `${host}: ${describeFailure(result)}`,
+    failure !== undefined && `${host}: ${failure}`,
     isExpectedFailure(added) && added.message,
     twin !== undefined && `${address} is already the node ${twin}, whose services would stop`,
-    [read('pacemaker'), read('corosync')].includes('active') &&
+    ['pacemaker', 'corosync'].some(unit => activeUnits.includes(unit)) &&
       `${host} is a member of a cluster; to end that: systemctl disable --now pacemaker corosync`,
-    read('unit') !== 'loaded' &&
+    facts.loadState !== 'loaded' &&
       `${host} has no unit ${UNIT}; install the package pacemaker-ts-remote or pacemaker-remote there`,
     needsWatchdog &&
-      read('watchdog') !== 'enabled' &&
+      !enabledUnits.includes('sbd_remote') &&
       `the cluster fences by watchdog, so ${host} needs sbd: configure it there, and run "systemctl enable sbd_remote"`,
   ].find(text => text !== false);
-  if (problem === undefined) return { node, isActive: read(UNIT) === 'active' };
+  if (problem === undefined) return { node, isActive: activeUnits.includes(UNIT) };
   return failWith(problem);
 }
 

@@ -1,4 +1,5 @@
 /** Each fault at each step of `crm node add-remote` and `remove-remote`. The transitions of the cluster run on paper. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { performCall } from '../../core/cib/perform-call.ts';
@@ -8,6 +9,7 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { applyChange, formatText } from '../../planning/change.ts';
 import { hostTime } from '../../system/clock.ts';
 import { startOnPaper } from '../../testing/paper-cluster.ts';
+import { answerProbes, OBSERVATION } from '../../testing/probe-outputs.ts';
 import { Injector, sweepProcedure } from '../../testing/procedure-sweep.ts';
 import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
 import { createTestSession } from '../../testing/test-session.ts';
@@ -32,13 +34,7 @@ const REPLIES = {
   unknown: { ok: false, refusal: 'timeout', message: 'Timer expired' },
 };
 
-function createHosts(
-  line: string,
-  state: string,
-  injector: Injector,
-  facts = 'unit loaded',
-  answer = () => '',
-) {
+function createHosts(line: string, state: string, injector: Injector, facts = {}, answer = () => '') {
   let cib = STATES[state](START);
   let elapsed = 0;
   const read = () => readClusterStatus({ cib, now });
@@ -69,7 +65,9 @@ function createHosts(
       : injector.pass(step, () => perform(message), REPLIES);
   };
   const hosts = new SimulatedHosts('node1', (host, { script }) =>
-    script.includes('LoadState') ? facts : answer(host, script),
+    OBSERVATION.test(script)
+      ? answerProbes(script, { name: host, units: '', remotePort: '', loadState: 'loaded', ...facts })
+      : answer(host, script),
   );
   hosts.files.set(
     `node1:${COROSYNC_CONF}`,
@@ -139,9 +137,9 @@ for (const line of ['node add-remote alice@near', 'node remove-remote -y far']) 
 
 test('add-remote refuses a member, a host without the daemon, and a node under a second name', async () => {
   for (const [words, facts, message] of [
-    ['near', 'unit loaded\ncorosync active', /near is a member of a cluster/],
-    ['near', 'unit not-found', /near has no unit pacemaker_remote/],
-    ['far --name other', 'unit loaded', /far is already the node far/],
+    ['near', { units: 'active corosync' }, /near is a member of a cluster/],
+    ['near', { loadState: 'not-found' }, /near has no unit pacemaker_remote/],
+    ['far --name other', {}, /far is already the node far/],
   ]) {
     const hosts = createHosts(`node add-remote ${words}`, 'healthy', new Injector(), facts);
     assert.match((await hosts.run()).errors, message);

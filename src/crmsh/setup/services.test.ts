@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatXml } from '../../core/xml/format.ts';
 import type { CommandRunner } from '../../system/ssh/host-command.ts';
 import { ModelCluster } from '../../testing/model-cluster.ts';
 import { createModelShell } from '../../testing/model-shell.ts';
 import type { CommandResult } from '../../testing/procedure-judge.ts';
+import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 
 function stopNodes(cluster: ModelCluster, ...names: readonly string[]): ModelCluster {
@@ -88,4 +90,18 @@ test('a stop does not wait for the votes of a Corosync without a quorum provider
   );
   assert.equal(status, 0, errors);
   assert.doesNotMatch(output + errors, /waiting for/);
+});
+
+test('a stop in a script names the unmanaged member for which it waits, and continues', async () => {
+  const resources = `<group id="site">${formatPrimitive('disk')}${formatPrimitive('web', { 'is-managed': 'false' })}</group>`;
+  const { cib } = readStatedCluster({
+    resources,
+    nodes: { node1: 'online' },
+    history: ['node1 disk start', 'node1 web start'],
+  });
+  const wrap = next => async command =>
+    command.script === 'cibadmin --query' ? { status: 0, output: formatXml(cib), errors: '' } : next(command);
+  const { status, errors } = await createModelShell(new ModelCluster(1), { wrap }).crm('cluster stop');
+  assert.match(errors, /WARNING: the stop of node1 waits for disk, because web/);
+  assert.equal(status, 0);
 });

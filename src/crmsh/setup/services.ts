@@ -3,6 +3,7 @@
 import { parseDocument } from '../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { findNodeByName } from '../../core/model/names.ts';
+import { describeBlockedShutdown } from '../../planning/procedures/blocked-shutdown.ts';
 import { waitAtMost } from '../../planning/procedures/decision.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { withRunContext } from '../procedures/client.ts';
@@ -22,6 +23,7 @@ import {
   observeWithRetry,
   selectStates,
 } from './observation.ts';
+import { findStartCauses } from './start-causes.ts';
 import { hasTried, type Next, pursue, refuseIf, runSetup, type Situation } from './steps.ts';
 import {
   awaitOnline,
@@ -88,7 +90,15 @@ export async function controlServices(
       giveBack: now => (verb === 'restart' ? restoreNodes(now, first, selected) : undefined),
     }),
   );
-  return last !== undefined && reportResults(session, last, goal);
+  if (last === undefined) return false;
+  if ((verb === 'start' || verb === 'restart') && !hasQuorum(last)) await warnOfSeparation(session, last);
+  return reportResults(session, last, goal);
+}
+
+/** It is no mistake that the other nodes start later. */
+async function warnOfSeparation(session: Session, facts: Facts): Promise<void> {
+  for (const { kind, text } of await findStartCauses(session, facts))
+    if (kind !== 'stopped' && kind !== 'silent') session.warn(text);
 }
 
 /** A stopped node cannot write the mark. A node that stops cannot delete it, but the mark ends with the last node. */
@@ -203,13 +213,25 @@ async function confirmStop(session: Session, goal: Goal): Promise<boolean> {
   const obstacle = findObstacle(first, goal);
   if (obstacle !== undefined) return session.error(`${obstacle}; nothing was changed`);
   const unmanaged = listIds(listUnmanaged(first, selected)).join(', ');
+  const waits =
+    first.status === undefined
+      ? []
+      : describeBlockedShutdown(
+          first.status,
+          selected.map(({ name }) => name),
+        );
   if (unmanaged !== '' && verb === 'stop')
     session.warn(
       `the cluster does not stop ${unmanaged}. Start ${selected.length < all.length ? listNames(selected) : 'all nodes'} again before the maintenance ends, or a service can run twice`,
     );
   const danger = findDanger(first, goal);
-  if (danger === undefined) return true;
-  session.warn(danger);
+  for (const text of [...waits, danger ?? []].flat()) session.warn(text);
+  // The wait ends when a colleague lifts its cause, so a script continues.
+  if (
+    danger === undefined &&
+    (waits.length === 0 || !session.io.isTerminal || session.promptUser === undefined)
+  )
+    return true;
   return (
     (await session.confirm('Stop anyway')) ||
     session.error('not confirmed; nothing was changed ("crm --force" confirms)')

@@ -73,9 +73,13 @@ const REFUSALS = [
   [
     'cluster init -N node2',
     /two hosts have the name node1/,
-    { count: 0, ...editOutput('name node2', 'name node1') },
+    { count: 0, state: [set('node2', { outputs: { name: 'node1' } })] },
   ],
-  ['cluster init', /not installed: corosync/, { count: 0, ...editOutput('program corosync\n', '') }],
+  [
+    'cluster init',
+    /not installed: corosync/,
+    { count: 0, ...editOutput('systemctl\ncorosync', 'systemctl') },
+  ],
   [
     'cluster init -N bob@node2',
     /append this line to ~bob\/.ssh/,
@@ -107,24 +111,24 @@ const REFUSALS = [
   [DEVICE, /already serves a cluster/, answer(/qnetd-tool/, { output: 'Cluster "hacluster":' })],
   [DEVICE, /add --qdevice-port 5555/, answer(/qnetd-tool/, { output: 'QNetd address:\t*:5555' })],
   [JOIN, /node1 is this host/],
-  [JOIN, /cannot read the settings of sbd/, { ...NEW, ...answer(/^node4: # inspect sbd/) }],
+  [JOIN, /cannot read the settings of sbd/, { ...NEW, ...answer(/^node4: # observe sbd/) }],
   ['cluster remove -y node3', /cannot lock corosync.conf/, answer(/stat -c %Y/)],
   [JOIN, /no cluster runs on node1/, { ...NEW, state: [stopAll] }],
   [JOIN, /2 votes and need 3/, { ...NEW, state: [stopNode('node2')] }],
   [
     JOIN,
     /only --force erases it/,
-    { ...NEW, ...editOutput('inactive pacemaker', 'active pacemaker\nhas resources') },
+    { ...NEW, ...editOutput(/inactive (pacemaker.*hasResources --\n)/s, 'active $1yes') },
   ],
   [
     JOIN,
     /another host is a member with the name node3/,
-    { ...NEW, ...editOutput('name node4', 'name node3') },
+    { ...NEW, state: [set('node4', { outputs: { name: 'node3' } })] },
   ],
   [
     JOIN,
     /needs the package corosync-qdevice/,
-    { ...NEW, hasDevice: true, ...editOutput('program corosync-qdevice', '') },
+    { ...NEW, hasDevice: true, ...editOutput('\ncorosync-qdevice', '') },
   ],
   [JOIN, /cannot copy \S+secrets/, { ...NEW, ...answer(/secrets/) }],
   [`${JOIN} -i eth0 -i eth1 -i eth2`, /-i names 3 links, and the cluster has 2/, NEW],
@@ -385,7 +389,7 @@ test('with a fenced host, stop --all succeeds although one query is lost', async
 
 test('join refuses a used host before its first step, and init erases a cluster with --force', async () => {
   const cluster = new ModelCluster(3);
-  const used = { ...NEW, ...editOutput('inactive pacemaker', 'active pacemaker\nhas resources') };
+  const used = { ...NEW, ...editOutput(/inactive (pacemaker.*hasResources --\n)/s, 'active $1yes') };
   const { crm, commands } = createModelShell(cluster, used);
   assert.equal((await crm(JOIN)).status, 1);
   assert.doesNotMatch(commands.join(), /<procedure/);

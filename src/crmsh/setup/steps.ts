@@ -19,6 +19,7 @@ import {
 import { type HostCommand, isUnknownResult } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { findHostFailure, runOnHosts } from '../hosts/run-on-hosts.ts';
+import type { Cause } from '../requirements/separation.ts';
 import type { Session } from '../shell/session.ts';
 import { withMarkOnHosts } from './marks.ts';
 import {
@@ -33,14 +34,18 @@ import {
   observeCluster,
   selectStates,
 } from './observation.ts';
+import { AWAIT_ONLINE, CauseSearch, findStartCauses } from './start-causes.ts';
 
 /** `purpose` completes "cannot …", and identifies the action. `run` prints its own errors. */
-export type Action = { readonly purpose: string } & (
+export type Action = { readonly purpose: string; readonly startsNodes?: boolean } & (
   | ({ readonly hosts: readonly ClusterHost[] } & Omit<HostCommand, 'host'>)
   | { readonly run: (session: Session) => Promise<boolean> }
 );
 
-export type Situation = Facts & Past<Action>;
+/** `causes`: why nodes are not online, once they are overdue. */
+type Findings = Facts & { readonly causes: readonly Cause[] };
+
+export type Situation = Findings & Past<Action>;
 export type Next = Decision<Action> | undefined;
 
 export interface Setup {
@@ -112,7 +117,7 @@ export async function surveyHosts(
 
 export async function performAction(session: Session, action: Action): Promise<ActionResult> {
   if ('run' in action) return (await action.run(session)) ? OK : { kind: 'failed', lines: [] };
-  const { purpose, hosts, ...command } = action;
+  const { purpose, hosts, startsNodes: _, ...command } = action;
   const results = await runOnHosts(session, hosts, { timeoutSeconds: ACTION_TIMEOUT_SECONDS, ...command });
   const lines = findHostFailure(hosts, results, purpose)?.parts;
   return lines === undefined ? OK : { kind: results.some(isUnknownResult) ? 'unknown' : 'failed', lines };
@@ -131,6 +136,8 @@ function awaitAnswers(now: Situation, outsider: string | undefined): Next {
   return isComplete ? undefined : waitAtMost(now, 'the state of the cluster', EFFECT_SECONDS * 1000);
 }
 
+const hasFailedStart = ({ attempts }: Past<Action>): boolean => attempts.at(-1)?.action.startsNodes === true;
+
 /** Prints the errors. Returns the facts that show the goal. */
 export async function runSetup(
   session: Session,
@@ -140,11 +147,17 @@ export async function runSetup(
   const { first, outsider, command, markHosts = first.hosts.filter(({ name }) => name !== outsider) } = setup;
   let last = first;
   let takenCount: number | undefined;
-  const observe = async (): Promise<Facts> => {
+  const search = new CauseSearch(session);
+  let failureCauses: readonly Cause[] | undefined;
+  const observe = async (past: Past<Action>): Promise<Findings> => {
     last = await observeCluster(session, first.hosts, outsider);
-    return last;
+    // The give-back can remove the evidence.
+    if (past.trouble !== undefined)
+      failureCauses ??=
+        hasFailedStart(past) && !context.isInterrupted() ? await findStartCauses(session, last) : [];
+    return { ...last, causes: await search.update(last, past.waitedMs.get(AWAIT_ONLINE)) };
   };
-  const decide = (facts: Facts, past: Past<Action>): Decision<Action> => {
+  const decide = (facts: Findings, past: Past<Action>): Decision<Action> => {
     const now = { ...facts, ...past };
     return (
       awaitAnswers(now, outsider) ??
@@ -153,14 +166,17 @@ export async function runSetup(
       done()
     );
   };
-  const giveBack = (facts: Facts, { attempts, waitedMs }: Past<Action>): Decision<Action> => {
+  const giveBack = (facts: Findings, { attempts, waitedMs }: Past<Action>): Decision<Action> => {
     takenCount ??= attempts.length;
     const now = { ...facts, attempts: attempts.slice(takenCount), waitedMs };
     const next =
       awaitAnswers(now, outsider) ??
       setup.giveBack?.(now, { attempts: attempts.slice(0, takenCount), waitedMs });
     if (next?.kind === 'act') return { ...next, mayFail: true };
-    return next?.kind === 'wait' ? next : done(...describeRest(first, now), setup.advise?.(now) ?? REPEAT);
+    const causes = (failureCauses ?? []).filter(({ kind }) => kind !== 'stopped').map(({ text }) => text);
+    return next?.kind === 'wait'
+      ? next
+      : done(...causes, ...describeRest(first, now), setup.advise?.(now) ?? REPEAT);
   };
   const listHosts = ({ isDeletion }: { readonly isDeletion: boolean }): readonly ClusterHost[] => [
     ...(setup.markPeers ?? []),

@@ -15,14 +15,14 @@ import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { hostTime } from '../../system/clock.ts';
 import { SchemaValidator } from '../../system/schema/schema-validator.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { tool as crmSimulate } from '../../tools/crm-simulate.ts';
 import { formatProblem } from '../../tools/shared/session.ts';
 import { executeTool } from '../../tools/shared/tool.ts';
-import { describeAgentSettings, formatAgentSettingScript } from '../hosts/agent-settings.ts';
-import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { runOnHosts } from '../hosts/run-on-hosts.ts';
+import { describeAgentSettings } from '../hosts/agent-settings.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { observeHosts } from '../hosts/observe.ts';
+import { selectProbes } from '../hosts/probes.ts';
 import type { Session } from '../shell/session.ts';
 import { parseClusterState } from './cluster-state.ts';
 import { listInterventions } from './takeover-record.ts';
@@ -30,13 +30,7 @@ import { listInterventions } from './takeover-record.ts';
 /** The installed package needs about half of it. */
 const MIN_FREE_MEGABYTES = 300;
 
-const HOST_SCRIPT = `echo "host $(uname -n)"
-echo "node $(timeout 20 crm_node --name 2>/dev/null)"
-echo "pacemaker $(systemctl is-active pacemaker)"
-echo "free $(df -Pm /usr | awk 'NR == 2 { print $4 }')"
-${formatAgentSettingScript()}
-echo configuration
-cat ${COROSYNC_CONF}`;
+const PROBES = selectProbes('name', 'nodeName', 'units', 'freeMegabytes', 'agentSettings', 'configuration');
 
 /** `hosts` has the order of `nodes`. */
 export async function checkHosts(
@@ -44,29 +38,30 @@ export async function checkHosts(
   nodes: readonly CorosyncNode[],
   hosts: readonly ClusterHost[],
 ): Promise<readonly string[]> {
-  const results = await runOnHosts(session, hosts, { script: HOST_SCRIPT, timeoutSeconds: 60 });
+  const observations = await observeHosts(session, hosts, PROBES, {
+    required: ['configuration'],
+    timeoutSeconds: 60,
+  });
   const describeList = (list: readonly CorosyncNode[]) =>
     list
       .map(({ id, name }) => `${id} ${name}`)
       .sort()
       .join();
-  return results.flatMap((result, index) => {
-    const { name = '' } = hosts[index] ?? {};
-    if (result.status !== 0) return [`${name}: ${describeFailure({ ...result, output: '' })}`];
-    const [facts = '', configuration = ''] = result.output.split('\nconfiguration\n');
-    const read = (key: string) => new RegExp(`^${key} (.*)`, 'm').exec(facts)?.[1] ?? '';
-    for (const warning of describeAgentSettings(name, facts.split('\n'))) session.warn(warning);
+  return observations.flatMap(({ host: { name }, facts, failure }, index) => {
+    if (failure !== undefined) return [`${name}: ${failure}`];
+    const { nodeName, units, configuration, freeMegabytes } = facts;
+    for (const warning of describeAgentSettings(name, facts.agentSettings)) session.warn(warning);
     const listedName = nodes[index]?.name ?? '';
-    const nextName = isIpAddress(listedName) ? read('host') : listedName;
+    const nextName = isIpAddress(listedName) ? facts.name : listedName;
     return [
-      read('pacemaker') !== 'active' && 'the unit pacemaker is not active',
-      read('node') !== '' &&
-        !isSameNodeName(read('node'), nextName) &&
-        `the node ${read('node')} would be named ${nextName} after its restart; set its name in corosync.conf`,
+      !units.activeUnits.includes('pacemaker') && 'the unit pacemaker is not active',
+      nodeName !== '' &&
+        !isSameNodeName(nodeName, nextName) &&
+        `the node ${nodeName} would be named ${nextName} after its restart; set its name in corosync.conf`,
       describeList(readNodes(parseDocument(configuration).document)) !== describeList(nodes) &&
         'corosync.conf has other nodes than on this host; see "crm corosync diff"',
-      Number(read('free') || Number.NaN) < MIN_FREE_MEGABYTES &&
-        `/usr has ${read('free')} MB free, and needs ${MIN_FREE_MEGABYTES} MB`,
+      freeMegabytes < MIN_FREE_MEGABYTES &&
+        `/usr has ${freeMegabytes} MB free, and needs ${MIN_FREE_MEGABYTES} MB`,
     ].flatMap(problem => (problem === false ? [] : [`${name}: ${problem}`]));
   });
 }

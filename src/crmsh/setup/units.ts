@@ -2,8 +2,9 @@
 
 import { parseDocument } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
-import { waitAtMost } from '../../planning/procedures/decision.ts';
+import { stop, waitAtMost } from '../../planning/procedures/decision.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import type { Unit } from '../hosts/probes.ts';
 import { SKIP_DELAY_SCRIPT } from '../sbd/start-delay.ts';
 import {
   type Facts,
@@ -14,9 +15,9 @@ import {
   isStopped,
   listNames,
   selectStates,
-  type Unit,
 } from './observation.ts';
-import { hasTried, type Next, pursue, type Situation, waitOrStop } from './steps.ts';
+import { AWAIT_ONLINE } from './start-causes.ts';
+import { hasTried, type Next, pursue, type Situation } from './steps.ts';
 
 const HAS_DEVICE = `grep -Eqs '^[[:space:]]*device[[:space:]]*[{]' ${COROSYNC_CONF}`;
 
@@ -47,6 +48,7 @@ export function startNodes(now: Situation, places: readonly ClusterHost[]): Next
     hasTried(now, START) ? isActive(host, 'pacemaker') : listUnits(host).every(unit => isActive(host, unit));
   return pursue(now, {
     purpose: START,
+    startsNodes: true,
     hosts: selectStates(now, places).filter(host => !isStarted(host)),
     script: START_SCRIPT,
   });
@@ -61,10 +63,14 @@ export function stopUnit(now: Situation, places: readonly ClusterHost[], unit: U
 export function awaitOnline(now: Situation, hosts: readonly ClusterHost[], seconds = START_SECONDS): Next {
   const missing = hosts.filter(host => !isOnline(now, host) || !now.status?.quorate);
   if (missing.length === 0) return undefined;
-  const problem =
-    `not online after ${seconds} s: ${listNames(missing)}. If "crm corosync status" shows disconnected links, a firewall may block ` +
-    'the UDP ports 5405 to 5412. Otherwise see "journalctl -u corosync -u sbd -u pacemaker" on these nodes';
-  return waitOrStop(now, 'the nodes to be online', seconds, problem);
+  const causes = now.causes.map(({ text }) => text);
+  const hopeless = missing.filter(({ name }) => now.causes.some(({ hopelessHost }) => hopelessHost === name));
+  if (hopeless.length > 0) return stop(`not online: ${listNames(hopeless)}`, ...causes);
+  const advice = causes.length > 0 ? '' : '. See "journalctl -u corosync -u sbd -u pacemaker" on these nodes';
+  return (
+    waitAtMost(now, AWAIT_ONLINE, seconds * 1000) ??
+    stop(`not online after ${seconds} s: ${listNames(missing)}${advice}`, ...causes)
+  );
 }
 
 /** The running nodes for which their quorum device does not vote. */

@@ -19,7 +19,7 @@ const END_TIMEOUT_MS = 10_000;
 const LAST_QUERY_MS = 1500;
 
 export interface SbdLinkOptions {
-  readonly status: Pick<SbdStatus, 'settings' | 'isRunning'>;
+  readonly status: Pick<SbdStatus, 'settings' | 'isRunning' | 'explainAbsence'>;
   readonly log: Pick<Log, 'write'>;
   /** Called once, when `sbd` does not run any more. */
   readonly ended: () => void;
@@ -49,7 +49,7 @@ export class SbdLink {
     const { log, status, overdue } = this.#options;
     await this.#client.request({ kind: 'subscribe', topics: ['membership'] });
     const services = await this.#openServices();
-    if (!status.isRunning()) return;
+    if (!status.isRunning()) return this.#logAbsence();
     const { watchesPacemaker, isSynchronized } = status.settings;
     if (watchesPacemaker) {
       log.write('notice', 'waiting for sbd to watch this node');
@@ -90,6 +90,11 @@ export class SbdLink {
     return this.#services;
   }
 
+  #logAbsence(): void {
+    const cause = this.#options.status.explainAbsence();
+    if (cause !== undefined) this.#options.log.write('crit', cause);
+  }
+
   #watchProcess(): void {
     const { log, status, ended } = this.#options;
     let misses = 0;
@@ -97,6 +102,7 @@ export class SbdLink {
       misses = status.isRunning() ? 0 : misses + 1;
       if (misses < 2) return;
       clearInterval(this.#timer);
+      this.#logAbsence();
       log.write('crit', 'sbd has ended, and cannot reset this node any more: leaving the cluster');
       ended();
     }, CHECK_INTERVAL_MS);

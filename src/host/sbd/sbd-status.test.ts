@@ -26,3 +26,18 @@ test('without sbd, all processes are listed only once; a later sbd is found by i
     syncBuiltinESMExports();
   }
 });
+
+test('hidepid is named only on a host on which sbd has started', context => {
+  const files = { '/proc/mounts': 'proc /proc proc rw,hidepid=invisible 0 0\n' };
+  context.mock.method(process, 'getuid', () => 110);
+  context.mock.method(fs, 'readFileSync', path => files[path] ?? '');
+  syncBuiltinESMExports();
+  try {
+    assert.equal(new SbdStatus({}).explainAbsence(), undefined);
+    files['/run/sbd.pid'] = '42';
+    assert.match(new SbdStatus({}).explainAbsence(), /hidepid=invisible/);
+  } finally {
+    context.mock.restoreAll();
+    syncBuiltinESMExports();
+  }
+});

@@ -1,7 +1,7 @@
 /** Finds the daemon `sbd`, which resets this host by its watchdog when the node is unhealthy. */
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Duration } from '../../core/base/time.ts';
-import { readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
+import { describeHiddenSbd, readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
 
 const PID_FILE = '/run/sbd.pid';
 const CHECK_INTERVAL_MS = 10_000;
@@ -21,6 +21,12 @@ export class SbdStatus {
     if (this.#process === undefined || !isSbd(this.#process))
       this.#process = readPidFile() ?? findSbdProcess();
     return this.#process !== undefined;
+  }
+
+  /** Why an `sbd` that has written its pid file cannot be found. */
+  explainAbsence(): string | undefined {
+    if (readText(PID_FILE) === '' || process.getuid?.() === 0) return undefined;
+    return describeHiddenSbd(readText('/proc/mounts'), process.getgroups?.().map(String) ?? []);
   }
 
   /** `undefined` if `sbd` does not run, or does not watch `pacemakerd`: then nothing resets a node that is lost. */

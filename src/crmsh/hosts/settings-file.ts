@@ -27,3 +27,6 @@ export function setVariables(text: string, variables: Variables): string {
   }
   return lines.map(line => `${line}\n`).join('');
 }
+
+export const getWatchdog = ({ variables }: { readonly variables: Variables }): string =>
+  variables.SBD_WATCHDOG_DEV || '/dev/watchdog';

@@ -1,0 +1,111 @@
+/** The systemd units of services: each host needs them, and none may start them at boot. */
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { listValues } from '../hosts/observe.ts';
+import { type Check, hasAgent, type Service } from './services.ts';
+
+interface PackagedServer {
+  readonly agents: RegExp;
+  readonly units: readonly string[];
+  /** With another value than this one, the parameter names a second server beside that of the unit. */
+  readonly configuration?: readonly [parameter: string, usual: RegExp];
+}
+
+/** The units with which the distributions start the servers of OCF agents. */
+const PACKAGED_SERVERS: readonly PackagedServer[] = [
+  { agents: /^nginx$/, units: ['nginx'], configuration: ['configfile', /^\/etc\/nginx\/nginx.conf$/] },
+  {
+    agents: /^apache$/,
+    units: ['apache2', 'httpd'],
+    configuration: ['configfile', /^\/etc\/(?:apache2|httpd\/conf)\/(?:apache2|httpd).conf$/],
+  },
+  {
+    agents: /^(?:mysql|mariadb|galera)$/,
+    units: ['mariadb', 'mysql', 'mysqld'],
+    configuration: ['config', /^\/etc\/(?:mysql\/)?my.cnf$/],
+  },
+  {
+    agents: /^redis$/,
+    units: ['redis-server', 'redis'],
+    configuration: ['config', /^\/etc\/(?:redis\/)?redis.conf$/],
+  },
+  { agents: /^nfsserver$/, units: ['nfs-server'] },
+  { agents: /^drbd$/, units: ['drbd'] },
+  { agents: /^VirtualDomain$/, units: ['libvirt-guests'] },
+];
+
+/** A unit that only another target wants does not count: the cluster may manage that target. */
+const BOOT_TARGETS =
+  'default graphical multi-user basic sysinit sockets timers paths local-fs remote-fs network-online machines';
+
+/** The second folder has the links for /etc/fstab, the third those for init scripts. */
+const LIST_BOOT_LINKS = `for folder in /etc/systemd/system /run/systemd/generator /run/systemd/generator.late; do
+  for target in ${BOOT_TARGETS}; do
+    for link in $folder/$target.target.wants/* $folder/$target.target.requires/*; do [ ! -L "$link" ] || printf 'link %s\\n' "$link"; done
+  done
+done`;
+
+function listUnits(service: Service): readonly string[] {
+  const { agent, parameters } = service;
+  if (/^(?:systemd|service|lsb)$/.test(agent.standard)) {
+    // systemctl refuses all names if one is invalid, or is that of a template.
+    if (!/^[\w:.\\-]+(?:@[\w:\\-][\w:.\\@-]*)?$/.test(agent.type)) return [];
+    return [/\.(?:service|socket|mount|timer|path)$/.test(agent.type) ? agent.type : `${agent.type}.service`];
+  }
+  const { units = [], configuration } =
+    PACKAGED_SERVERS.find(({ agents }) => hasAgent(service, agents)) ?? {};
+  const path = configuration && parameters.get(configuration[0]);
+  return path && !configuration?.[1].test(path) ? [] : units.map(unit => `${unit}.service`);
+}
+
+export function checkUnits(services: readonly Service[]): Check | undefined {
+  const names = [...new Set(services.flatMap(listUnits))];
+  if (names.length === 0) return undefined;
+  const read = (output: string): readonly string[] => {
+    const links = new Map(listValues(output, 'link').map(path => [path.replace(/.*\//, ''), path]));
+    const [ids, states] = [/(?<=^Id=).*/gm, /(?<=^LoadState=).*/gm].map(pattern => output.match(pattern));
+    if (ids?.length !== names.length) return [];
+    const units = new Map(names.map((name, i) => [name, { unit: ids[i] ?? name, state: states?.[i] }]));
+    return services.flatMap(service =>
+      listUnits(service)
+        .flatMap(name => units.get(name) ?? [])
+        .flatMap(({ unit, state }) =>
+          state === 'loaded' ? describeStarters(service, unit, links) : describeAbsence(service, unit, state),
+        ),
+    );
+  };
+  return {
+    script: `systemctl show -p Id -p LoadState -- ${names.map(quoteForShell).join(' ')}\n${LIST_BOOT_LINKS}`,
+    read,
+  };
+}
+
+function describeStarters(
+  { id, runsEverywhere }: Service,
+  unit: string,
+  links: ReadonlyMap<string, string>,
+): readonly string[] {
+  if (runsEverywhere) return [];
+  const triggers = ['.socket', '.timer', '.path'].map(suffix => unit.replace(/\.service$/, suffix));
+  return [...new Set([unit, ...triggers])]
+    .filter(name => links.has(name))
+    .map(name => {
+      const remedy =
+        name.endsWith('.mount') && links.get(name)?.includes('/generator/')
+          ? 'give it the option noauto in /etc/fstab'
+          : `"systemctl disable ${name}" ends that`;
+      return `${name} is enabled, so a boot can start ${id} outside the cluster, and it would run twice; ${remedy}`;
+    });
+}
+
+/** The file of a unit can be on a disk that the cluster mounts first. */
+function describeAbsence(
+  { id, agent, mayRunHere, listRequiredAgents }: Service,
+  unit: string,
+  state = '',
+): readonly string[] {
+  if (agent.standard !== 'systemd' || !mayRunHere) return [];
+  if (state === 'masked') return [`${id} cannot start there, because ${unit} is masked`];
+  return state === 'not-found' && !listRequiredAgents().some(({ type }) => type === 'Filesystem')
+    ? [`${id} cannot start there, because ${unit} is not installed`]
+    : [];
+}
