@@ -35,7 +35,7 @@ for (const [title, outputs, expected] of [
   ['it has another key', { key: 'digest 2' }, /different keys/],
   ['it has not loaded its key', { key: 'digest 1\nchanged key' }, /key of node1 was written after/],
   ['it has no key', { ...STOPPED, key: 'missing /etc/key' }, /copy \/etc\/key/],
-  ['it has another cluster name', { edit: ['hacluster', 'other'] }, /differs in totem.cluster_name;/],
+  ['it has another cipher', { edit: ['aes256', 'aes128'] }, /differs in totem.crypto_cipher;/],
   ['it has another id for a peer', { edit: ['nodeid: 3', 'nodeid: 7'] }, /differs in nodelist;/],
   ['its Corosync is stopped', STOPPED, /node1: Corosync does not run/],
   ['its network is down', { unreachable: 'node2\n10.0.1.2' }, /not even with ping/],

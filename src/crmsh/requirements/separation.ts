@@ -187,11 +187,10 @@ function listAddressProblems(peer: Peer): readonly string[] {
 const getPort = ({ document }: Peer, link: number): string =>
   readLinkOptions(document, link).get('mcastport') ?? String(FIRST_PORT + link);
 
-/** The settings in which nodes must agree. A comment or a timeout separates no nodes. */
+/** The settings in which nodes must agree. A comment, a timeout or the name of the cluster separates no nodes. */
 function readSharedSettings(peer: Peer): ReadonlyMap<string, string> {
   const nodes = readNodes(peer.document);
   const defaults = {
-    cluster_name: '',
     transport: 'knet',
     crypto_cipher: 'none',
     crypto_hash: 'none',

@@ -10,7 +10,7 @@ for (const [title, { disk = {}, web = {}, node = 'n1', options = {}, last = 'sta
   [
     'an unmanaged last member',
     { web: UNMANAGED },
-    /^the stop of n1 waits for disk, because web .*"crm resource manage web" ends that$/,
+    /^the stop of n1 waits for disk, because web .*"crm resource manage web" on n1$/,
   ],
   [
     'a last member in maintenance',

@@ -40,7 +40,7 @@ export function describeBlockedShutdown(status: ClusterStatus, names: readonly s
       ...new Set(
         blockers.map(
           resource =>
-            `the stop of ${name} waits for ${staying.join(', ')}, because ${describeHold(resource)}`,
+            `the stop of ${name} waits for ${staying.join(', ')}, because ${describeHold(resource)} on ${name}`,
         ),
       ),
     ];
@@ -52,6 +52,6 @@ function describeHold(resource: ResourceStatus): string {
   if (blocked && failed)
     return `${id} is blocked after a failure; end it by hand, and type "crm resource cleanup ${id}"`;
   return maintenance
-    ? `${id} must stop first, and is in maintenance; end that maintenance`
-    : `${id} must stop first, and is unmanaged; "crm resource manage ${id}" ends that`;
+    ? `${id} must stop first, and is in maintenance; end that with a command`
+    : `${id} must stop first, and is unmanaged; type "crm resource manage ${id}"`;
 }
