@@ -1,6 +1,8 @@
 /** Runs the shell on a host of a `ModelCluster`, in virtual time. A script that the model does not know fails the test. */
 
 import { COROSYNC_CONF } from '../crmsh/hosts/cluster-hosts.ts';
+import type { ClusterFiles } from '../crmsh/hosts/node-scripts.ts';
+import { lookUpOperation, type OperationCommand, type OperationTable } from '../crmsh/hosts/operations.ts';
 import { Shell } from '../crmsh/shell/shell.ts';
 import { hostTime } from '../system/clock.ts';
 import type { CommandRunner, HostCommand, HostResult } from '../system/ssh/host-command.ts';
@@ -20,8 +22,12 @@ interface Call {
 type Program = readonly [RegExp, (call: Call, ...groups: string[]) => unknown];
 
 const KEY = 'a2V5';
+const NODE_UNITS = 'corosync corosync-qdevice pacemaker';
 
 const readFile = ({ cluster, host }: Call, path = '') => cluster.files.get(`${host.name}:${path}`);
+
+const writeFile = ({ cluster, host, input }: Call, path = '') =>
+  cluster.files.set(`${host.name}:${path}`, input);
 
 const READS: readonly Program[] = [
   [/^(# observe .*)/, ({ cluster, host }, title) => answerProbes(title, listProbeOutputs(cluster, host))],
@@ -68,17 +74,13 @@ function runUnits({ cluster, host }: Call, verb = '', units = ''): void {
   }
 }
 
-function install({ cluster, host, input }: Call): void {
-  const [text = '', key, units = ''] = input.split('\n');
+function install(call: Call, { configuration, authkey }: ClusterFiles, units: readonly string[]): void {
+  const { cluster, host } = call;
   cluster.erase(host);
-  if (key !== KEY && cluster.online.length === 0) cluster.found();
-  cluster.files.set(`${host.name}:${COROSYNC_CONF}`, atob(text));
-  host.enabled = new Set([...(units.match(/\S+/g) ?? []), ...(host.enabled.has('sbd') ? ['sbd'] : [])]);
-}
-
-function uninstall(call: Call, units = ''): void {
-  runUnits(call, 'disable', units);
-  call.cluster.erase(call.host);
+  if (authkey !== KEY && cluster.online.length === 0) cluster.found();
+  cluster.files.set(`${host.name}:${COROSYNC_CONF}`, configuration);
+  host.enabled = new Set([...units, ...(host.enabled.has('sbd') ? ['sbd'] : [])]);
+  runUnits(call, 'start', NODE_UNITS);
 }
 
 function setProperty({ cluster }: Call, name = '', value = ''): void {
@@ -111,22 +113,42 @@ function deleteNode({ cluster }: Call, name = ''): void {
   cluster.cib.closed.delete(name);
 }
 
-/** All matches of a script run, in the order of its text. */
+const OPERATIONS: OperationTable<(call: Call) => unknown> = {
+  unit:
+    ({ verb, unit }) =>
+    call =>
+      runUnits(call, verb, unit),
+  'start-cluster': () => call => runUnits(call, 'start', NODE_UNITS),
+  'install-node':
+    ({ files, enabledUnits = ['corosync', 'pacemaker'] }) =>
+    call =>
+      install(call, files, enabledUnits),
+  'uninstall-node': () => call => {
+    call.host.enabled.clear();
+    call.cluster.erase(call.host);
+  },
+  'write-corosync': () => call => writeFile(call, COROSYNC_CONF),
+  'reload-corosync': () => call => call.cluster.reload(),
+  'remove-device-client': () => call => {
+    for (const verb of ['stop', 'disable']) runUnits(call, verb, 'corosync-qdevice');
+    call.host.hasCertificates = false;
+  },
+  'delete-node':
+    ({ name }) =>
+    call =>
+      deleteNode(call, name),
+  'set-resource-defaults': () => call => Object.assign(call.cluster.cib, { hasDefaults: true }),
+};
+
+/** For the scripts that are no operations. All matches of a script run, in the order of its text. */
 const CHANGES: readonly Program[] = [
-  [
-    /^file='(.*)'\nreplace_file/g,
-    ({ cluster, host, input }, path) => cluster.files.set(`${host.name}:${path}`, input),
-  ],
+  [/^file='(.*)'\nreplace_file/g, writeFile],
   [/(?:rm -f |mv ')(\/[^\s']+)/g, ({ cluster, host }, path) => cluster.files.delete(`${host.name}:${path}`)],
-  [/^read -r configuration/g, install],
-  [/^# leave the cluster\nfor unit in (.*?);/g, uninstall],
   [/systemctl (?:--quiet )?(start|stop|restart|enable|disable)((?: [a-z][a-z-]+)+)/g, runUnits],
   [/enable --now (corosync-qnetd)/g, ({ host }, unit) => host.active.add(unit)],
   [/^corosync-cfgtool -R/g, ({ cluster }) => cluster.reload()],
   [/nssdb.*tar -C "\$folder" -xf/g, ({ host }) => Object.assign(host, { hasCertificates: true })],
-  [/rm -rf \S+nssdb$/g, ({ host }) => Object.assign(host, { hasCertificates: false })],
   [/crm_config --name (\S+) --(?:delete|update ('.*?'|\S+))/g, setProperty],
-  [/--type rsc_defaults/g, ({ cluster }) => Object.assign(cluster.cib, { hasDefaults: true })],
   [/<ticket_state/g, ({ cluster }) => Object.assign(cluster.status, { hasTicket: true })],
   [
     /--(modify|delete) .*(<procedure .*?>)/gs,
@@ -134,7 +156,6 @@ const CHANGES: readonly Program[] = [
   ],
   [/--create .*(<primitive id="(.*?)".*>)/g, ({ cluster }, xml, id) => cluster.cib.resources.set(id, xml)],
   [/configure delete (\S+)/g, ({ cluster }, id) => cluster.cib.resources.delete(id)],
-  [/^crm_node --force --remove '(.*)'/g, deleteNode],
   [/^sbd -d '(.*)' (.*) create/g, createDisk],
   [/--runtime mask/g, installPackage],
   [/sbd_delay_start|attrd_updater|crm_resource --wait|^modprobe/g, () => undefined],
@@ -144,7 +165,7 @@ export const isRead = ({ script }: HostCommand): boolean => READS.some(([pattern
 
 const fail = (status: number, errors: string): HostResult => ({ status, output: '', errors });
 
-function runScript(call: Call, script: string): HostResult {
+function runScript(call: Call, { script, operation }: OperationCommand): HostResult {
   const { cluster, host } = call;
   if (!host.isOn || !host.hasSsh) return fail(255, 'No route to host');
   if (/^(?:set -e\n)?(?:cibadmin|crm|attrd)/.test(script) && !cluster.online.includes(host))
@@ -157,14 +178,19 @@ function runScript(call: Call, script: string): HostResult {
       ? { status: 0, output, errors: '' }
       : fail(1, 'No such file or directory');
   }
+  if (operation === undefined) runChanges(call, script);
+  else lookUpOperation(OPERATIONS, operation)(call);
+  cluster.settle();
+  return { status: 0, output: '', errors: '' };
+}
+
+function runChanges(call: Call, script: string): void {
   const parts = CHANGES.flatMap(([pattern, run]) =>
     [...script.matchAll(pattern)].map(match => ({ match, run })),
   );
   if (parts.length === 0) throw new Error(`the model does not know this script:\n${script}`);
   for (const { match, run } of parts.sort((left, right) => left.match.index - right.match.index))
     run(call, ...match.slice(1));
-  cluster.settle();
-  return { status: 0, output: '', errors: '' };
 }
 
 interface ShellOptions {
@@ -183,9 +209,10 @@ export function createModelShell(
 ) {
   /** As `HOST: SCRIPT`. */
   const commands: string[] = [];
-  const run = wrap(async ({ host = on, script, input = '' }) => {
+  const run = wrap(async command => {
+    const { host = on, script, input = '' } = command;
     commands.push(`${host}: ${script}`);
-    return runScript({ cluster, host: cluster.host(host), input: String(input) }, script);
+    return runScript({ cluster, host: cluster.host(host), input: String(input) }, command);
   });
   let elapsed = 0;
   const sleep = async (): Promise<void> => {

@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { LARGE_FILES, LARGE_FUNCTIONS } from './exceptions.ts';
 import { findFunctions } from './functions.ts';
-import { DAEMONS, LAYERS, PACKAGES, SCHEDULER_PARTS } from './layers.ts';
+import { DAEMONS, LAYERS, PACKAGES, SCHEDULER_PARTS, SHELL_PARTS } from './layers.ts';
 
 const ROOT = new URL('../../', import.meta.url).pathname;
 const files = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
@@ -112,6 +112,23 @@ test('a part of the scheduler imports only parts below it', () => {
       }
     }
   }
+  assert.deepEqual(violations, []);
+});
+
+test('a part of the shell imports only parts below it, but a command may run other commands', () => {
+  const rankOf = (path: string): number =>
+    Object.values(SHELL_PARTS).findIndex(part => part.test(relative('crmsh', path)));
+  const mayRunCommands = (path: string): boolean => rankOf(path) >= rankOf('crmsh/procedures/roll.ts');
+  const violations = sources
+    .filter(({ path }) => path.startsWith('crmsh/'))
+    .flatMap(({ path, text }) =>
+      importsOf(text)
+        .filter(target => target.startsWith('.'))
+        .map(target => join(dirname(path), target))
+        .filter(target => target.startsWith('crmsh/') && rankOf(target) > rankOf(path))
+        .filter(target => !(/shell\/(?:shell|levels)\.ts$/.test(target) && mayRunCommands(path)))
+        .map(target => `${path} may not import ${target}`),
+    );
   assert.deepEqual(violations, []);
 });
 

@@ -24,8 +24,8 @@ import {
 } from '../../planning/procedures/drill-steps.ts';
 import type { SwitchoverRequest } from '../../planning/procedures/stage.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { START_SCRIPT } from '../hosts/node-scripts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
-import { START_SCRIPT } from '../setup/units.ts';
 import type { Session } from '../shell/session.ts';
 import { reportResult, toActionResult } from './client.ts';
 import { END_FAULT, formatFault } from './drill-faults.ts';

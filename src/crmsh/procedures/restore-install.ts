@@ -17,6 +17,8 @@ import {
 } from '../../planning/procedures/decision.ts';
 import { RESTORE_ADVICE } from '../../planning/procedures/restore-steps.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import { AUTHKEY } from '../hosts/node-scripts.ts';
+import { performOperation } from '../hosts/operations.ts';
 import { parseVariables } from '../hosts/settings-file.ts';
 import {
   checkDevices,
@@ -28,7 +30,6 @@ import {
   skipStartDelay,
 } from '../sbd/hosts.ts';
 import type { CandidateHost } from '../setup/candidates.ts';
-import { AUTHKEY, installNode } from '../setup/install-node.ts';
 import { exchangeKeys } from '../setup/ssh-access.ts';
 import type { Session } from '../shell/session.ts';
 import { readContent, selectHost } from './backup-file.ts';
@@ -137,9 +138,15 @@ async function startHosts(session: Session, installation: Installation): Promise
     !usedHosts.includes(name);
   const starts = hosts
     .filter(host => !isStarted(host))
-    .map(host =>
-      installNode(session, host, { configuration, authkey }, { enabledUnits: enabledUnits.get(host.name) }),
-    );
+    .map(async host => {
+      const { result, notes } = await performOperation(session, [host], {
+        kind: 'install-node',
+        files: { configuration, authkey },
+        enabledUnits: enabledUnits.get(host.name),
+      });
+      for (const note of notes) session.info(note);
+      return !('lines' in result) || session.error(result.lines.join('; '));
+    });
   return !(await Promise.all(starts)).includes(false);
 }
 

@@ -18,7 +18,7 @@ import {
 } from '../../planning/procedures/roll-steps.ts';
 import type { DrainRequest } from '../../planning/procedures/stage.ts';
 import { UNKNOWN_STATUS } from '../../system/ssh/host-command.ts';
-import { START_SCRIPT } from '../setup/units.ts';
+import { START_SCRIPT } from '../hosts/node-scripts.ts';
 import type { Session } from '../shell/session.ts';
 import { toActionResult } from './client.ts';
 import type { RollHosts } from './roll-hosts.ts';

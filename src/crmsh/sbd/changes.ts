@@ -8,6 +8,7 @@ import { isTrue } from '../../core/model/boolean.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { getWatchdog, setVariables } from '../hosts/settings-file.ts';
+import { parseStartDelay, type StartDelay } from '../hosts/start-delay.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { withMarkOnHosts } from '../setup/marks.ts';
 import { REPEAT } from '../setup/steps.ts';
@@ -46,7 +47,6 @@ import {
   readCrashdumpTimeout,
   type SbdSetup,
 } from './setup.ts';
-import { parseStartDelay, type StartDelay } from './start-delay.ts';
 
 export interface SbdOptions {
   readonly disks: readonly string[];

@@ -8,9 +8,9 @@ import { GLANCE, observeHosts } from '../hosts/observe.ts';
 import { type SbdFile, selectProbes } from '../hosts/probes.ts';
 import { findHostFailure, reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
 import { getWatchdog } from '../hosts/settings-file.ts';
+import { createTimeoutScript, parseStartDelay, SKIP_DELAY_SCRIPT } from '../hosts/start-delay.ts';
 import { findHiddenProcesses, findSbdProblems, SBD_PROBES } from '../requirements/node.ts';
 import type { Session } from '../shell/session.ts';
-import { createTimeoutScript, parseStartDelay, SKIP_DELAY_SCRIPT } from './start-delay.ts';
 
 export interface SbdHost extends ClusterHost, SbdFile {
   readonly isActive: boolean;

@@ -2,6 +2,7 @@
 import { parseInterval } from '../../core/model/interval.ts';
 import { attribute, walk } from '../../core/xml/element.ts';
 import type { Variables } from '../hosts/settings-file.ts';
+import { parseStartDelay, type StartDelay } from '../hosts/start-delay.ts';
 import {
   formatOptionCommand,
   formatParameterCommand,
@@ -10,7 +11,6 @@ import {
   type SbdCluster,
 } from './cluster.ts';
 import type { DiskTimeouts } from './hosts.ts';
-import { parseStartDelay, type StartDelay } from './start-delay.ts';
 
 /** All times are seconds. */
 export interface SbdSetup {

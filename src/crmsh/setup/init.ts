@@ -9,6 +9,7 @@ import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
+import type { ClusterFiles } from '../hosts/node-scripts.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { initializeSbd, type SbdOptions } from '../sbd/changes.ts';
 import type { Session } from '../shell/session.ts';
@@ -21,7 +22,6 @@ import {
   isConfigured,
   printOnlineNodes,
 } from './candidates.ts';
-import { type ClusterFiles, installNode } from './install-node.ts';
 import { type Link, type LinkOptions, selectLinks } from './links.ts';
 import { printMissingParts } from './missing-parts.ts';
 import { type Facts, isActive, listIds, listServices } from './observation.ts';
@@ -137,18 +137,16 @@ async function prepareFiles(
   return (await checkCorosyncConfiguration(session, hosts, files.configuration)) ? files : undefined;
 }
 
-const INSTALL = 'create the nodes';
+const INSTALL = { kind: 'install-node' } as const;
 const START_SECONDS = 60;
 
 /** The nodes of an old cluster all stop their services before one leaves Corosync. */
 function installAll(now: Situation, files: ClusterFiles, { isForced }: InitOptions): Next {
   if (hasTried(now, INSTALL)) return undefined;
-  const run = async (session: Session) =>
-    !(await Promise.all(now.hosts.map(host => installNode(session, host, files)))).includes(false);
   return (
     refuseIf(!isForced && findErasureProblem(now.hosts)) ??
     stopUnit(now, now.hosts, 'pacemaker') ??
-    performOnce(now, { purpose: INSTALL, startsNodes: true, run })
+    performOnce(now, { ...INSTALL, files, hosts: now.hosts })
   );
 }
 
@@ -157,18 +155,10 @@ const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true',
 
 function setDefaults(now: Situation): Next {
   if (now.status?.resourceDefaults !== undefined) return undefined;
-  // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
-  const script = Object.entries(RESOURCE_DEFAULTS)
-    .map(
-      ([name, value]) =>
-        `crm_attribute --type rsc_defaults --set-name rsc-options --name ${name} --update ${value}`,
-    )
-    .join(' && ');
   return performOnce(now, {
-    purpose: 'set the defaults of resources',
+    kind: 'set-resource-defaults',
+    values: RESOURCE_DEFAULTS,
     hosts: now.hosts.slice(0, 1),
-    script,
-    timeoutSeconds: 60,
   });
 }
 
@@ -228,7 +218,8 @@ async function createAdminAddress(session: Session, first: Facts, address: strin
       : undefined;
   const decide = (now: Situation): Next =>
     performOnce(now, {
-      purpose: 'create admin-ip',
+      kind: 'task',
+      name: 'create admin-ip',
       run: () => new Shell(session).executeWords(line.split(' ')),
     }) ?? awaitStart(now);
   const setup = {

@@ -21,6 +21,7 @@ import { findUser, splitDestination, USERS_FILE } from '../../system/ssh/logins.
 import { isInNetwork, normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { CERTIFICATE_FOLDER, type ClusterFiles, readClusterFiles } from '../hosts/node-scripts.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { copySbdSettings } from '../sbd/hosts.ts';
 import type { Session } from '../shell/session.ts';
@@ -34,9 +35,7 @@ import {
   printOnlineNodes,
 } from './candidates.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
-import { type ClusterFiles, installNode, readClusterFiles, uninstallNode } from './install-node.ts';
 import { type Facts, type HostState, isActive, listServices, selectStates } from './observation.ts';
-import { CERTIFICATE_FOLDER } from './quorum-server.ts';
 import { applyChange, type Change, checkChange, deleteFromCib, revertChange } from './reconfigure.ts';
 import { copyKey } from './remote-key.ts';
 import { copyFolder, copySecrets } from './secrets.ts';
@@ -66,7 +65,7 @@ export interface JoinOptions {
 /** A playbook may run `init` on the member at the same time. */
 const MEMBER_SECONDS = 120;
 const START_SECONDS = 60;
-const INSTALL = 'create the node';
+const INSTALL = { kind: 'install-node' } as const;
 
 export async function joinCluster(session: Session, options: JoinOptions): Promise<boolean> {
   const { member } = options;
@@ -237,14 +236,10 @@ function install(now: Situation, { node, change, files, copyFiles, isForced }: G
     refuseIf(hasTwin && `another host is a member with the name ${node.name}`) ??
     refuseIf(!isForced && findErasureProblem([own])) ??
     checkChange(now, change) ??
-    performOnce(now, { purpose: 'copy the keys and the settings', run: copyFiles }) ??
+    performOnce(now, { kind: 'task', name: 'copy the keys and the settings', run: copyFiles }) ??
     stopUnit(now, [own], 'pacemaker') ??
     applyChange(now, change) ??
-    performOnce(now, {
-      purpose: INSTALL,
-      startsNodes: true,
-      run: session => installNode(session, own, files, { enabledUnits }),
-    })
+    performOnce(now, { ...INSTALL, files, enabledUnits, hosts: [own] })
   );
 }
 
@@ -258,9 +253,7 @@ function withdraw(now: Situation, { node, change, files }: Goal, isInstalled: bo
     host => isInstalled && host.configuration === files.configuration,
   );
   return (
-    pursue(now, { purpose: 'leave the cluster', hosts, run: session => uninstallNode(session, node) }) ??
-    revertChange(now, change) ??
-    deleteFromCib(now, node)
+    pursue(now, { kind: 'uninstall-node', hosts }) ?? revertChange(now, change) ?? deleteFromCib(now, node)
   );
 }
 

@@ -13,12 +13,13 @@ import { act } from '../../planning/procedures/decision.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { writeHostFile } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { START_SCRIPT } from '../hosts/node-scripts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import { withRunContext } from '../procedures/client.ts';
 import type { Session } from '../shell/session.ts';
 import { type Facts, isOnline, isStopped, listIds, listNames, listServices } from './observation.ts';
 import {
-  hasTried,
+  hasRunTask,
   type Next,
   REPEAT,
   refuseIf,
@@ -46,7 +47,7 @@ import {
   SET_MAINTENANCE,
   WAIT_UNTIL_IDLE,
 } from './takeover-status.ts';
-import { awaitOnline, awaitVotes, START_SCRIPT } from './units.ts';
+import { awaitOnline, awaitVotes } from './units.ts';
 
 export interface Stage {
   readonly title: string;
@@ -264,9 +265,9 @@ function requireAllNodes(now: Situation): Next {
 }
 
 function checkBeforeChange(now: Situation, restart: Restart): Next {
-  if (hasTried(now, restart.change.title)) return undefined;
+  if (hasRunTask(now, restart.change.title)) return undefined;
   const obstacle = refuseIf(restart.findObstacle?.(now));
-  if (!hasTried(now, STOP.title))
+  if (!hasRunTask(now, STOP.title))
     return obstacle ?? (restart.record === undefined ? requireAllNodes(now) : undefined);
   const running = listNames(listRunning(now));
   return obstacle ?? refuseIf(running !== '' && `the cluster manager runs again on ${running}`);
@@ -278,13 +279,13 @@ function takeStage(
   progress: Progress,
   { printsTitles = false } = {},
 ): Next {
-  const stage = stages.find(({ title }) => !hasTried(now, title));
+  const stage = stages.find(({ title }) => !hasRunTask(now, title));
   if (stage === undefined) return undefined;
   const run = (session: Session): Promise<boolean> => {
     if (printsTitles) session.writeLine(`${stages.indexOf(stage) + 1}/${stages.length} ${stage.title}`);
     return stage.run(progress, now);
   };
-  return stage.check?.(now) ?? act({ purpose: stage.title, startsNodes: stage === START, run });
+  return stage.check?.(now) ?? act({ kind: 'task', name: stage.title, startsNodes: stage === START, run });
 }
 
 /** Prints the errors. */
@@ -305,16 +306,16 @@ export async function runRestart(session: Session, restart: Restart): Promise<bo
         takeStage(now, listStages(restart), progress, restart) ??
         refuseIf(isUnfinished(now) && `the property ${PROCEDURE_PROPERTY} is still set`),
       giveBack: (now, taken) => {
-        const isChanged = record !== undefined || hasTried(taken, change.title);
+        const isChanged = record !== undefined || hasRunTask(taken, change.title);
         if (
           isChanged ||
-          !hasTried(taken, BEGIN.title) ||
+          !hasRunTask(taken, BEGIN.title) ||
           now.attempts.some(({ result }) => result.kind !== 'ok')
         )
           return undefined;
         return takeStage(
           now,
-          [...(hasTried(taken, STOP.title) ? listReturnStages(restart) : []), ...undoStages, END],
+          [...(hasRunTask(taken, STOP.title) ? listReturnStages(restart) : []), ...undoStages, END],
           progress,
         );
       },

@@ -16,7 +16,7 @@ import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
 import { type Facts, type HostState, isActive, isStopped, selectStates } from './observation.ts';
-import { CERTIFICATE_FOLDER, installCertificates, prepareServer } from './quorum-server.ts';
+import { installCertificates, prepareServer } from './quorum-server.ts';
 import { applyChange, type Change, checkChange, revertChange, warnOfTwoVotes } from './reconfigure.ts';
 import { ensureAccess, recordUsers } from './ssh-access.ts';
 import {
@@ -34,8 +34,6 @@ import { awaitVotes, describeUnvoted, listUnvoted } from './units.ts';
 const UNIT = 'corosync-qdevice';
 
 const CHECK_SCRIPT = `command -v ${UNIT} >/dev/null || { echo 'the package ${UNIT} is not installed' >&2; exit 1; }`;
-
-const STOP_SCRIPT = `systemctl stop ${UNIT} && systemctl --quiet disable ${UNIT} && rm -rf ${CERTIFICATE_FOLDER}`;
 
 const formatDevice = (document: Section): string =>
   ['host', 'port', 'algorithm', 'tie_breaker', 'tls']
@@ -76,7 +74,9 @@ export async function addQuorumDevice(session: Session, device: QuorumDevice): P
     first,
     decide: now =>
       checkChange(now, change) ??
-      (isNeeded ? performOnce(now, { purpose: 'prepare the quorum device', run: prepare }) : undefined) ??
+      (isNeeded
+        ? performOnce(now, { kind: 'task', name: 'prepare the quorum device', run: prepare })
+        : undefined) ??
       applyChange(now, change) ??
       startClients(now, selectStates(now, clients)),
     // A device that does not vote is worse than none: neither of two nodes would survive the other.
@@ -94,8 +94,8 @@ function startClients(now: Situation, clients: readonly HostState[]): Next {
   const hosts = clients.filter(host => isActive(host, 'corosync'));
   const unvoted = listUnvoted(now.hosts);
   return (
-    pursue(now, { purpose: `enable ${UNIT}`, hosts: disabled, script: `systemctl --quiet enable ${UNIT}` }) ??
-    performOnce(now, { purpose: `start ${UNIT}`, hosts, script: `systemctl restart ${UNIT}` }) ??
+    pursue(now, { kind: 'unit', verb: 'enable', unit: UNIT, hosts: disabled }) ??
+    performOnce(now, { kind: 'unit', verb: 'restart', unit: UNIT, hosts }) ??
     awaitVotes(now, now.hosts) ??
     refuseIf(unvoted.length > 0 && describeUnvoted(unvoted))
   );
@@ -105,7 +105,7 @@ const listClients = ({ hosts }: Facts): readonly HostState[] =>
   hosts.filter(host => !isStopped(host, UNIT) || host.enabledUnits.includes(UNIT));
 
 const stopClients = (now: Situation): Next =>
-  pursue(now, { purpose: `stop ${UNIT}`, hosts: listClients(now), script: STOP_SCRIPT });
+  pursue(now, { kind: 'remove-device-client', hosts: listClients(now) });
 
 const runChange = async (session: Session, { hosts, document }: Change, setup: Setup): Promise<boolean> =>
   (await checkCorosyncConfiguration(session, hosts, formatDocument(document))) &&

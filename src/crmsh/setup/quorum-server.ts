@@ -1,12 +1,13 @@
 /** The host of a quorum device: its daemon `corosync-qnetd`, and the certificates that it signs. */
+
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { CERTIFICATE_FOLDER } from '../hosts/node-scripts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { formatUnpacking, PACK } from './secrets.ts';
 
-export const CERTIFICATE_FOLDER = '/etc/corosync/qdevice/net/nssdb';
 const SERVER_FOLDER = '/etc/corosync/qnetd/nssdb';
 
 type Server = QuorumDevice & { readonly clusterName: string };

@@ -10,10 +10,7 @@ import {
 } from '../../core/corosync/document.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
-import { quoteForShell } from '../../system/ssh/host-command.ts';
-import { writeHostFile } from '../../system/ssh/host-files.ts';
-import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { reportFailures } from '../hosts/run-on-hosts.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import {
   type Facts,
@@ -37,7 +34,6 @@ export interface Change {
   readonly restartsDevice?: boolean;
 }
 
-const WRITE = `write ${COROSYNC_CONF}`;
 const RELOAD_SECONDS = 20;
 
 const usesWatchdog = ({ status }: Facts): boolean =>
@@ -98,24 +94,13 @@ function writeFiles(
   getText: (host: ClusterHost) => string,
 ): Next {
   const differing = states.filter(host => host.configuration !== getText(host));
-  const write = (purpose: string, hosts: readonly HostState[]): Next => {
-    const run = async (session: Session): Promise<boolean> => {
-      const writes = hosts.map(host =>
-        writeHostFile(session.io.runCommand, {
-          host: host.host,
-          path: COROSYNC_CONF,
-          content: getText(host),
-        }),
-      );
-      return reportFailures(session, hosts, await Promise.all(writes), WRITE);
-    };
-    return pursue(now, { purpose, hosts, run });
-  };
+  const write = {
+    kind: 'write-corosync',
+    texts: new Map(differing.map(host => [host.name, getText(host)])),
+  } as const;
   return (
-    write(
-      WRITE,
-      differing.filter(({ host }) => host !== undefined),
-    ) ?? write(`${WRITE} here`, differing)
+    pursue(now, { ...write, isLocal: false, hosts: differing.filter(({ host }) => host !== undefined) }) ??
+    pursue(now, { ...write, isLocal: true, hosts: differing })
   );
 }
 
@@ -134,22 +119,17 @@ function reload(now: Situation, { hosts, needsRestart }: Change): Next {
   const behind = running.filter(host => !hasLoadedFile(host));
   const problem = `Corosync on ${listNames(behind)} has not loaded the new corosync.conf; see "journalctl -u corosync" there`;
   return (
-    performOnce(now, {
-      purpose: 'reload corosync.conf',
-      hosts: running.slice(0, 1),
-      script: 'corosync-cfgtool -R',
-      timeoutSeconds: 120,
-    }) ?? (behind.length === 0 ? undefined : waitOrStop(now, 'Corosync', RELOAD_SECONDS, problem))
+    performOnce(now, { kind: 'reload-corosync', hosts: running.slice(0, 1) }) ??
+    (behind.length === 0 ? undefined : waitOrStop(now, 'Corosync', RELOAD_SECONDS, problem))
   );
 }
 
 export function deleteFromCib(now: Situation, { name }: ClusterHost): Next {
   if (findNodeByName(now.status?.nodes ?? [], name) === undefined) return undefined;
   return pursue(now, {
-    purpose: `delete ${name} from the configuration`,
+    kind: 'delete-node',
+    name,
     hosts: now.hosts.filter(host => host.name !== name && isActive(host, 'pacemaker')).slice(0, 1),
-    script: `crm_node --force --remove ${quoteForShell(name)}`,
-    timeoutSeconds: 120,
   });
 }
 

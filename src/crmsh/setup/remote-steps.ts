@@ -23,7 +23,7 @@ import {
 } from './remote-configuration.ts';
 import {
   type Action,
-  hasTried,
+  hasRunTask,
   type Next,
   performAction,
   performOnce,
@@ -68,8 +68,11 @@ export function connectRemoteNode(
   };
   return run(session, `crm node add-remote ${name}`, {
     decide: (status, past) =>
-      performOnce(past, { purpose: 'add the node', run: () => changeConfiguration(session, add) }) ??
-      awaitConnection(status, past, name),
+      performOnce(past, {
+        kind: 'task',
+        name: 'add the node',
+        run: () => changeConfiguration(session, add),
+      }) ?? awaitConnection(status, past, name),
     advice: `if "crm status" shows ${name}, "crm node remove-remote ${name}" removes it`,
   });
 }
@@ -87,9 +90,10 @@ function awaitConnection(status: ClusterStatus, past: Past<Action>, name: string
     : waitOrStop(past, name, CONNECT_SECONDS, problem);
 }
 
-const change = (past: Past<Action>, purpose: string, edit: (cib: XmlElement) => XmlElement): Next =>
+const change = (past: Past<Action>, name: string, edit: (cib: XmlElement) => XmlElement): Next =>
   performOnce(past, {
-    purpose,
+    kind: 'task',
+    name,
     run: session => changeConfiguration(session, cib => ({ cib: edit(cib) }), { isConfirmed: true }),
   });
 
@@ -103,7 +107,7 @@ export function removeRemoteNode(session: Session, node: RemoteNode): Promise<bo
   return run(session, `crm node remove-remote ${name}`, {
     decide: (status, past) => emptyNode(status, past, name) ?? deleteNode(status, past, node) ?? done(),
     giveBack: (_, past) => {
-      if (hasTried(past, DISCONNECT)) return done(advice);
+      if (hasRunTask(past, DISCONNECT)) return done(advice);
       return (
         change(past, 'end the standby', cib => setStandby(cib, name, 'off')) ??
         done(`${name} stays in use; ${REPEAT}`)
@@ -124,7 +128,7 @@ function emptyNode({ nodeByName }: ClusterStatus, past: Past<Action>, name: stri
   const held = listIds(node.activeResources.filter(({ flags }) => !flags.managed || flags.blocked));
   if (held.length > 0)
     return stop(`${name} still runs ${held.join(', ')}, which the cluster may not stop; see "crm status"`);
-  if (node.online && !node.standby && !hasTried(past, DISCONNECT))
+  if (node.online && !node.standby && !hasRunTask(past, DISCONNECT))
     return (
       change(past, STANDBY, cib => setStandby(cib, name)) ?? stop(`somebody has ended the standby of ${name}`)
     );
@@ -147,7 +151,7 @@ function deleteNode(status: ClusterStatus, past: Past<Action>, node: RemoteNode)
     change(past, DISCONNECT, cib => disconnect(cib, node)) ??
     (isOpen ? waitOrStop(past, 'the end of the connection', CONNECT_SECONDS, problem) : undefined) ??
     change(past, 'delete the node', cib => deleteRemoteNode(cib, name)) ??
-    performOnce(past, { purpose: 'delete its status', run: purge }) ??
+    performOnce(past, { kind: 'task', name: 'delete its status', run: purge }) ??
     refuseIf(findRemoteNode(status.cib, name) && `somebody has added ${name} again`)
   );
 }

@@ -13,7 +13,6 @@ import {
 } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
-import { uninstallNode } from './install-node.ts';
 import {
   describeSilence,
   type Facts,
@@ -40,7 +39,6 @@ interface Removal extends Options {
   readonly change: Change;
 }
 
-const UNINSTALL = 'leave the cluster';
 const LEAVE_SECONDS = 60;
 
 export async function removeNodes(
@@ -94,7 +92,7 @@ async function removeOneNode(session: Session, word: string, { isForced }: Optio
       outsider,
       decide: now => decideRemoval(now, removal),
       giveBack: (now, taken) =>
-        hasTried(taken, 'stop pacemaker')
+        hasTried(taken, { kind: 'unit', verb: 'stop', unit: 'pacemaker' })
           ? restoreNodes(now, first, selectInstalled(now, removal))
           : undefined,
       advise: () =>
@@ -151,7 +149,8 @@ function decideRemoval(now: Situation, removal: Removal): Next {
   const isUnsettled =
     !isLast &&
     now.status !== undefined &&
-    (now.status.dc === undefined || (hasTried(now, 'stop corosync') && !hasLeft));
+    (now.status.dc === undefined ||
+      (hasTried(now, { kind: 'unit', verb: 'stop', unit: 'corosync' }) && !hasLeft));
   const problem = findObstacle(now, removal);
   const awaitCluster = () =>
     waitOrStop(
@@ -171,7 +170,7 @@ function decideRemoval(now: Situation, removal: Removal): Next {
     stopUnit(now, hosts, 'pacemaker') ??
     stopUnit(now, hosts, 'corosync') ??
     (hasLeft ? undefined : awaitCluster()) ??
-    pursue(now, { purpose: UNINSTALL, hosts, run: session => uninstallNode(session, node) }) ??
+    pursue(now, { kind: 'uninstall-node', hosts }) ??
     applyChange(now, change) ??
     deleteFromCib(now, node)
   );

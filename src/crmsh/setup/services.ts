@@ -118,7 +118,7 @@ async function surveyOthers(
 
 function decide(now: Situation, goal: Goal, peers: Peers): Next {
   const { verb } = goal;
-  if (verb === 'enable' || verb === 'disable') return decideBoot(now, goal);
+  if (verb === 'enable' || verb === 'disable') return decideBoot(now, verb, goal);
   if (verb === 'stop') return decideStop(now, goal);
   return (
     (verb === 'start' || hasTried(now, START) ? undefined : decideStop(now, goal)) ??
@@ -127,14 +127,14 @@ function decide(now: Situation, goal: Goal, peers: Peers): Next {
 }
 
 /** The client of the quorum device would start Corosync, too. */
-function decideBoot(now: Situation, { verb, selected }: Goal): Next {
+function decideBoot(now: Situation, verb: 'enable' | 'disable', { selected }: Goal): Next {
   const steps = (['corosync', 'pacemaker', 'corosync-qdevice'] as const).map(unit => {
     const hosts = selectStates(now, selected).filter(host =>
       host.enabledUnits.includes(unit)
         ? verb === 'disable'
         : verb === 'enable' && listUnits(host).includes(unit),
     );
-    return pursue(now, { purpose: `${verb} ${unit}`, hosts, script: `systemctl --quiet ${verb} ${unit}` });
+    return pursue(now, { kind: 'unit', verb, unit, hosts });
   });
   return steps.find(step => step !== undefined);
 }

@@ -16,9 +16,8 @@ import {
   stop,
   waitAtMost,
 } from '../../planning/procedures/decision.ts';
-import { type HostCommand, isUnknownResult } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { findHostFailure, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { describeOperation, type Operation, performOperation } from '../hosts/operations.ts';
 import type { Cause } from '../requirements/separation.ts';
 import type { Session } from '../shell/session.ts';
 import { withMarkOnHosts } from './marks.ts';
@@ -36,11 +35,17 @@ import {
 } from './observation.ts';
 import { AWAIT_ONLINE, CauseSearch, findStartCauses } from './start-causes.ts';
 
-/** `purpose` completes "cannot …", and identifies the action. `run` prints its own errors. */
-export type Action = { readonly purpose: string; readonly startsNodes?: boolean } & (
-  | ({ readonly hosts: readonly ClusterHost[] } & Omit<HostCommand, 'host'>)
-  | { readonly run: (session: Session) => Promise<boolean> }
-);
+type HostAction = Operation & { readonly hosts: readonly ClusterHost[] };
+
+/** Several commands, or a change of the CIB by the shell. `run` prints its own errors. */
+interface Task {
+  readonly kind: 'task';
+  readonly name: string;
+  readonly startsNodes?: boolean;
+  readonly run: (session: Session) => Promise<boolean>;
+}
+
+export type Action = HostAction | Task;
 
 /** `causes`: why nodes are not online, once they are overdue. */
 type Findings = Facts & { readonly causes: readonly Cause[] };
@@ -66,23 +71,26 @@ export interface Setup {
   readonly advise?: (now: Situation) => string;
 }
 
-/** Stopping the services of a node takes as long as their agents need. */
-const ACTION_TIMEOUT_SECONDS = 1800;
 const EFFECT_SECONDS = 20;
 export const REPEAT = 'correct the problem, and repeat the command';
 
-export const hasTried = ({ attempts }: Past<Action>, purpose: string): boolean =>
-  attempts.some(({ action }) => action.purpose === purpose);
+/** The texts and flags of an action identify it. Its hosts and its files follow from the facts, and so can change. */
+export function hasTried({ attempts }: Past<Action>, pattern: Partial<Action>): boolean {
+  const fields = Object.entries(pattern).filter(
+    ([, value]) => typeof value === 'string' || typeof value === 'boolean',
+  );
+  return attempts.some(({ action }) => fields.every(([key, value]) => Reflect.get(action, key) === value));
+}
+
+export const hasRunTask = (past: Past<Action>, name: string): boolean =>
+  hasTried(past, { kind: 'task', name });
 
 /** For an action whose effect is not among the facts. */
 export const performOnce = (past: Past<Action>, action: Action): Next =>
-  hasTried(past, action.purpose) ? undefined : act(action);
+  hasTried(past, action) ? undefined : act(action);
 
 /** `hosts` are those that lack the effect of the action. It is not repeated: a colleague may have reversed it. */
-export function pursue(
-  past: Past<Action>,
-  action: Action & { readonly hosts: readonly ClusterHost[] },
-): Next {
+export function pursue(past: Past<Action>, action: HostAction): Next {
   if (action.hosts.length === 0) return undefined;
   const names = listNames(action.hosts);
   return (
@@ -91,7 +99,7 @@ export function pursue(
       past,
       names,
       EFFECT_SECONDS,
-      `${names}: cannot ${action.purpose}: the step has had no lasting effect`,
+      `${names}: cannot ${describeOperation(action)}: the step has had no lasting effect`,
     )
   );
 }
@@ -116,11 +124,10 @@ export async function surveyHosts(
 }
 
 export async function performAction(session: Session, action: Action): Promise<ActionResult> {
-  if ('run' in action) return (await action.run(session)) ? OK : { kind: 'failed', lines: [] };
-  const { purpose, hosts, startsNodes: _, ...command } = action;
-  const results = await runOnHosts(session, hosts, { timeoutSeconds: ACTION_TIMEOUT_SECONDS, ...command });
-  const lines = findHostFailure(hosts, results, purpose)?.parts;
-  return lines === undefined ? OK : { kind: results.some(isUnknownResult) ? 'unknown' : 'failed', lines };
+  if (action.kind === 'task') return (await action.run(session)) ? OK : { kind: 'failed', lines: [] };
+  const { result, notes } = await performOperation(session, action.hosts, action);
+  for (const note of notes) session.info(note);
+  return result;
 }
 
 const hasNoVotes = ({ configuration }: HostState): boolean =>
@@ -136,7 +143,15 @@ function awaitAnswers(now: Situation, outsider: string | undefined): Next {
   return isComplete ? undefined : waitAtMost(now, 'the state of the cluster', EFFECT_SECONDS * 1000);
 }
 
-const hasFailedStart = ({ attempts }: Past<Action>): boolean => attempts.at(-1)?.action.startsNodes === true;
+function hasFailedStart({ attempts }: Past<Action>): boolean {
+  const action = attempts.at(-1)?.action;
+  return action?.kind === 'task'
+    ? action.startsNodes === true
+    : action?.kind === 'start-cluster' || action?.kind === 'install-node';
+}
+
+const listFailures = ({ attempts }: Past<Action>): readonly string[] =>
+  attempts.flatMap(({ result }) => ('lines' in result ? result.lines : []));
 
 /** Prints the errors. Returns the facts that show the goal. */
 export async function runSetup(
@@ -176,7 +191,7 @@ export async function runSetup(
     const causes = (failureCauses ?? []).filter(({ kind }) => kind !== 'stopped').map(({ text }) => text);
     return next?.kind === 'wait'
       ? next
-      : done(...causes, ...describeRest(first, now), setup.advise?.(now) ?? REPEAT);
+      : done(...causes, ...listFailures(now), ...describeRest(first, now), setup.advise?.(now) ?? REPEAT);
   };
   const listHosts = ({ isDeletion }: { readonly isDeletion: boolean }): readonly ClusterHost[] => [
     ...(setup.markPeers ?? []),

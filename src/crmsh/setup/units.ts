@@ -3,9 +3,8 @@
 import { parseDocument } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { stop, waitAtMost } from '../../planning/procedures/decision.ts';
-import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import type { Unit } from '../hosts/probes.ts';
-import { SKIP_DELAY_SCRIPT } from '../sbd/start-delay.ts';
 import {
   type Facts,
   type HostState,
@@ -19,15 +18,7 @@ import {
 import { AWAIT_ONLINE } from './start-causes.ts';
 import { hasTried, type Next, pursue, type Situation } from './steps.ts';
 
-const HAS_DEVICE = `grep -Eqs '^[[:space:]]*device[[:space:]]*[{]' ${COROSYNC_CONF}`;
-
-/** The client of the quorum device stops with Corosync, but does not start with it. The services need not wait for its repair. */
-export const START_SCRIPT = `${SKIP_DELAY_SCRIPT}
-systemctl start corosync || exit
-! ${HAS_DEVICE} || systemctl start corosync-qdevice || :
-systemctl start corosync pacemaker`;
-
-export const START = 'start the cluster';
+export const START = { kind: 'start-cluster' } as const;
 
 /** Pacemaker waits 20 s for a DC at its first start, and sbd for its disks. */
 const START_SECONDS = 180;
@@ -47,16 +38,14 @@ export function startNodes(now: Situation, places: readonly ClusterHost[]): Next
   const isStarted = (host: HostState) =>
     hasTried(now, START) ? isActive(host, 'pacemaker') : listUnits(host).every(unit => isActive(host, unit));
   return pursue(now, {
-    purpose: START,
-    startsNodes: true,
+    ...START,
     hosts: selectStates(now, places).filter(host => !isStarted(host)),
-    script: START_SCRIPT,
   });
 }
 
 export function stopUnit(now: Situation, places: readonly ClusterHost[], unit: Unit): Next {
   const hosts = selectStates(now, places).filter(host => !isStopped(host, unit));
-  return pursue(now, { purpose: `stop ${unit}`, hosts, script: `systemctl stop ${unit}` });
+  return pursue(now, { kind: 'unit', verb: 'stop', unit, hosts });
 }
 
 /** Waits until the nodes are online in a cluster with quorum. */

@@ -1,14 +1,16 @@
-/** Turns a host into a node of a cluster, and a node into a host without a cluster. */
+/** The files of a node, and the scripts that turn a host into a node, and a node into a host without a cluster. */
 
 import { type Failure, failWith } from '../../core/base/failure.ts';
-import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
-import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
-import { START_SCRIPT } from './units.ts';
+import { type ClusterHost, COROSYNC_CONF } from './cluster-hosts.ts';
+import { runOnHost } from './run-on-hosts.ts';
+import { SKIP_DELAY_SCRIPT } from './start-delay.ts';
 
 export const AUTHKEY = '/etc/corosync/authkey';
+/** Of the client of a quorum device. */
+export const CERTIFICATE_FOLDER = '/etc/corosync/qdevice/net/nssdb';
 
 /** The files that all nodes share. */
 export interface ClusterFiles {
@@ -17,6 +19,14 @@ export interface ClusterFiles {
   /** The key for the encryption, coded in base64. Empty if the cluster has none. */
   readonly authkey: string;
 }
+
+const HAS_DEVICE = `grep -Eqs '^[[:space:]]*device[[:space:]]*[{]' ${COROSYNC_CONF}`;
+
+/** The client of the quorum device stops with Corosync, but does not start with it. The services need not wait for its repair. */
+export const START_SCRIPT = `${SKIP_DELAY_SCRIPT}
+systemctl start corosync || exit
+! ${HAS_DEVICE} || systemctl start corosync-qdevice || :
+systemctl start corosync pacemaker`;
 
 /**
  * Stops the cluster's services and moves the files and the history of an earlier cluster away: the packages of some distributions start a
@@ -38,7 +48,7 @@ systemctl try-restart pacemaker-web 2>/dev/null
 echo "$moved"`;
 
 /** Reads the files from its input, one a line. Opens the firewall if firewalld runs. */
-const INSTALL_SCRIPT = `read -r configuration; read -r authkey; read -r enabled || exit
+export const INSTALL_SCRIPT = `read -r configuration; read -r authkey; read -r enabled || exit
 ${RESET_SCRIPT}
 ${REPLACE_FILE}
 set -e
@@ -54,38 +64,9 @@ for unit in corosync pacemaker corosync-qdevice; do
 done
 ${START_SCRIPT}`;
 
-const UNINSTALL_SCRIPT = `# leave the cluster
+export const UNINSTALL_SCRIPT = `# leave the cluster
 for unit in corosync pacemaker corosync-qdevice sbd; do systemctl --quiet disable $unit 2>/dev/null; done
 ${RESET_SCRIPT}`;
-
-/** Stopping the services of a node takes as long as their agents need. */
-const STOP_TIMEOUT_SECONDS = 1800;
-
-/** Writes the files of the cluster and starts its services. Prints the error if this fails. */
-export async function installNode(
-  session: Session,
-  node: ClusterHost,
-  { configuration, authkey }: ClusterFiles,
-  {
-    enabledUnits = ['corosync', 'pacemaker'],
-  }: { readonly enabledUnits?: readonly string[] | undefined } = {},
-): Promise<boolean> {
-  const input = `${Buffer.from(configuration).toString('base64')}\n${authkey}\n${enabledUnits.join(' ')}\n`;
-  const command = { script: INSTALL_SCRIPT, input, timeoutSeconds: STOP_TIMEOUT_SECONDS };
-  return reportReset(session, node, await runOnHost(session, node, command), 'start the cluster');
-}
-
-/** Stops the cluster's services for good. Prints the error if this fails. */
-export async function uninstallNode(session: Session, node: ClusterHost): Promise<boolean> {
-  const command = { script: UNINSTALL_SCRIPT, timeoutSeconds: STOP_TIMEOUT_SECONDS };
-  return reportReset(session, node, await runOnHost(session, node, command), 'leave the cluster');
-}
-
-function reportReset(session: Session, { name }: ClusterHost, result: HostResult, purpose: string): boolean {
-  const folder = result.output.trim();
-  if (folder !== '') session.info(`${name}: the files of the previous cluster are now in ${folder}`);
-  return result.status === 0 || session.error(`${name}: cannot ${purpose}: ${describeFailure(result)}`);
-}
 
 /** Reads the shared files from a node. */
 export async function readClusterFiles(session: Session, node: ClusterHost): Promise<ClusterFiles | Failure> {
