@@ -36,8 +36,8 @@ interface Options<Table> {
   readonly loginSeconds?: number;
 }
 
-/** For advice beside a command: a host that is off must not hold that command up. */
-export const GLANCE = { loginSeconds: 5, timeoutSeconds: 20 };
+/** For advice beside a command: a host that is off must not hold that command up for long. */
+export const GLANCE = { loginSeconds: 15, timeoutSeconds: 40 };
 
 export const formatHeading = (name: string): string => `\n-- crm: ${name} --\n`;
 

@@ -28,6 +28,9 @@ const CHECKS = {
   owners: probeOwners,
 };
 
+/** Each change waits this long if a firewall drops ssh. The health has logged in before. */
+const LOGIN_SECONDS = 5;
+
 interface NodeChecks {
   readonly name: string;
   readonly checks: Readonly<Record<string, Check>>;
@@ -58,7 +61,9 @@ async function runChecks(
   const observations = await Promise.all(
     nodes.flatMap(({ name, checks }) => {
       const host = findNodeByName(hosts, name);
-      return host === undefined ? [] : observeHost(session, host, checks, GLANCE);
+      return host === undefined
+        ? []
+        : observeHost(session, host, checks, { ...GLANCE, loginSeconds: LOGIN_SECONDS });
     }),
   );
   const answers = observations.filter(({ failure }) => failure === undefined);

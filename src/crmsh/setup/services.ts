@@ -98,7 +98,8 @@ export async function controlServices(
 /** It is no mistake that the other nodes start later. */
 async function warnOfSeparation(session: Session, facts: Facts): Promise<void> {
   for (const { kind, text } of await findStartCauses(session, facts))
-    if (kind !== 'stopped' && kind !== 'silent') session.warn(text);
+    if (kind === 'silent') session.info(text);
+    else if (kind !== 'stopped') session.warn(text);
 }
 
 /** A stopped node cannot write the mark. A node that stops cannot delete it, but the mark ends with the last node. */
