@@ -15,6 +15,7 @@ import { parseXml } from '../../../core/xml/parse.ts';
 import { checkTextSize } from '../../../planning/apply/file-size.ts';
 import { keepAgentNotes } from '../../../planning/risks/keep-notes.ts';
 import { type InputText, readInputFile, readInputStream } from '../../../system/input-file.ts';
+import { readUrl } from '../../../system/read-url.ts';
 import { withTemporaryFolder } from '../../../system/temporary-folder.ts';
 import { checkChangedAgents } from '../../agents/check.ts';
 import { findDefaultProvider } from '../../agents/installed.ts';
@@ -96,13 +97,7 @@ async function loadSource(session: Session, words: readonly string[]): Promise<b
 export async function readSource(session: Session, source: string): Promise<InputText> {
   if (source === '-') return session.io.readStandardInput();
   if (!/^https?:/.test(source)) return readInputFile(source.replace(/^file:(\/\/)?/, ''));
-  try {
-    const { ok, body, status, statusText } = await fetch(source);
-    if (ok && body !== null) return await readInputStream(body);
-    return { ok: false, line: 0, message: `HTTP status ${status} ${statusText}` };
-  } catch (error) {
-    return { ok: false, line: 0, message: (error as Error).message };
-  }
+  return readUrl(source);
 }
 
 function requireText(name: string, input: InputText): string | Failure {

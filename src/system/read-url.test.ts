@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { createTestFolder } from '../testing/test-folder.ts';
+import { issueCertificate } from '../web/authority.ts';
+
+test('a server is trusted only if the host has its authority', async context => {
+  const certificate = await issueCertificate(Buffer.from('secret'), ['127.0.0.1']);
+  const server = createServer(certificate, (_, response) => response.end('primitive shop Dummy'));
+  context.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const file = join(createTestFolder(context), 'company.pem');
+  writeFileSync(file, certificate.authority);
+  // A process reads the authorities once.
+  const script = `import { readUrl } from '${import.meta.resolve('./read-url.ts')}';
+    console.log(await readUrl('https://127.0.0.1:${server.address().port}/'));`;
+  const read = async (env: NodeJS.ProcessEnv): Promise<string> =>
+    (await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], { env })).stdout;
+  assert.match(await read({ SSL_CERT_FILE: file }), /primitive shop Dummy/);
+  assert.match(await read({}), /fetch failed: .*certificate/);
+});
