@@ -86,20 +86,6 @@ export class HealingCluster extends ScenarioCluster {
     return () => void this.#faults.delete(fault);
   }
 
-  /** From now on, each failed agent prints the text for its resource and node to standard error. */
-  printErrors(format: (resource: string, node: string) => string): void {
-    for (const { executor, member } of this.world.nodes) {
-      if (executor === undefined) continue;
-      const handle = executor.handle.bind(executor);
-      executor.handle = event => {
-        const run =
-          event.kind === 'exited' && event.status !== 0 && executor.process.state.runs.get(event.effect);
-        const isAction = event.kind === 'exited' && run && run.kind === 'action';
-        handle(isAction ? { ...event, stderr: format(run.action.resource, member.name) } : event);
-      };
-    }
-  }
-
   /** Crashes a service whose starts fail, and runs until the DC has noted its outage. */
   bringDown(service: string, fault: Partial<Fault> = {}): () => void {
     const repair = this.inject({ service, ...fault });

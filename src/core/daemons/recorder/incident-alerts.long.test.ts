@@ -19,8 +19,11 @@ test('each crash of a service gives one alert with its story, and one when it is
   const { cluster, take } = startCluster();
   cluster.change('primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.15');
   assert.deepEqual(take(15_000), []);
+  cluster.printErrors(() => 'private words');
   cluster.kill('web');
   const [open, resolved, ...others] = take(25_000);
+  assert.ok(cluster.readEvents('node1').some(({ errorLine }) => errorLine === 'private words'));
+  assert.doesNotMatch(JSON.stringify([open, resolved]), /private words/);
   assert.deepEqual(listStates([open, resolved, ...others]), BOTH);
   assert.match(open.CRM_alert_desc, /^monitor of web on node1 failed: .*; web was away for /);
   assert.match(open.CRM_alert_story, /what +monitor of web.*decided +will recover web.*done .*away +web: /s);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Duration, instant, milliseconds, seconds } from '../../base/time.ts';
 import { formatOwnMessage } from '../../ipc/own-tools.ts';
-import type { ExecutorAction } from '../../messages/executor.ts';
+import type { ExecutorAction, ExecutorResult } from '../../messages/executor.ts';
 import type { RemoteCommand, RemoteMessage, RemoteReply } from '../../messages/remote.ts';
 import { element } from '../../xml/element.ts';
 import * as remoted from './remoted.ts';
@@ -56,7 +56,7 @@ class Daemon {
     return this.request(link, { kind: 'execute', action, reportsChangesOnly: true })?.code;
   }
 
-  finishLastAction(): void {
+  finishLastAction(outcome: Partial<ExecutorResult> = {}): void {
     const times = { queuedAt: instant(1000), startedAt: instant(2000), endedAt: instant(2500) };
     const result = {
       result: 1,
@@ -64,6 +64,7 @@ class Daemon {
       status: 0,
       exitStatus: 0,
       ...times,
+      ...outcome,
     } as const;
     this.post({ kind: 'executor-reply', reply: { kind: 'result', result } });
   }
@@ -243,4 +244,12 @@ test('for Pacemaker, the request of a tool is translated, and its channel is clo
   });
   assert.partialDeepStrictEqual(daemon.effects[1], { request: 7, reply: { refusal: 'denied' } });
   assert.equal(daemon.state.channels.size, 0);
+});
+
+test('the result of a failed agent has its errors after its output', () => {
+  const daemon = new Daemon();
+  daemon.connect(1);
+  daemon.execute(1, 'start');
+  daemon.finishLastAction({ exitStatus: 1, output: 'starting\n', errorOutput: 'no disk' });
+  assert.partialDeepStrictEqual(daemon.messagesTo(1), [{ output: 'starting\nno disk' }]);
 });

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createProcedureBench } from '../../testing/procedure-fixture.ts';
+
+test('the health has the error line of a recovered service, and begins with a failed fencing', async context => {
+  const { cluster, crm } = createProcedureBench(
+    context,
+    'primitive web ocf:pacemaker:Dummy op monitor interval=10s; location home web 50: c',
+  );
+  cluster.printErrors(resource => (resource === 'web' ? 'no process' : 'no route to the board'));
+  cluster.kill('web');
+  cluster.run(15_000);
+  assert.match((await crm('cluster health')).errors, /the reason for web on c: no process/);
+  cluster.breakFencing();
+  cluster.destroy('c');
+  cluster.run(30_000);
+  assert.match(
+    (await crm('cluster health')).output,
+    /^web may be down since .*\n {2}\* c is lost.*no route to the board.*Next: crm node fence c\n/,
+  );
+});
