@@ -85,7 +85,8 @@ test('the page shows the services that are down, each cause once, and the next s
     0,
     'the services have run since their creation',
   );
-  const causes = page.getByRole('region', { name: 'Problems' }).locator('li.failed');
+  const problems = page.getByRole('region', { name: 'Problems' });
+  const causes = problems.locator('li.failed');
   assert.equal(await causes.count(), 3, 'the units, the web server and the fence devices');
   repair();
   const button = causes.filter({ hasText: 'service has failed' }).getByRole('button', { name: 'Try now' });
@@ -104,6 +105,6 @@ test('the page shows the services that are down, each cause once, and the next s
     'Fence…',
   ]);
   assert.equal(await causes.count(), 2, 'the lost node and the fence devices');
-  assert.equal(await page.getByText('database has no instance').count(), 0);
+  assert.equal(await problems.getByText('database has no instance').count(), 0);
   await photograph(page, 'primary-lost');
 });

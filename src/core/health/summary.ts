@@ -115,9 +115,11 @@ export const listCauses = memoize((overview: Overview): readonly Cause[] => {
       service: isBarring ? tops.map(top => down.get(top)).find(Boolean) : undefined,
     };
   });
+  const isLost = (node: string): boolean =>
+    byTop.get(node)?.some(({ kind }) => kind === 'node-lost') ?? false;
   const others = problems
     .filter(problem => !merged.has(problem))
-    .filter(({ kind, subject }) => kind !== 'lost-redundancy' || !down.has(findTop(subject)))
+    .filter(({ kind, subject }) => kind !== 'lost-redundancy' || !isLost(subject))
     .map(
       (problem): Cause => ({
         ...problem,
