@@ -10,7 +10,7 @@ const ALWAYS =
 
 /** Together these would take too long for each run. */
 const IN_TURN = ['roll', 'exerciser', 'restore', 'drill'];
-/** Each takes more than ten minutes, so they run only before a release. */
+/** Each takes more than ten minutes, or downloads many packages, so they run only before a release. */
 const CAMPAIGNS = [
   'matrix',
   'night',
@@ -18,6 +18,7 @@ const CAMPAIGNS = [
   'false-alarms',
   'interrupted-upgrade',
   'stalls',
+  'outside-tools',
   'postgresql',
   'clients',
 ];
