@@ -27,7 +27,8 @@ const SITUATIONS: Readonly<Record<string, readonly [hosts: readonly Metrics[], .
   'a node has no quorum': [[{ ...WELL, pacemaker_quorate: 0 }], 'WithoutQuorum'],
   'a service is down': [[{ ...WELL, pacemaker_resource_down: 1 }], 'ResourceDown'],
   'a node is lost': [[{ ...WELL, 'pacemaker_node_state state="lost"': 1 }], 'NodeNotFenced'],
-  'a service has one node': [[{ ...WELL, pacemaker_single_point_of_failure: 1 }], 'SinglePointOfFailure'],
+  'a service is pinned': [[{ ...WELL, pacemaker_single_point_of_failure: 1 }]],
+  'no node is spare': [[{ ...WELL, 'pacemaker_problem kind="no-failover"': 1 }], 'SinglePointOfFailure'],
   'a vote is missing': [[{ ...WELL, 'pacemaker_problem kind="missing-vote"': 1 }], 'Weakness'],
 };
 
