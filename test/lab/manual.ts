@@ -1,9 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+export const readPage = (page: string): string =>
+  readFileSync(join(import.meta.dirname, '..', '..', 'docs', page), 'utf8');
+
 /** The lines of all `sh` blocks of a page in `docs/`. */
 export function readCommands(page: string): readonly string[] {
-  const text = readFileSync(join(import.meta.dirname, '..', '..', 'docs', page), 'utf8');
+  const text = readPage(page);
   return [...text.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block = '']) => block.trim().split('\n'));
 }
 

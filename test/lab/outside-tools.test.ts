@@ -1,16 +1,13 @@
 /** The examples of `docs/operating/playbooks-and-monitoring.md`, with Debian's programs. Only the host installs them. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { Cluster } from './cluster.ts';
 import { downloadWithDependencies } from './debian-packages.ts';
 import type { Hosts } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
+import { readPage } from './manual.ts';
 
 const PACKAGES = ['centreon-plugins', 'zabbix-agent', 'pcp', 'sosreport', 'puppet-module-voxpupuli-corosync'];
-const PAGE = readFileSync(
-  new URL('../../docs/operating/playbooks-and-monitoring.md', import.meta.url),
-  'utf8',
-);
+const PAGE = readPage('operating/playbooks-and-monitoring.md');
 
 /** Otherwise Puppet asks the metadata services of clouds for facts. */
 const NO_CLOUD_FACTS =
