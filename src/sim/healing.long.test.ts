@@ -360,6 +360,16 @@ test('a running clone whose start and stop break everywhere has no node fenced t
   assert.equal(cluster.locate('web').length, 3);
 });
 
+test('the fencings for a broken clone never cost the quorum', () => {
+  const cluster = new HealingCluster('property no-quorum-policy=suicide');
+  cluster.inject({ service: 'web', actions: ['start', 'stop'] });
+  cluster.change(CLONE);
+  cluster.run(200_000);
+  assert.equal(cluster.fenced.length, 2);
+  const survivor = ['n1', 'n2', 'n3'].find(node => !cluster.fenced.includes(node));
+  assert.doesNotMatch(cluster.readLog(survivor), /no quorum/);
+});
+
 test('the last of two members is fenced for a clone only when the first is back, so that the brake holds', () => {
   const cluster = new HealingCluster('property no-quorum-policy=ignore');
   cluster.destroy('n3');

@@ -6,6 +6,7 @@ import {
   OUTDATED_PEERS,
   readHealingNotes,
 } from '../cib/healing-notes.ts';
+import { countVotesWithout } from '../health/quorum.ts';
 import { findMonitorInterval } from '../health/recommendations.ts';
 import { OCF } from '../model/operation-status.ts';
 import { isFailure, isPending } from '../operation-history/operation-record.ts';
@@ -30,7 +31,7 @@ import { isFault, isWorking, listRecordsAt } from './services.ts';
 export function followFencedFailures(status: ClusterStatus): readonly FencedFailure[] {
   const fenced = readHealingNotes(status.cib).fenced.flatMap(failure => followFailure(status, failure) ?? []);
   // A cleanup on such a peer would not release the brake.
-  if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return deferLastFencing(status, fenced);
+  if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return deferFencings(status, fenced);
   for (const failed of status.failures) {
     // A guest is fenced by the restart of its machine or container.
     const isFenced = failed.node.unclean || (failed.node.kind === 'guest' && failed.node.remoteReset);
@@ -42,23 +43,33 @@ export function followFencedFailures(status: ClusterStatus): readonly FencedFail
     );
     if (!isKnown && !isBraked(earlier, failure.node)) fenced.push(failure);
   }
-  return deferLastFencing(status, fenced);
+  return deferFencings(status, fenced);
 }
 
 /**
- * A clone can have all members fenced at once. The notes would end with the last one, and all would begin again. So the DC is fenced
- * only when another member is back, which also keeps a node for the other services.
+ * A clone can have most members fenced at once. The others would lose the quorum and stop all services, or end themselves with the notes,
+ * and all would begin again. So such a fencing waits for the return of a member that was fenced before it.
  */
-function deferLastFencing(status: ClusterStatus, fenced: readonly FencedFailure[]): readonly FencedFailure[] {
-  const peers = status.nodes.filter(node => node.kind === 'cluster' && node !== status.dc);
-  const awaitsPeer =
-    peers.every(({ online, unclean, pending }) => !online || unclean || pending) &&
-    peers.some(({ name }) => fenced.some(({ node }) => node === name));
+function deferFencings(status: ClusterStatus, fenced: readonly FencedFailure[]): readonly FencedFailure[] {
+  if (fenced.length === 0) return fenced;
+  const members = status.nodes.filter(({ kind }) => kind === 'cluster');
+  const open = fenced.filter(
+    failure =>
+      members.some(({ name, online }) => name === failure.node && online) &&
+      listRecordsAt(status, failure).some(({ transitionMagic }) => transitionMagic === failure.result),
+  );
+  const targets = new Set(open.map(({ node }) => node));
+  const lost = members.flatMap(({ name, online, unclean, pending }) =>
+    targets.has(name) || (online && !unclean && !pending) ? [] : name,
+  );
+  for (const target of targets) {
+    const isAffordable =
+      lost.length + 1 < members.length &&
+      (status.options.noQuorumPolicy === 'ignore' || countVotesWithout(status, [...lost, target]).isQuorate);
+    if (isAffordable || !fenced.some(({ node }) => lost.includes(node))) lost.push(target);
+  }
   return fenced.map(failure => {
-    const isDeferred =
-      awaitsPeer &&
-      failure.node === status.dc?.name &&
-      listRecordsAt(status, failure).some(({ transitionMagic }) => transitionMagic === failure.result);
+    const isDeferred = open.includes(failure) && !lost.includes(failure.node);
     return isDeferred === failure.isDeferred ? failure : { ...failure, isDeferred };
   });
 }
