@@ -61,7 +61,7 @@ export interface Retry {
   readonly hold: Hold | undefined;
   /** The value of `on-fail`, the command of the procedure, or the names of the nodes or the interrupted resources. */
   readonly subject: string;
-  /** A digest of the situation in which a rehearsal has ruled out all nodes. */
+  /** A digest of the situation in which a rehearsal has ruled out the first node. */
   readonly situation: string;
   /** Where the attempt probes and starts. A probe is outstanding while `call` is that of the last operation. */
   readonly places: readonly (Place & { readonly call: number })[];

@@ -195,7 +195,10 @@ function refuseNode(
 ): Retry {
   const subject = (retry.refused.length > 0 && retry.subject) || formatList(interrupted);
   const spares = retry.spares.filter(spare => spare !== node);
-  if (node !== ALL_NODES) return { ...retry, subject, spares, refused: [...retry.refused, node] };
+  // A refusal holds only for its moment: the join of a node, for example, delays all starts.
+  if (retry.due > status.now) return { ...retry, spares };
+  const situation = retry.refused.length > 0 ? retry.situation : digestSituation(status);
+  if (node !== ALL_NODES) return { ...retry, subject, spares, situation, refused: [...retry.refused, node] };
   return {
     ...{
       ...retry,
@@ -205,6 +208,6 @@ function refuseNode(
       spares: [],
       refused: [],
     },
-    ...{ at: status.now, due: status.now + MAX_PAUSE_MS, situation: digestSituation(status) },
+    ...{ at: status.now, due: status.now + MAX_PAUSE_MS, situation },
   };
 }

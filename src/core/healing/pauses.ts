@@ -118,8 +118,8 @@ export const beginPause = ({ now }: ClusterStatus, retry: Retry): Retry => ({
 
 /** The main inputs of a rehearsal. Attributes and dates in rules are left to the rehearsal after the longest pause. */
 export const digestSituation = memoize(({ cib, nodes, tickets }: ClusterStatus): string => {
-  const placement = nodes.map(({ online, standby, activeResources }) => [
-    ...[online, standby],
+  const placement = nodes.map(({ online, standby, pending, activeResources }) => [
+    ...[online, standby, pending],
     ...activeResources
       .filter(isWorking)
       .map(part => `${getPlaceId(part)} ${part.role}`)

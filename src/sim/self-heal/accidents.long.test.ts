@@ -35,6 +35,13 @@ test('with one action at a time, the probes of a retry end although the first on
   assert.ok(retry.length <= 8 && retry.every(step => step.includes('probe')), retry.join(', '));
 });
 
+test('a node that was ruled out during the join of another is tried after the first pause', () => {
+  const operation: Operation = { ...HEALING_OPERATIONS['retry-group'], selfHeal: true };
+  const { violation, steps } = runTrial(operation, [{ step: 14, fault: 'power:n3' }]);
+  assert.equal(steps[14], 'begin stop disk n3');
+  assert.equal(violation, undefined);
+});
+
 test('seeds with self-heal settle without the cleanup', () => {
   for (const seed of [21, 23, 28, 31, 38]) {
     const { violation, verdicts } = run({ seed, nodes: 3, hasSelfHeal: true, hasRemotes: seed % 4 === 0 });
