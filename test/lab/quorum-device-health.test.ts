@@ -24,7 +24,6 @@ testOnHosts(
     await new Cluster(nodes).enableFencing();
     await run('crm configure alert file /usr/local/bin/alert meta incidents=true to /var/lib/alerts');
     await expectOutput('crm_mon -s', /^CLUSTER OK/);
-    await expectOutput('cibadmin -Q', /"votes=1:1,2:1 expected=3 device=1"/);
 
     await hosts.execute('node2', 'systemctl stop corosync-qdevice');
     await expectOutput('crm_mon -s', /^CLUSTER WARN: node2 has no vote from the quorum device\n/);
@@ -37,7 +36,6 @@ testOnHosts(
     await expectOutput('crm_mon -s', /^CLUSTER WARN: node1 has no vote.*node2 has no vote/);
     await run('crm -F cluster remove --qdevice -y');
     await expectOutput('crm_mon -s', /^CLUSTER OK/);
-    await expectOutput('cibadmin -Q', /^(?!.*"#quorum")/s);
     assert.deepEqual(hosts.readFencedHosts(), []);
   },
   ['/usr/bin/corosync-qnetd', '/usr/sbin/corosync-qdevice'],

@@ -76,11 +76,12 @@ function readQuorumRules(handle: unknown, nodes: CorosyncConfiguration['nodes'])
   const defaultVotes = readText(handle, 'quorum.device.net.algorithm') === 'lms' ? nodes.length - 1 : 1;
   const hasDevice = readText(handle, 'quorum.device.model') !== undefined;
   const deviceVotes = hasDevice ? (readNumber(handle, 'quorum.device.votes') ?? defaultVotes) : 0;
+  const allVotes = nodes.reduce((sum, { votes }) => sum + votes, deviceVotes);
+  const barrier = readNumber(handle, 'runtime.votequorum.ev_barrier') || allVotes;
   return {
     votes: new Map(nodes.map(({ id, votes }) => [id, votes])),
-    expectedVotes:
-      readNumber(handle, 'runtime.votequorum.ev_barrier') ||
-      nodes.reduce((sum, { votes }) => sum + votes, deviceVotes),
+    // The barrier follows `corosync-quorumtool -e`, but lacks the votes of the device.
+    expectedVotes: hasDevice ? Math.max(barrier, allVotes) : barrier,
     deviceVotes,
     isTwoNode: readFlag(handle, 'runtime.votequorum.two_node'),
     isLastManStanding: readFlag(handle, 'quorum.last_man_standing'),
