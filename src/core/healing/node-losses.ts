@@ -21,9 +21,11 @@ import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedu
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { hasFailures } from '../status/history/fail-counts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
+import { withAttribute } from '../xml/element.ts';
 import { rehearseOutage } from './attempts.ts';
 import { followOutages } from './pauses.ts';
 import { toInput } from './rehearse.ts';
+import { countCopies } from './services.ts';
 
 /** The findings for the health. They take a run of the scheduler for each node, so no daemon may call this in its event loop. */
 export const judgeFailovers = (status: ClusterStatus): readonly Finding[] =>
@@ -53,7 +55,9 @@ interface RehearsedLoss {
 /** The simulation ends as soon as all resources run. */
 export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): RehearsedLoss {
   const findCasualties = memoize((status: ClusterStatus) => listCasualties(present, status, nodes));
-  const cib = assumeAgentAttributes(present, applyAssumptions(present, { lostNodes: nodes }));
+  const failed = assumeAgentAttributes(present, applyAssumptions(present, { lostNodes: nodes }));
+  // As the DC does once it has had quorum. Otherwise `no-quorum-policy=fence` acts like `stop`.
+  const cib = present.quorate ? withAttribute(failed, 'no-quorum-panic', '1') : failed;
   const settled = settle(toInput(present, cib), {
     isSufficient: status => findCasualties(status).length === 0,
   });
@@ -90,7 +94,10 @@ function tryLastResorts(
   if (present.failures.length === 0 && !present.nodes.some(hasFailures))
     return { status: settled.status, retried };
   let plan = settled.scheduleEnd();
-  const down = listOutages(present).map(({ id }) => id);
+  // A clone that lacks an instance has an outage, too, but it works.
+  const isWorkingClone = (id: string): boolean =>
+    present.resourceById.get(id)?.kind === 'clone' && countCopies(present, id) > 0;
+  const down = listOutages(present).flatMap(({ id }) => (isWorkingClone(id) ? [] : id));
   // The return of one service can make that of another possible.
   for (let count = -1; count < retried.length; ) {
     count = retried.length;

@@ -216,16 +216,12 @@ function findIncompleteClones(input: ProblemInput): readonly Finding[] {
 }
 
 /**
- * Ids of the resources that should run and do not, or only on nodes without power. The members of an inactive group are
+ * Ids of the resources that should run and do not. The members of an inactive group are
  * not listed again.
  */
-export function listInactive(
-  rows: readonly ResourceRow[],
-  nodesWithoutPower: readonly string[] = [],
-): readonly string[] {
+export function listInactive(rows: readonly ResourceRow[]): readonly string[] {
   const isInactive = ({ state, cells }: ResourceRow): boolean =>
-    (state === 'failed' || state === 'unknown') &&
-    Object.keys(cells).every(node => nodesWithoutPower.includes(node));
+    (state === 'failed' || state === 'unknown') && Object.keys(cells).length === 0;
   const inactive = new Set(rows.filter(isInactive).map(({ id }) => id));
   return rows
     .filter(({ id, parent }) => inactive.has(id) && (parent === null || !inactive.has(parent)))

@@ -8,7 +8,7 @@ import { indexResources, listPrimitiveIds, type Part, toPrimary } from '../healt
 import { listPromotables } from '../health/weaknesses.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { getTopResource, isDisabled } from '../report/status/resource-properties.ts';
-import { readWatchdogOption } from '../scheduler/fence-coverage.ts';
+import { findFenceCoverage, isFencedByWatchdog } from '../scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 
 /** A resource that should run and does not, or a clone without a primary. */
@@ -29,9 +29,9 @@ const readRows = memoize((status: ClusterStatus): readonly ResourceRow[] =>
 );
 
 const listWorkingParts = memoize(
-  (status: ClusterStatus): ReadonlySet<Part> =>
+  (rows: readonly ResourceRow[]): ReadonlySet<Part> =>
     new Set(
-      readRows(status).flatMap(row => {
+      rows.flatMap(row => {
         const [id, cells] = [stripInstanceNumber(row.id), Object.values(row.cells)];
         if (cells.includes('promoted')) return [id, toPrimary(id)];
         return cells.includes('running') || cells.includes('unpromoted') ? id : [];
@@ -46,10 +46,14 @@ function isBoundInstance(status: ClusterStatus, id: string): boolean {
   return !!clone && clone.max >= clone.nodeMax * status.nodes.length;
 }
 
-/** Without quorum, these nodes end themselves. No transition shows that. */
-function isSelfFencing(status: ClusterStatus): boolean {
+/** Without quorum, these nodes end themselves. No transition on paper shows that. */
+function listSelfFencing(status: ClusterStatus): readonly string[] {
   const policy = status.options.noQuorumPolicy;
-  return !status.quorate && (policy === 'fence' || (policy !== 'ignore' && readWatchdogOption(status) !== 0));
+  if (status.quorate || policy === 'ignore') return [];
+  const hasDevice = (name: string): boolean => findFenceCoverage(status, name).obstacle !== 'no-device';
+  return status.nodes.flatMap(({ name }) =>
+    isFencedByWatchdog(status, name) || (policy === 'fence' && hasDevice(name)) ? name : [],
+  );
 }
 
 export function listCasualties(
@@ -57,20 +61,32 @@ export function listCasualties(
   end: ClusterStatus,
   lostNodes: readonly string[],
 ): readonly Casualty[] {
-  const inactive = isSelfFencing(end)
-    ? readRows(present).flatMap(({ id, parent, state }) => (parent === null && state !== 'off' ? id : []))
-    : listInactive(readRows(end), listDeadNodes(end, lostNodes));
+  const dead = listDeadNodes(end, [...lostNodes, ...listSelfFencing(end)]);
+  const rows = readRows(end).map((row): ResourceRow => {
+    const cells = Object.entries(row.cells).filter(([node]) => !dead.includes(node));
+    return {
+      ...row,
+      cells: Object.fromEntries(cells),
+      state: cells.length === 0 && row.state !== 'off' ? 'failed' : row.state,
+    };
+  });
+  const inactive = listInactive(rows);
   const describe = (id: string, isPrimary: boolean): Casualty => {
     const parts = listPrimitiveIds(present, stripInstanceNumber(id))
       .filter(part => !indexResources(present).get(part)?.flags.fenceDevice && !isBoundInstance(present, id))
       .map(part => (isPrimary ? toPrimary(part) : part));
-    return { id, isPrimary, parts, workingParts: parts.filter(part => listWorkingParts(present).has(part)) };
+    return {
+      id,
+      isPrimary,
+      parts,
+      workingParts: parts.filter(part => listWorkingParts(readRows(present)).has(part)),
+    };
   };
   const primaries = listPromotables(end).flatMap(clone => {
     if (inactive.includes(clone.id) || isDisabled(clone)) return [];
     const casualty = describe(clone.id, true);
     // A primary on a node that nothing can fence keeps its role.
-    const isLost = casualty.workingParts.some(part => !listWorkingParts(end).has(part));
+    const isLost = casualty.workingParts.some(part => !listWorkingParts(rows).has(part));
     return isLost || lacksPrimary(end, clone) ? casualty : [];
   });
   return [...inactive.map(id => describe(id, false)), ...primaries];
