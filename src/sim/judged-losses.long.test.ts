@@ -101,9 +101,8 @@ const listWorking = ({ world }: ScenarioCluster): readonly string[] => [
     : []),
 ];
 
-// 78 fails: with `no-quorum-policy=fence` and a survivor that nothing can fence, the health names one service too many.
-// 322 has a survivor that cannot fence itself, and 474 a replica that `self-heal` starts.
-const seeds = (process.env.JUDGED_SEEDS ?? '1..8,322,474').split(',').flatMap(range => {
+// 78 has a DC that waits for an impossible fencing, 322 a survivor that cannot fence itself, and 474 a replica that `self-heal` starts.
+const seeds = (process.env.JUDGED_SEEDS ?? '1..8,78,322,474').split(',').flatMap(range => {
   const [first, last = first] = range.split('..').map(Number);
   return Array.from({ length: last - first + 1 }, (_, i) => first + i);
 });

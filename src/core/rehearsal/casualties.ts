@@ -47,13 +47,17 @@ function isBoundInstance(status: ClusterStatus, id: string): boolean {
 }
 
 /** Without quorum, these nodes end themselves. No transition on paper shows that. */
-function listSelfFencing(status: ClusterStatus): readonly string[] {
+function listSelfFencing(status: ClusterStatus, lostNodes: readonly string[]): readonly string[] {
   const policy = status.options.noQuorumPolicy;
   if (status.quorate || policy === 'ignore') return [];
   const hasDevice = (name: string): boolean => findFenceCoverage(status, name).obstacle !== 'no-device';
-  return status.nodes.flatMap(({ name }) =>
-    isFencedByWatchdog(status, name) || (policy === 'fence' && hasDevice(name)) ? name : [],
+  // The DC comes last, so it waits for ever for a survivor that nothing can fence.
+  const isDcWaiting = status.nodes.some(
+    ({ name, online, kind }) => kind === 'cluster' && online && !lostNodes.includes(name) && !hasDevice(name),
   );
+  const isFenced = (name: string): boolean =>
+    policy === 'fence' && hasDevice(name) && !(isDcWaiting && name === status.dc?.name);
+  return status.nodes.flatMap(({ name }) => (isFencedByWatchdog(status, name) || isFenced(name) ? name : []));
 }
 
 export function listCasualties(
@@ -61,7 +65,7 @@ export function listCasualties(
   end: ClusterStatus,
   lostNodes: readonly string[],
 ): readonly Casualty[] {
-  const dead = listDeadNodes(end, [...lostNodes, ...listSelfFencing(end)]);
+  const dead = listDeadNodes(end, [...lostNodes, ...listSelfFencing(end, lostNodes)]);
   const rows = readRows(end).map((row): ResourceRow => {
     const cells = Object.entries(row.cells).filter(([node]) => !dead.includes(node));
     return {
