@@ -194,6 +194,19 @@ test('a guest and its service return after failed starts of the machine', () => 
   assert.deepEqual(cluster.locate('app'), ['guest']);
 });
 
+test('an instance that would start after the failure of another one is probed, too', () => {
+  const cluster = new HealingCluster(
+    `${primitive('web')}clone webs web meta globally-unique=true clone-max=2 clone-node-max=1\nlocation only-n1 webs rule -inf: #uname ne n1`,
+  );
+  cluster.inject({ service: /web:./ });
+  cluster.bringDown('web:0');
+  const calls = cluster.record(15_000, /web:1/);
+  assert.deepEqual(
+    calls.map(call => call.split(' ')[0]),
+    ['probe', 'probe', 'probe', 'start', 'stop'],
+  );
+});
+
 test('each resource that an attempt starts is probed on all nodes first', () => {
   const cluster = new HealingCluster(SITE);
   cluster.bringDown('ip')();

@@ -174,11 +174,14 @@ export function rehearseRetry(plan: Schedule, clearings: readonly Clearing[]): R
     action.operation === 'start' &&
     clearings.some(({ resource }) => resource === action.resource?.id);
   let outcome = success;
-  // After a failed start, the scheduler takes the next node whose failures were cleared.
-  for (let i = 0; i < status.nodes.length && outcome.interrupted.length === 0; i += 1) {
+  const started = [...success.started];
+  // After a failed start, the scheduler takes the next node, or the next instance of a unique clone, whose failures were cleared.
+  const rounds = Math.max(status.nodes.length, clearings.length);
+  for (let i = 0; i < rounds && outcome.interrupted.length === 0; i += 1) {
     const starting = outcome.transitions.find(transition => listExecutedActions(transition).some(isRetried));
     if (starting === undefined) break;
     outcome = rehearse(plan, executeWithFailures(starting, isRetried), isDevice);
+    started.push(...outcome.started);
   }
-  return { ...success, interrupted: outcome.interrupted };
+  return { ...success, started, interrupted: outcome.interrupted };
 }
