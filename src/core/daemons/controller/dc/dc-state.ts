@@ -2,6 +2,7 @@
 
 import type { Instant } from '../../../base/time.ts';
 import type { FencedInstance } from '../../../cib/fenced-instances.ts';
+import type { Place } from '../../../cib/healing-notes.ts';
 import type { LoadReport } from '../../../cluster/load.ts';
 import type { NodeName } from '../../../model/names.ts';
 import type { ActiveTransition } from '../../../transition/active-transition.ts';
@@ -29,6 +30,8 @@ export interface DcState {
   readonly hasAddedListedNodes: boolean;
   /** The scheduler does not run until the attributes of these nodes have changed, or until this time. */
   readonly awaitedFailCount: { readonly nodes: readonly NodeName[]; readonly until: Instant } | undefined;
+  /** The scheduler waits until these fail counts, which `self-heal` has cleared, have left the CIB. */
+  readonly awaitedClearings: { readonly places: readonly Place[]; readonly until: Instant } | undefined;
   /** When to retry a write that was refused. */
   readonly retryWriteAt: Instant | undefined;
   /** Number of the last transition. */
@@ -131,6 +134,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   fencedNodes: new Set(),
   fencedInstances: [],
   awaitedFailCount: undefined,
+  awaitedClearings: undefined,
   retryWriteAt: undefined,
   computing: undefined,
   recheckAt: undefined,

@@ -3,23 +3,30 @@
  *
  * 1. A step is taken only on the notes from which it was computed.
  * 2. The CIB has the new notes before an action of the transition starts, also a fencing, and before the scheduler runs again.
+ * 3. Each fail count leaves the CIB in its own write. Only the end of all was rehearsed, so the scheduler waits for that.
  */
 
 import { formatList } from '../../../base/text.ts';
+import { addDuration, seconds } from '../../../base/time.ts';
 import {
   findNotesElement,
   formatHealingNotes,
   type HealingStep,
   OUTDATED_PEERS,
+  type Place,
 } from '../../../cib/healing-notes.ts';
+import { findNodeState } from '../../../cib/node-state.ts';
 import { peerCan } from '../../../cluster/protocol.ts';
 import { nodeName, resourceId } from '../../../model/names.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
-import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
 import { deleteClusterState, getDcState, log, type Turn, updateDcState, writeClusterState } from '../turn.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestTransition } from './transition-requests.ts';
+
+/** A recovery waits this long at most. */
+const CLEARING_TIMEOUT = seconds(1);
 
 export function markOutdatedPeers({ state, env }: Turn, cib: XmlElement): XmlElement {
   const outdated = [...state.view.peers].filter(peer => !peerCan(env, peer, 'heals'));
@@ -47,6 +54,24 @@ export function takeHealingStep(turn: Turn, { notes, clearings }: HealingStep): 
     sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource });
     if (!clearing.keepsCount) clearFailCounts(turn, { resource, node });
   }
+  if (clearings.length < 2) return;
+  const places = clearings.filter(({ keepsCount }) => !keepsCount);
+  updateDcState(turn, { awaitedClearings: { places, until: addDuration(turn.env.now, CLEARING_TIMEOUT) } });
+  confirmClearings(turn);
+}
+
+/** Called when attributes have changed in the CIB. */
+export function confirmClearings(turn: Turn): void {
+  const { cib, dcState } = turn.state;
+  if (cib === undefined || dcState?.awaitedClearings === undefined) return;
+  const hasCount = ({ resource, node }: Place): boolean => {
+    const state = findNodeState(cib, node);
+    const sets = (state && child(state, 'transient_attributes'))?.children ?? [];
+    return sets.some(({ children }) =>
+      children.some(pair => attribute(pair, 'name')?.startsWith(`fail-count-${resource}#`)),
+    );
+  };
+  if (!dcState.awaitedClearings.places.some(hasCount)) updateDcState(turn, { awaitedClearings: undefined });
 }
 
 /** The running transition continues. A change during a scheduler run is that of an administrator. */

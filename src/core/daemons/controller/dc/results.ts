@@ -35,7 +35,7 @@ import { findOrderedAction, findRunningAction, isOpen } from './carried-actions.
 import type { CibChange } from './cib-changes.ts';
 import type { DcState } from './dc-state.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
-import { handleChangedNotes } from './healing.ts';
+import { confirmClearings, handleChangedNotes } from './healing.ts';
 import { deleteOutdatedScores } from './outdated-scores.ts';
 import { dependsOn, nodeOf } from './queues.ts';
 import { abortTransition, requestTransition } from './transition-requests.ts';
@@ -54,6 +54,7 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
         break;
       case 'attributes':
         confirmFailCount(turn, change.node);
+        confirmClearings(turn);
         if (!isFencedByTransition(turn, change.node) && !isShutDownByTransition(turn, change.node)) {
           requestTransition(turn, `attributes of ${change.node} changed`);
         }

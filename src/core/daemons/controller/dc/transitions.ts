@@ -239,6 +239,7 @@ function runScheduler(turn: Turn): void {
     transitionRequest: undefined,
     recheckAt: undefined,
     awaitedFailCount: undefined,
+    awaitedClearings: undefined,
     lastTransition: transition,
     followUps: dcState.followUps + (reason === 'follow-up' ? 1 : 0),
     computing: { effect: nextEffect, transition, inFlightIds: inFlight.map(({ id }) => id) },
@@ -257,8 +258,8 @@ function runScheduler(turn: Turn): void {
   });
 }
 
-const findEarliestRun = ({ notBefore, awaitedFailCount }: DcState): Instant =>
-  instant(Math.max(notBefore, awaitedFailCount?.until ?? notBefore));
+const findEarliestRun = ({ notBefore, awaitedFailCount, awaitedClearings }: DcState): Instant =>
+  instant(Math.max(notBefore, awaitedFailCount?.until ?? notBefore, awaitedClearings?.until ?? notBefore));
 
 /** `no-quorum-policy=fence` applies only to a partition that has had quorum, and not to a starting cluster. */
 function addQuorumLoss({ view, hasHadQuorum }: ControllerState, cib: XmlElement): XmlElement {
