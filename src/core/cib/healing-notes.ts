@@ -70,7 +70,7 @@ export interface Retry {
 /** A failure for which its node was fenced. The fencing deletes the operation history and the fail count. */
 export interface FencedFailure extends Place {
   readonly operation: string;
-  /** The `transition-magic` of its record. */
+  /** The `transition-key` of its record. A monitor can report other failures until the fencing. */
   readonly result: string;
   readonly time: number;
   /** A digest of the agent, parameters and operations. */

@@ -39,7 +39,7 @@ export function followFencedFailures(status: ClusterStatus): readonly FencedFail
     if (failure === undefined) continue;
     const earlier = fenced.filter(({ resource }) => resource === failure.resource);
     const isKnown = listRecordsAt(status, failure).some(record =>
-      earlier.some(({ result }) => result === record.transitionMagic),
+      earlier.some(({ result }) => result === record.transitionKey),
     );
     if (!isKnown && !isBraked(earlier, failure.node)) fenced.push(failure);
   }
@@ -56,7 +56,7 @@ function deferFencings(status: ClusterStatus, fenced: readonly FencedFailure[]):
   const open = fenced.filter(
     failure =>
       members.some(({ name, online }) => name === failure.node && online) &&
-      listRecordsAt(status, failure).some(({ transitionMagic }) => transitionMagic === failure.result),
+      listRecordsAt(status, failure).some(({ transitionKey }) => transitionKey === failure.result),
   );
   const targets = new Set(open.map(({ node }) => node));
   const lost = members.flatMap(({ name, online, unclean, pending }) =>
@@ -98,7 +98,7 @@ function describeFencedFailure(
     getTopResource(resource).kind === 'clone' && !hasFailed('start', resource, node, record);
   return {
     ...{ resource: getPlaceId(resource), node: node.name, operation: record.operation ?? '' },
-    ...{ result: record.transitionMagic, time: status.now, definition: digestDefinition(resource) },
+    ...{ result: record.transitionKey, time: status.now, definition: digestDefinition(resource) },
     isDeferred: false,
     ...{
       isCounted: !isStartedInstance,

@@ -82,7 +82,7 @@ export function mayFenceFor(
 ): boolean {
   const failures = listFencedFailures(status, resource);
   if (isConfined(status, resource, node, record) || isFencingDeferred(status, resource, node)) return false;
-  if (failures.some(({ result }) => result === record.transitionMagic)) return true;
+  if (failures.some(({ result }) => result === record.transitionKey)) return true;
   const hasReturnedBroken =
     failures.length >= MAX_FENCINGS &&
     failures.some(failure => failure.node === node.name) &&

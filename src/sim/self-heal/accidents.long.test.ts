@@ -42,6 +42,12 @@ test('a node that was ruled out during the join of another is tried after the fi
   assert.equal(violation, undefined);
 });
 
+for (const [seed, title] of [
+  [200411, 'the scheduler does not run between the clearings of two nodes'],
+  [200490, 'a monitor whose failure changes before the fencing counts once for the brake'],
+])
+  test(title, () => assert.equal(run({ seed, hasSelfHeal: true }).violation, undefined));
+
 test('seeds with self-heal settle without the cleanup', () => {
   for (const seed of [21, 23, 28, 31, 38]) {
     const { violation, verdicts } = run({ seed, nodes: 3, hasSelfHeal: true, hasRemotes: seed % 4 === 0 });
