@@ -64,7 +64,7 @@ const MAX_FENCE_OUTPUT_BYTES = 10 * 1024 * 1024;
 
 const AGENT_LOG_INTERVAL_MS = 1000;
 /** The result of an agent does not wait longer for the explanation of its failure. */
-const HEADER_PATIENCE_MS = 500;
+const HEADER_PATIENCE_MS = 3000;
 
 export class AgentRunner {
   readonly #options: AgentRunnerOptions;
