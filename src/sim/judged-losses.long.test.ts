@@ -1,4 +1,4 @@
-/** The health against what then happens: each node of a random cluster loses its power. `JUDGED_SEEDS=1..500` is the whole run. */
+/** Compares the health with simulated outages: each node of a random cluster loses its power. `JUDGED_SEEDS=1..500` is the whole run. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../core/base/random.ts';

@@ -17,7 +17,7 @@ export interface Casualty {
   readonly isPrimary: boolean;
   /** The primitives or primaries that are missing, without fence devices. */
   readonly parts: readonly Part[];
-  /** Those that work before the loss. */
+  /** The missing parts that work before the loss. */
   readonly workingParts: readonly Part[];
 }
 

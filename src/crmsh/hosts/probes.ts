@@ -32,7 +32,7 @@ done`,
   }),
 };
 
-/** The addresses of the ssh connection: of the host, and of the one that it was opened from. */
+/** The server's and the client's address of the ssh connection. */
 const connection: Probe<{ readonly own: string; readonly client: string } | undefined> = {
   script: 'echo "$SSH_CONNECTION"',
   read: output => {
@@ -78,7 +78,7 @@ const PROBES = {
     'for program in corosync corosync-qdevice pacemakerd systemctl; do command -v $program >/dev/null && echo $program; done',
   ),
   connection,
-  /** Those that a link of Corosync can use. */
+  /** The usable addresses for a link of Corosync. */
   addresses: {
     script: `ip -o addr show up scope global | grep -Ev ' (secondary|temporary|deprecated|tentative) ' |
   while read -r _ device _ address _; do echo "$device $address"; done`,

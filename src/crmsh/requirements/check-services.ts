@@ -1,4 +1,4 @@
-/** Looks at the hosts for what the manual requires of them for each service: see docs/operating/requirements.md. */
+/** Checks the requirements of each service on the hosts: see docs/operating/requirements.md. */
 import { isDeepStrictEqual } from 'node:util';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { findNodeByName } from '../../core/model/names.ts';

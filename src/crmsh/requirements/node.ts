@@ -1,4 +1,4 @@
-/** What each node needs, whatever its services: disks that keep their promises, one quorum, and a working `sbd`. */
+/** The requirements of each node: durable disks, one quorum, and a working `sbd`. */
 import { findSections, findValue, parseDocument } from '../../core/corosync/document.ts';
 import { describeHiddenSbd } from '../../core/model/sbd-settings.ts';
 import { type FactsOf, listValues, probeLines, probeText } from '../hosts/observe.ts';

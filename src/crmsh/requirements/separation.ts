@@ -131,7 +131,7 @@ const isEncrypted = ({ document }: Peer): boolean =>
 const usesKeyFile = (peer: Peer): boolean =>
   isEncrypted(peer) && findValue(peer.document, 'totem.key') === undefined;
 
-/** Those that one host shows by itself. */
+/** The causes that need no comparison with another host. */
 function findOwnCauses(peer: Peer, nodeCount: number): readonly Cause[] {
   const { name, facts } = peer;
   if (countMembers(peer) > 1) return [];

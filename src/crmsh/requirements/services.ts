@@ -98,7 +98,7 @@ const listByDiscovery = (status: ClusterStatus, values: RegExp): readonly string
     .filter(location => values.test(attribute(location, 'resource-discovery') ?? ''))
     .flatMap(location => listPrimitiveIds(status, attribute(location, 'rsc') ?? ''));
 
-/** The primitives that location constraints keep from each node, and those that must run with them. */
+/** The primitives that location constraints keep from each node, and their colocated dependents. */
 function findBarredPrimitives(
   status: ClusterStatus,
   nodes: readonly NodeStatus[],
