@@ -39,7 +39,7 @@ clone clo-Ping res-Ping
 colocation col-Web-with-Data inf: grp-Ip-Fs-Web ms-Data-R0:Promoted
 order ord-Data-before-Web Mandatory: ms-Data-R0:promote grp-Ip-Fs-Web:start
 property cib-bootstrap-options: stonith-enabled=true stonith-timeout=${agentSeconds}s cluster-name=demo
-rsc_defaults rsc-options: resource-stickiness=100 migration-threshold=5 failure-timeout=60s early-monitor=true
+rsc_defaults rsc-options: resource-stickiness=100 migration-threshold=5 early-monitor=true self-heal=true
 `;
 
 /** The web page in the shared folder. */

@@ -47,7 +47,7 @@ test('the web page of the demo', { skip, timeout: 1_800_000 }, async context => 
   const demo = await RunningDemo.start({ hasPage: true });
   context.after(() => demo.stop().then(() => demo.remove()));
   // A failure that the cluster clears would change the plan of another scenario.
-  await demo.runTool('crm', ['configure', 'rsc_defaults', 'failure-timeout=0']);
+  await demo.runTool('crm', ['configure', 'rsc_defaults', 'self-heal=false']);
   await demo.waitUntil(
     'all servers run',
     async () => JSON.parse(await call(demo, 'session')).peers.length === 2,

@@ -31,7 +31,6 @@ testOnHosts(
     await site.prepare(SERVICES);
     await site.nodes.executeOnAll(`${ADD_NAME}; mkdir /srv/share; hostname >/var/www/html/index.html`);
     await configure(site.nodes, CONFIGURATION);
-    if (!isReference) await hosts.execute('node1', 'crm configure rsc_defaults self-heal=true');
     await Promise.all(SERVICES.map(service => site.startClient(service)));
 
     const wrongLines: string[] = [];

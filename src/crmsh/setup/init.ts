@@ -151,7 +151,7 @@ function installAll(now: Situation, files: ClusterFiles, { isForced }: InitOptio
 }
 
 /** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
-const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true' };
+const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true', 'self-heal': 'true' };
 
 function setDefaults(now: Situation): Next {
   if (now.status?.resourceDefaults !== undefined) return undefined;

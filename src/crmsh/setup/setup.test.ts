@@ -179,14 +179,18 @@ for (const [line, message, { count = 3, state = [], ...options } = {}] of REFUSA
   });
 }
 
-test('init sets a stickiness and early-monitor', async () => {
+test('init sets a stickiness, early-monitor and self-heal', async () => {
   const defaults = [];
   const wrap = next => command => {
     defaults.push(...(command.script.match(/(?<=rsc-options --name )\S+ --update \w+/g) ?? []));
     return next(command);
   };
   await succeed(new ModelCluster(0), 'cluster init -N node2', { wrap });
-  assert.deepEqual(defaults, ['resource-stickiness --update 1', 'early-monitor --update true']);
+  assert.deepEqual(defaults, [
+    'resource-stickiness --update 1',
+    'early-monitor --update true',
+    'self-heal --update true',
+  ]);
 });
 
 test('init gives all hosts the same configuration and says what is missing', async () => {
