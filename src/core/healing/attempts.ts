@@ -8,7 +8,7 @@ import type { Place } from '../cib/healing-notes.ts';
 import { type Clearing, isAttempting, type Retry } from '../cib/healing-notes.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
-import { ALL_NODES, listAttemptClearings, listChoices } from './choices.ts';
+import { isLastChoice, listAttemptClearings, listChoices } from './choices.ts';
 import { beginPause, digestSituation, findPause, isRefusal, MAX_PAUSE_MS } from './pauses.ts';
 import { listOutstanding, listPlaces } from './probes.ts';
 import { type Rehearsal, rehearseRetry } from './rehearse.ts';
@@ -147,7 +147,7 @@ export function advanceAttempts(plan: Schedule, candidates: readonly Candidate[]
   if (candidates.length > 1) return advanceAttempts(plan, [first]);
   return {
     changed: [
-      isProbed ? beginPause(status, first.retry) : refuseNode(status, first, rehearsal?.interrupted ?? []),
+      isProbed ? beginPause(status, first.retry) : refuseNode(plan, first, rehearsal?.interrupted ?? []),
     ],
     clearings: [],
   };
@@ -188,17 +188,15 @@ const beginTrial = (status: ClusterStatus, { retry, service }: Candidate): Retry
   ...{ failedAt: findLastFailure(service), copies: countCopies(status, service.id) },
 });
 
-function refuseNode(
-  status: ClusterStatus,
-  { retry, node }: Candidate,
-  interrupted: readonly string[],
-): Retry {
+function refuseNode(plan: Schedule, { retry, node }: Candidate, interrupted: readonly string[]): Retry {
+  const { status } = plan;
   const subject = (retry.refused.length > 0 && retry.subject) || formatList(interrupted);
   const spares = retry.spares.filter(spare => spare !== node);
   // A refusal holds only for its moment: the join of a node, for example, delays all starts.
   if (retry.due > status.now) return { ...retry, spares };
   const situation = retry.refused.length > 0 ? retry.situation : digestSituation(status);
-  if (node !== ALL_NODES) return { ...retry, subject, spares, situation, refused: [...retry.refused, node] };
+  if (!isLastChoice(plan, node))
+    return { ...retry, subject, spares, situation, refused: [...retry.refused, node] };
   return {
     ...{
       ...retry,

@@ -1,13 +1,24 @@
 /** Which failures an attempt clears. It takes one node, so that the other failures still keep a recovered service where it is. */
 
+import { memoize } from '../base/memoize.ts';
 import type { Clearing } from '../cib/healing-notes.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { expiresByItself, findHold, isBrakedAt } from './holds.ts';
-import { type Failure, findFamily, listFailedServices, listObstacles, type Service } from './services.ts';
+import {
+  type Failure,
+  findFamily,
+  isBusy,
+  isWorking,
+  listFailedServices,
+  listObstacles,
+  type Service,
+} from './services.ts';
 
-/** The last choice: some services start only on several nodes at once, or together with another resource. */
-export const ALL_NODES = '*';
+/** Some services start only on several nodes at once, or together with another resource. */
+const ALL_NODES = '*';
+/** The old failures of a running service change the order of placement, and can thus make a retry displace it. */
+const ALL_SERVICES = '**';
 
 const mayBeCleared = (status: ClusterStatus, failure: Failure): boolean =>
   !expiresByItself(failure) && !isBrakedAt(status, failure) && (failure.isFatal || !failure.host.maintenance);
@@ -21,9 +32,21 @@ export function listClearings(status: ClusterStatus, service: Service, node: str
   });
 }
 
-/** The clearings of an attempt. With `ALL_NODES`, also those of the relatives that are down. */
+const listClearingsOfRunning = memoize((plan: Schedule): readonly Clearing[] =>
+  listFailedServices(plan)
+    .filter(service => listObstacles(service).length === 0 && service.primitives.some(isWorking))
+    .filter(service => !isBusy(plan, service.id) && !findHold(plan.status, service, service.failures))
+    .flatMap(service => listClearings(plan.status, service, ALL_NODES)),
+);
+
+/** With `ALL_NODES`, also the clearings of the relatives that are down. `ALL_SERVICES` adds those of the running services. */
 export function listAttemptClearings(plan: Schedule, service: Service, node: string): readonly Clearing[] {
   const { status } = plan;
+  if (node === ALL_SERVICES) {
+    const further = listClearingsOfRunning(plan);
+    const own = further.length === 0 ? [] : listAttemptClearings(plan, service, ALL_NODES);
+    return own.length === 0 ? [] : [...own, ...further];
+  }
   if (node !== ALL_NODES) return listClearings(status, service, node);
   return listFailedServices(plan)
     .filter(other => findFamily(status, other.id) === findFamily(status, service.id))
@@ -32,6 +55,9 @@ export function listAttemptClearings(plan: Schedule, service: Service, node: str
     )
     .flatMap(other => listClearings(status, other, node));
 }
+
+export const isLastChoice = (plan: Schedule, node: string): boolean =>
+  node === ALL_SERVICES || (node === ALL_NODES && listClearingsOfRunning(plan).length === 0);
 
 /** The nodes in turn: those after `last` come first. */
 export function listChoices(status: ClusterStatus, service: Service, last: string): readonly string[] {
@@ -43,5 +69,5 @@ export function listChoices(status: ClusterStatus, service: Service, last: strin
       obstacles.some(({ host }) => host === node) ||
       (isFatal && node.online && !node.standby && node.kind !== 'guest'),
   );
-  return [...nodes.map(({ name }) => name), ALL_NODES];
+  return [...nodes.map(({ name }) => name), ALL_NODES, ALL_SERVICES];
 }

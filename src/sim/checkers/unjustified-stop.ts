@@ -20,6 +20,8 @@ import type { Plans } from './plans.ts';
 
 /** A cause ends when the cluster has been idle for this time. Until then, the cluster may have been unable to act on it. */
 const IDLE_MS = 10_000;
+/** Until the probes of the next attempt of `self-heal`. */
+const LONGEST_PAUSE_MS = 300_000;
 
 /** Of two clocks after the fault `step-clock`. */
 const MAX_SKEW_MS = 60_000;
@@ -57,8 +59,8 @@ export class UnjustifiedStopChecker extends Checker {
   readonly #locations = new Map<Family, Map<NodeName, number>>();
   /** Until when the move of a connection changes the load of the cluster nodes. */
   #connectionMoveEnd = -1;
-  /** `SERVICE NODE` */
-  readonly #misplaced = new Set<string>();
+  /** The end of the cause `misplaced-copy`, by `SERVICE NODE`. */
+  readonly #misplaced = new Map<string, number>();
   readonly #failedCalls = new Set<string>();
   readonly #failedFamilies = new Set<Family>();
   /** Nodes that a failure may keep in standby. */
@@ -89,13 +91,15 @@ export class UnjustifiedStopChecker extends Checker {
   }
 
   override copyMisplaced(service: string, node: string): void {
-    this.#misplaced.add(`${service} ${node}`);
+    this.#misplaced.set(`${service} ${node}`, this.#idleTime + LONGEST_PAUSE_MS + IDLE_MS);
   }
 
   #findCause(run: AgentRun): Cause | undefined {
     const { node, service } = run;
     if (this.#world.truth.roleOn(service, node) === undefined) return 'inactive-service';
-    if (this.#misplaced.delete(`${service} ${node}`)) return 'misplaced-copy';
+    const misplacedUntil = this.#misplaced.get(`${service} ${node}`) ?? -1;
+    this.#misplaced.delete(`${service} ${node}`);
+    if (misplacedUntil >= this.#idleTime) return 'misplaced-copy';
     const family = this.#families.of(service);
     const nodes = this.#listLocations(family);
     return (

@@ -44,6 +44,7 @@ test('a node that was ruled out during the join of another is tried after the fi
 
 for (const [seed, title] of [
   [200411, 'the scheduler does not run between the clearings of two nodes'],
+  [200482, 'the old failures of a running service are cleared if only that lets another one start'],
   [200490, 'a monitor whose failure changes before the fencing counts once for the brake'],
 ])
   test(title, () => assert.equal(run({ seed, hasSelfHeal: true }).violation, undefined));

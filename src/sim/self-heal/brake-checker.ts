@@ -59,8 +59,11 @@ export class BrakeChecker extends Checker {
       if (operation === 'start') this.#failedStarts.add(`${id} ${node}`);
       // Each instance of a clone has its own good start.
       const isStartedInstance = 'CRM_meta_clone' in parameters && !this.#failedStarts.has(`${id} ${node}`);
+      // A node without its connection is fenced for that.
+      const isLost =
+        result.status === EXECUTION.notConnected || this.#world.findRemoteHost(node)?.isDisturbed;
       if (operation === 'stop' || (/^(?:monitor|demote)$/.test(operation) && spec?.onFail === 'fence'))
-        this.#addFailure(id, node, { isCertain: operation === 'stop' && !isStartedInstance });
+        this.#addFailure(id, node, { isCertain: operation === 'stop' && !isLost && !isStartedInstance });
     } else if (operation === 'start') {
       this.#failedStarts.delete(`${id} ${node}`);
       for (const failure of this.#listOf(id)) failure.state = 'uncertain';

@@ -6,15 +6,12 @@ import { editOnPaper } from '../../core/rehearsal/paper-edit.ts';
 import { type SettledCluster, settle } from '../../core/rehearsal/settle.ts';
 import { injectChanges } from '../../core/rehearsal/simulate.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { getServiceId } from '../../core/status/fenced-failures.ts';
 import { attribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
-import { type Failure, findPrimitive, listFailures, listPrimitives } from './failures.ts';
+import { type Failure, listFailures, listPrimitives } from './failures.ts';
 
 export interface Gain {
   readonly text: string;
   readonly started: readonly string[];
-  /** The top-level resources with a start or a promotion. */
-  readonly services: readonly string[];
   /** The cleanup would also stop, move or demote a service. */
   readonly interrupts: boolean;
 }
@@ -31,11 +28,6 @@ const countCopies = (status: ClusterStatus): number =>
     (sum, { activeOn, role }) => sum + activeOn.length + Number(role === 'Promoted'),
     0,
   );
-
-function findService(status: ClusterStatus, id: string): string {
-  const primitive = findPrimitive(status, id);
-  return primitive === undefined ? id : getServiceId(primitive);
-}
 
 const removeSwitch = (cib: XmlElement): XmlElement =>
   removeElements(cib, xml => attribute(xml, 'name') === 'self-heal');
@@ -76,18 +68,12 @@ export function listGains(original: XmlElement, status: ClusterStatus, now: Inst
       {
         text: `after a cleanup of ${names}: ${effects.map(({ text }) => text).join(', ')}`,
         started,
-        services: effects.flatMap(({ kind, subject }) =>
-          kind === 'Start' || kind === 'Promote' ? findService(status, subject) : [],
-        ),
         interrupts,
       },
     ];
   };
-  const all = listFailures(status);
-  const widest = findGain(all);
-  // The failures of a service that lacks nothing stay for an hour, so their cleanup is no retry.
-  const failures = all.filter(({ resource }) => widest[0]?.services.includes(findService(status, resource)));
-  const ofAll = widest.length === 0 || failures.length === all.length ? widest : findGain(failures);
+  const failures = listFailures(status);
+  const ofAll = findGain(failures);
   if (ofAll.every(({ interrupts }) => !interrupts)) return ofAll;
   const byNode = [...Map.groupBy(failures, ({ node }) => node).values()].filter(({ length }) => length > 1);
   return [...ofAll, ...[...failures.map(failure => [failure]), ...byNode].flatMap(findGain)];

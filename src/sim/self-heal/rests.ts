@@ -12,7 +12,7 @@ import { findDc, readCibOfDc } from '../remote/faults.ts';
 import { Checker } from '../world/checker.ts';
 import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
-import { findPrimitive, listFailures } from './failures.ts';
+import { findPrimitive, listFailures, listPrimitives } from './failures.ts';
 
 /** Half of the shortest pause before a retry. */
 const IDLE_MS = 5000;
@@ -30,6 +30,11 @@ const isStaying = (node: SimNode): boolean =>
 
 const hasNoWork = (node: SimNode): boolean =>
   isIdle(node) && node.supervisor?.process.state.controller.dcState?.transitionRequest === undefined;
+
+const isBlocked = (status: ClusterStatus, resource: string): boolean =>
+  listPrimitives(status).some(
+    ({ id, flags }) => flags.blocked && stripInstanceNumber(id) === stripInstanceNumber(resource),
+  );
 
 /**
  * Separates the work of the healing from other work. The cluster is at rest when it has dealt with all faults and requests. Whatever it does
@@ -109,7 +114,7 @@ export class Rests extends Checker {
     const { operation, resource, interval } = result.action;
     const status = this.#rest?.status;
     // The next success of a failed monitor ends a block.
-    const endsBlock = interval > 0 && status && findPrimitive(status, resource)?.flags.blocked;
+    const endsBlock = interval > 0 && status && isBlocked(status, resource);
     const isRetry =
       operation === 'start' &&
       status &&
