@@ -28,10 +28,11 @@ export const AT_START: Declarations = {
 
 /** A daemon may call them at any time. So may a call that names its path under `/proc`, `/sys` or `/run`. */
 export const NEVER_BLOCKED: Declarations = {
-  // Files in memory: /run, /proc and /sys.
+  // Files in memory: /run, /dev/shm, /proc and /sys.
   'host/agents/agent-log.ts': '*',
   'host/agents/systemd-unit.ts': 'writeOverride hasOverride removeOverride',
   'host/ipc/socket-path.ts': '*',
+  'host/libqb/root-access.ts': '*',
   'host/record-folder.ts': '*',
   'host/sbd/sbd-status.ts': '*',
   'host/service/host-reset.ts': '*',

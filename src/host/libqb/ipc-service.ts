@@ -4,6 +4,7 @@ import type { Credentials } from '../ipc/accounts.ts';
 import { getPollHandlers, guardCallback } from './event-loop.ts';
 import { libqb } from './library.ts';
 import { type Answer, decodeRequest, encodeAnswer, type HeaderForm, type Request } from './packet.ts';
+import { shareWithRoot } from './root-access.ts';
 
 /** Type of connection: through shared memory. */
 const SHARED_MEMORY = 1;
@@ -123,7 +124,7 @@ export class IpcService {
       if (obstacle !== undefined) return -obstacle;
       // Only root can give the files of the connection to the client. Else the client gets them as a member of the group.
       const [ownUser = 0, ownGroup = 0] = [process.getuid?.(), process.getgid?.()];
-      if (ownUser !== 0 && uid !== 0 && uid !== ownUser)
+      if (ownUser !== 0 && uid !== ownUser && (uid !== 0 || shareWithRoot(peer.pid)))
         libqb().setOwner(connection, ownUser, ownGroup, 0o660);
       this.#clients.set(koffi.address(connection), new Connection(connection, peer));
       return 0;
