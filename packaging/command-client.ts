@@ -1,4 +1,4 @@
-/** Compiles `run-in-pacemakerd.c` and `remoted-parent.c`. */
+/** Compiles the C programs of this folder. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -30,6 +30,11 @@ export const compileCommandClient = (socketPath: string): Uint8Array =>
 
 export const compileRemotedParent = (daemonPath: string): Uint8Array =>
   compileProgram('remoted-parent', { DAEMON_PATH: daemonPath });
+
+export const MEMORY_PROBE = 'may-execute-memory';
+
+export const compileMemoryProbe = (paths: Readonly<Record<string, string>> = {}): Uint8Array =>
+  compileProgram(MEMORY_PROBE, paths);
 
 function compileProgram(name: string, macros: Readonly<Record<string, string | number>>): Uint8Array {
   const folder = mkdtempSync(join(tmpdir(), 'command-client-'));

@@ -3,7 +3,13 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathsOf } from '../src/core/model/node-paths.ts';
 import { COMMANDS_IN_PACEMAKERD } from '../src/programs/run-tool.ts';
-import { COMMAND_CLIENT, compileCommandClient, compileRemotedParent } from './command-client.ts';
+import {
+  COMMAND_CLIENT,
+  compileCommandClient,
+  compileMemoryProbe,
+  compileRemotedParent,
+  MEMORY_PROBE,
+} from './command-client.ts';
 import { COPYRIGHT, formatOtherLicences } from './licences.ts';
 import { listDocumentation } from './manual/documentation.ts';
 import { ROLES, type Role } from './roles.ts';
@@ -68,6 +74,8 @@ export async function listFiles(role: Role, folders: HostFolders): Promise<reado
     ...listAlertSamples(`${PROGRAM_FOLDER}/alerts`),
     ...listCommonFiles(folders),
     copyFile('packaging/needrestart.conf', `/etc/needrestart/conf.d/pacemaker-${role}.conf`),
+    copyFile('packaging/selinux/pacemaker-ts.cil', `${PROGRAM_FOLDER}/selinux/pacemaker-ts.cil`),
+    copyFile('packaging/selinux/selinux-module', `${PROGRAM_FOLDER}/scripts/selinux-module`),
     ...listDocuments(role),
   ];
   return files.sort((left, right) => (left.target < right.target ? -1 : 1));
@@ -146,10 +154,13 @@ function listPrograms(
       content: compileCommandClient(pathsOf(undefined).commandSocket),
       mode: 0o755,
     },
-    ...commands.map(name => ({
-      target: `${PROGRAM_FOLDER}/bin/${name}`,
-      link: COMMANDS_IN_PACEMAKERD.has(name) ? COMMAND_CLIENT : 'launch',
-    })),
+    { target: `${PROGRAM_FOLDER}/bin/${MEMORY_PROBE}`, content: compileMemoryProbe(), mode: 0o755 },
+    ...commands.map(name => {
+      const target = `${PROGRAM_FOLDER}/bin/${name}`;
+      // SELinux selects the domain by the label of the executed file, and not by that of a link.
+      if (DAEMONS[role].includes(name)) return copyFile('bin/launch', target);
+      return { target, link: COMMANDS_IN_PACEMAKERD.has(name) ? COMMAND_CLIENT : 'launch' };
+    }),
     ...commands
       .filter(name => name !== REMOTED)
       .flatMap(name =>

@@ -68,6 +68,11 @@ getent passwd hacluster >/dev/null || useradd -u 189 $account || useradd $accoun
 
 const LINK_SHELL = `${PROGRAM_FOLDER}/scripts/link-shell`;
 
+const SELINUX_MODULE = `${PROGRAM_FOLDER}/scripts/selinux-module`;
+
+/** Later in the same transaction, the policy may have been installed, or our package for the other role removed. */
+const RESTORE_MODULE = `${SELINUX_MODULE} install || :`;
+
 const RELOAD_UNITS = 'if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi';
 
 /** In a subshell, because the script exits. */
@@ -85,14 +90,18 @@ ${LINK_SHELL} create
 if [ ! -e /etc/pam.d/password-auth ] && [ -e /etc/pam.d/common-auth ]; then
   sed -i -E 's/^(auth|account) include (password|system)-auth$/\\1 include common-\\1/' /etc/pam.d/pacemaker-web
 fi
+# With wrong labels, a reload would move pacemakerd to a domain that sbd cannot reach.
+has_labels=true
+${SELINUX_MODULE} install || has_labels=false
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || :
   # After an upgrade, the new programs take over from the running ones. Services are not touched.
-  if [ $1 -gt 1 ]; then ${PROGRAM_FOLDER}/scripts/service-control upgraded || :; fi
+  if [ $1 -gt 1 ] && $has_labels; then ${PROGRAM_FOLDER}/scripts/service-control upgraded || :; fi
   systemctl try-restart pacemaker-web.service || :
 fi
 
 %posttrans
+${RESTORE_MODULE}
 if [ -e /run/pacemaker-was-enabled ]; then
   # systemctl refuses to enable a unit that is masked, as it is during "crm cluster adopt".
   mkdir -p /etc/systemd/system/multi-user.target.wants
@@ -104,6 +113,7 @@ fi
 if [ $1 = 0 ]; then
   systemctl disable --now pacemaker.service pacemaker-execd.service pacemaker-web.service pacemaker-login.socket || :
   ${LINK_SHELL} delete
+  ${SELINUX_MODULE} remove || :
 fi
 
 %postun
@@ -115,11 +125,18 @@ ${CREATE_ACCOUNT}
 
 %post
 ${LINK_SHELL} create
+${SELINUX_MODULE} install || :
 ${RELOAD_UNITS}
+
+%posttrans
+${RESTORE_MODULE}
 
 %preun
 if [ $1 = 0 ] && [ -d /run/systemd/system ]; then systemctl disable --now pacemaker_remote.service || :; fi
-if [ $1 = 0 ]; then ${LINK_SHELL} delete; fi
+if [ $1 = 0 ]; then
+  ${LINK_SHELL} delete
+  ${SELINUX_MODULE} remove || :
+fi
 
 %postun
 ${RELOAD_UNITS}`;

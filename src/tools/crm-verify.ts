@@ -172,6 +172,8 @@ async function verifyCib(checked: CheckedCib, report: Report, values: Values): P
 async function findProblems({ cib, source }: CheckedCib): Promise<readonly Problem[]> {
   const problems = new SchemaValidator().check(selectSchema(cib));
   if (!problems.some(({ kind }) => kind === 'schema')) return problems;
+  // libxml2 needs WebAssembly, which a process without executable memory lacks.
+  if (!('WebAssembly' in globalThis)) return problems;
   const others = problems.filter(({ kind }) => kind !== 'schema');
   return [...(await describeSchemaProblems(cib, source)), ...others];
 }
