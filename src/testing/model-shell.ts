@@ -1,9 +1,8 @@
 /** Runs the shell on a host of a `ModelCluster`, in virtual time. A script that the model does not know fails the test. */
 
 import { COROSYNC_CONF } from '../crmsh/hosts/cluster-hosts.ts';
-import type { ClusterFiles } from '../crmsh/hosts/node-scripts.ts';
-import { lookUpOperation, type OperationCommand, type OperationTable } from '../crmsh/hosts/operations.ts';
 import { Shell } from '../crmsh/shell/shell.ts';
+import type { ClusterFiles } from '../planning/procedures/setup/operations.ts';
 import { hostTime } from '../system/clock.ts';
 import type { CommandRunner, HostCommand, HostResult } from '../system/ssh/host-command.ts';
 import { type ModelCluster, type ModelHost, SBD_FILE } from './model-cluster.ts';
@@ -113,7 +112,7 @@ function deleteNode({ cluster }: Call, name = ''): void {
   cluster.cib.closed.delete(name);
 }
 
-const OPERATIONS: OperationTable<(call: Call) => unknown> = {
+const OPERATIONS = {
   unit:
     ({ verb, unit }) =>
     call =>
@@ -165,7 +164,7 @@ export const isRead = ({ script }: HostCommand): boolean => READS.some(([pattern
 
 const fail = (status: number, errors: string): HostResult => ({ status, output: '', errors });
 
-function runScript(call: Call, { script, operation }: OperationCommand): HostResult {
+function runScript(call: Call, { script, operation }: HostCommand): HostResult {
   const { cluster, host } = call;
   if (!host.isOn || !host.hasSsh) return fail(255, 'No route to host');
   if (/^(?:set -e\n)?(?:cibadmin|crm|attrd)/.test(script) && !cluster.online.includes(host))
@@ -178,8 +177,8 @@ function runScript(call: Call, { script, operation }: OperationCommand): HostRes
       ? { status: 0, output, errors: '' }
       : fail(1, 'No such file or directory');
   }
-  if (operation === undefined) runChanges(call, script);
-  else lookUpOperation(OPERATIONS, operation)(call);
+  if (OPERATIONS[operation?.kind] === undefined) runChanges(call, script);
+  else OPERATIONS[operation.kind](operation)(call);
   cluster.settle();
   return { status: 0, output: '', errors: '' };
 }

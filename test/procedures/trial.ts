@@ -1,7 +1,7 @@
 /** One run of a procedure on simulated hosts: the possible faults, and the facts for the judge. */
 
 import assert from 'node:assert/strict';
-import { START_SCRIPT } from '../../src/crmsh/hosts/node-scripts.ts';
+import { START_SCRIPT } from '../../src/crmsh/hosts/scripts/nodes.ts';
 import { Checker } from '../../src/sim/world/checker.ts';
 import type { CommandResult, Inspection } from '../../src/testing/procedure-judge.ts';
 import { ProcedureSite } from '../../src/testing/procedure-site.ts';

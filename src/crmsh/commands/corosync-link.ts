@@ -20,7 +20,8 @@ import { isSameNodeName } from '../../core/model/names.ts';
 import { normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
-import { findHostFailure, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { runOnEach } from '../hosts/operations.ts';
+import { findHostFailure } from '../hosts/run-on-hosts.ts';
 import { withConfigurationLock } from '../setup/configuration-lock.ts';
 import type { Facts } from '../setup/observation.ts';
 import { applyChange, revertChange } from '../setup/reconfigure.ts';
@@ -180,13 +181,10 @@ async function finishKilledChange(
   );
 }
 
-const INSPECT_SCRIPT =
-  'ip -o addr show || exit\ncorosync-cfgtool -s 2>/dev/null | grep . || ! pidof corosync >/dev/null';
-
 async function inspectCluster(session: Session): Promise<Cluster | Failure> {
   const cluster = await readKnetNodes(session);
   if (isExpectedFailure(cluster)) return cluster;
-  const results = await runOnHosts(session, cluster.hosts, { script: INSPECT_SCRIPT, timeoutSeconds: 30 });
+  const results = await runOnEach(session, cluster.hosts, { kind: 'read-links' });
   const failure = findHostFailure(cluster.hosts, results, 'read its addresses and links');
   if (failure !== undefined) return failure;
   const hosts = cluster.hosts.map((host, i): LinkHost => {

@@ -3,6 +3,7 @@
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { readHostFile, writeHostFile } from '../../system/ssh/host-files.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
+import { LOCAL_HOST, runOperation } from '../hosts/operations.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -27,9 +28,7 @@ export async function copyFile(session: Session, words: readonly string[]): Prom
   const hosts = session.accept(await selectHosts(session, names, { excludesLocal: true }));
   if (hosts === undefined) return false;
   const { runCommand } = session.io;
-  const source = await runCommand({
-    script: `file=$(realpath -- ${quoteForShell(path)}) && stat -c '%a %n' "$file" && base64 -w0 "$file"`,
-  });
+  const source = await runOperation(session, LOCAL_HOST, { kind: 'export-file', path });
   const [, mode, absolutePath, data] = /^(\d+) (.+)\n(.*)$/.exec(source.output) ?? [];
   if (source.status !== 0 || mode === undefined || absolutePath === undefined) {
     return session.error(`cannot read ${path}: ${describeFailure({ ...source, output: '' })}`);

@@ -7,17 +7,13 @@ import { type CorosyncNode, isNodeCalled, readNodes } from '../../core/corosync/
 import { parseDocument, type Section } from '../../core/corosync/document.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { type ClusterHost, COROSYNC_CONF } from '../../planning/procedures/setup/operations.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import type { Session } from '../shell/session.ts';
+import { LOCAL_HOST, runOperation } from './operations.ts';
 
-export interface ClusterHost {
-  readonly name: string;
-  /** Name or address for ssh. Absent for this host. */
-  readonly host?: string;
-}
-
-export const COROSYNC_CONF = '/etc/corosync/corosync.conf';
+export { type ClusterHost, COROSYNC_CONF };
 
 /** crmsh uses the same variable. */
 export const getCorosyncPath = ({ environment }: Session): string =>
@@ -44,10 +40,9 @@ export async function findClusterHosts(
   nodes: readonly CorosyncNode[],
   { member }: { readonly member?: ClusterHost } = {},
 ): Promise<readonly ClusterHost[]> {
-  const names = nodes.map(node => quoteForShell(node.name)).join(' ');
-  const { output } = await session.io.runCommand({
-    script: `uname -n\nfor name in ${names}; do getent hosts "$name" >/dev/null && echo "$name"; done
-ip -o addr show 2>/dev/null | sed -n 's|.* inet6\\? \\([^/ ]*\\).*|address \\1|p'`,
+  const { output } = await runOperation(session, LOCAL_HOST, {
+    kind: 'resolve-names',
+    names: nodes.map(({ name }) => name),
   });
   const [hostName = '', ...lines] = output.trim().split('\n');
   const localNode =
@@ -73,11 +68,11 @@ function findNodeOfHost(nodes: readonly CorosyncNode[], hostName: string): Coros
 }
 
 /** Reads the file if the cluster does not run there. */
-async function readCibNodes({ io }: Session, member: ClusterHost | undefined): Promise<readonly NodeEntry[]> {
-  const { output } = await io.runCommand({
-    script: 'timeout 10 cibadmin --query 2>/dev/null || cat /var/lib/pacemaker/cib/cib.xml',
-    ...(member?.host === undefined ? {} : { host: member.host }),
-  });
+async function readCibNodes(
+  session: Session,
+  member: ClusterHost = LOCAL_HOST,
+): Promise<readonly NodeEntry[]> {
+  const { output } = await runOperation(session, member, { kind: 'read-last-cib' });
   const parsed = parseXml(output);
   return parsed.ok ? listClusterNodes(parsed.root) : [];
 }

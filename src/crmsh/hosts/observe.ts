@@ -2,6 +2,7 @@
  * The one observation of a host. A probe reads one fact, and changes nothing. A command names the probes that it needs, and they
  * run as one script, whose output has a section for each.
  */
+
 import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 import { type ClockOffset, PRINT_TIME, runWithClock } from './clock-offset.ts';
@@ -53,7 +54,12 @@ export async function observeHost<Table extends Probes>(
   );
   const title = `# observe ${Object.keys(probes).join(' ')}`;
   const script = [title, PRINT_TIME, ...sections, `printf '${formatHeading('end')}'`, PRINT_TIME].join('\n');
-  const { clockOffset, output, status, errors } = await runWithClock(session, host, { script, ...limits });
+  const operation = { kind: 'observe', probes: Object.keys(probes) };
+  const { clockOffset, output, status, errors } = await runWithClock(session, host, {
+    script,
+    operation,
+    ...limits,
+  });
   const parts = output.split(new RegExp(formatHeading('(\\w+)')));
   const texts = new Map(parts.flatMap((name, i) => (i % 2 === 1 ? [[name, parts[i + 1]]] : [])));
   const facts = Object.fromEntries(

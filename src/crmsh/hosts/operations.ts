@@ -1,147 +1,111 @@
-/** The operations that change a host are data. One table turns each into its script, and the tests have a model of the same table. */
+/**
+ * An operation reads or changes a host, and is data: `{ kind: 'unit', verb: 'stop', unit: 'pacemaker' }`. This table turns each into its
+ * script, and `testing/fake-operations.ts` into its effect on the hosts of a test.
+ */
+
 import { expectDefined } from '../../core/base/assert.ts';
-import { type ActionResult, OK } from '../../planning/procedures/decision.ts';
 import {
-  type CommandRunner,
-  type HostCommand,
-  type HostResult,
-  isUnknownResult,
-  quoteForShell,
-} from '../../system/ssh/host-command.ts';
-import { writeHostFile } from '../../system/ssh/host-files.ts';
+  type ClusterHost,
+  COROSYNC_CONF,
+  describeOperation,
+  type NodeOperation,
+} from '../../planning/procedures/setup/operations.ts';
+import type { HostCommand, HostResult, Script } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
-import { type ClusterHost, COROSYNC_CONF } from './cluster-hosts.ts';
-import {
-  CERTIFICATE_FOLDER,
-  type ClusterFiles,
-  INSTALL_SCRIPT,
-  START_SCRIPT,
-  UNINSTALL_SCRIPT,
-} from './node-scripts.ts';
-import type { Unit } from './probes.ts';
-import { findHostFailure, runOnHost } from './run-on-hosts.ts';
+import { judgeResults, type Outcome } from './outcome.ts';
+import { runOnHost } from './run-on-hosts.ts';
+import { BACKUP_SCRIPTS } from './scripts/backup.ts';
+import { CIB_SCRIPTS } from './scripts/cib.ts';
+import { COROSYNC_SCRIPTS } from './scripts/corosync.ts';
+import { DRILL_SCRIPTS } from './scripts/drill.ts';
+import { FILE_SCRIPTS } from './scripts/files.ts';
+import { NODE_SCRIPTS } from './scripts/nodes.ts';
+import { DEVICE_SCRIPTS } from './scripts/quorum-device.ts';
+import { ROLL_SCRIPTS } from './scripts/roll.ts';
+import { SSH_SCRIPTS } from './scripts/ssh.ts';
 
-export type Operation =
-  | { readonly kind: 'unit'; readonly verb: 'stop' | 'restart' | 'enable' | 'disable'; readonly unit: Unit }
-  | { readonly kind: 'start-cluster' }
-  /** Replaces the files of an earlier cluster, and starts the node. */
-  | {
-      readonly kind: 'install-node';
-      readonly files: ClusterFiles;
-      readonly enabledUnits?: readonly string[] | undefined;
-    }
-  | { readonly kind: 'uninstall-node' }
-  /** `texts`: by the name of the host. The host of the shell is a step of its own. */
-  | {
-      readonly kind: 'write-corosync';
-      readonly texts: ReadonlyMap<string, string>;
-      readonly isLocal: boolean;
-    }
-  | { readonly kind: 'reload-corosync' }
-  | { readonly kind: 'remove-device-client' }
-  /** These two change the CIB. */
-  | { readonly kind: 'delete-node'; readonly name: string }
-  | { readonly kind: 'set-resource-defaults'; readonly values: Readonly<Record<string, string>> };
-
-/** A table without an entry for each operation does not compile. */
-export type OperationTable<Result> = {
-  readonly [Kind in Operation['kind']]: (operation: Extract<Operation, { readonly kind: Kind }>) => Result;
+const SCRIPTS = {
+  ...BACKUP_SCRIPTS,
+  ...CIB_SCRIPTS,
+  ...COROSYNC_SCRIPTS,
+  ...DEVICE_SCRIPTS,
+  ...DRILL_SCRIPTS,
+  ...FILE_SCRIPTS,
+  ...NODE_SCRIPTS,
+  ...ROLL_SCRIPTS,
+  ...SSH_SCRIPTS,
 };
 
-export const lookUpOperation = <Result>(table: OperationTable<Result>, operation: Operation): Result =>
-  (table[operation.kind] as (operation: Operation) => Result)(operation);
+type Scripts = typeof SCRIPTS;
 
-/** A real host runs the script, and a model the operation. */
-export interface OperationCommand extends HostCommand {
-  readonly operation?: Operation;
+/** The key of an entry is the kind, and its parameter has the other fields. */
+export type Operation = {
+  [Kind in keyof Scripts]: Scripts[Kind] extends (fields: infer Fields) => Script | HostResult
+    ? Readonly<{ kind: Kind } & Fields>
+    : never;
+}[keyof Scripts];
+
+/** They replace those of the table. */
+export type RunOptions = Pick<HostCommand, 'timeoutSeconds' | 'loginSeconds' | 'passwordLogin'>;
+
+export const LOCAL_HOST: ClusterHost = { name: 'this host' };
+
+export function runOperation(
+  session: Session,
+  host: ClusterHost,
+  operation: Operation,
+  options?: RunOptions,
+): Promise<HostResult> {
+  const script = (SCRIPTS[operation.kind] as (operation: Operation) => Script | HostResult)(operation);
+  return 'script' in script
+    ? runOnHost(session, host, { ...script, ...options, operation })
+    : Promise.resolve(script);
 }
 
-interface Entry {
-  /** Completes "cannot …". */
-  readonly purpose: string;
-  readonly run: (runCommand: CommandRunner, hostName: string) => Promise<HostResult>;
-  /** Makes a note for the administrator from an output that is not empty. */
-  readonly describeOutput?: (output: string) => string;
-}
+/** The same one for all hosts, or one for each. */
+type Operations<Host> = Operation | ((host: Host) => Operation);
 
-/** Stopping the services of a node takes as long as their agents need. */
-const TIMEOUT_SECONDS = 1800;
-const DEVICE = 'corosync-qdevice';
-
-const createEntry = (purpose: string, script: string, options: Partial<HostCommand> = {}): Entry => ({
-  purpose,
-  run: runCommand => runCommand({ script, timeoutSeconds: TIMEOUT_SECONDS, ...options }),
-});
-
-const describeOldFiles = (folder: string): string => `the files of the previous cluster are now in ${folder}`;
-
-const ENTRIES: OperationTable<Entry> = {
-  unit: ({ verb, unit }) =>
-    createEntry(
-      `${verb === 'restart' ? 'start' : verb} ${unit}`,
-      `systemctl ${verb === 'enable' || verb === 'disable' ? '--quiet ' : ''}${verb} ${unit}`,
+/** Acts on all hosts at the same time. The results have the order of the hosts. */
+export const runOnEach = <Host extends ClusterHost>(
+  session: Session,
+  hosts: readonly Host[],
+  operation: Operations<Host>,
+  options?: RunOptions,
+): Promise<readonly HostResult[]> =>
+  Promise.all(
+    hosts.map(host =>
+      runOperation(session, host, typeof operation === 'function' ? operation(host) : operation, options),
     ),
-  'start-cluster': () => createEntry('start the cluster', START_SCRIPT),
-  'install-node': ({ files: { configuration, authkey }, enabledUnits = ['corosync', 'pacemaker'] }) => {
-    const input = `${Buffer.from(configuration).toString('base64')}\n${authkey}\n${enabledUnits.join(' ')}\n`;
-    return {
-      ...createEntry('start the cluster', INSTALL_SCRIPT, { input }),
-      describeOutput: describeOldFiles,
-    };
-  },
-  'uninstall-node': () => ({
-    ...createEntry('leave the cluster', UNINSTALL_SCRIPT),
-    describeOutput: describeOldFiles,
-  }),
-  'write-corosync': ({ texts }) => ({
-    purpose: `write ${COROSYNC_CONF}`,
-    run: (runCommand, name) =>
-      writeHostFile(runCommand, {
-        path: COROSYNC_CONF,
-        content: expectDefined(texts.get(name), 'a text for each host'),
-      }),
-  }),
-  'reload-corosync': () =>
-    createEntry('reload corosync.conf', 'corosync-cfgtool -R', { timeoutSeconds: 120 }),
-  'remove-device-client': () =>
-    createEntry(
-      `stop ${DEVICE}`,
-      `systemctl stop ${DEVICE} && systemctl --quiet disable ${DEVICE} && rm -rf ${CERTIFICATE_FOLDER}`,
-    ),
-  'delete-node': ({ name }) =>
-    createEntry(`delete ${name} from the configuration`, `crm_node --force --remove ${quoteForShell(name)}`, {
-      timeoutSeconds: 120,
-    }),
-  'set-resource-defaults': ({ values }) => {
-    // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
-    const commands = Object.entries(values).map(
-      ([name, value]) =>
-        `crm_attribute --type rsc_defaults --set-name rsc-options --name ${name} --update ${value}`,
-    );
-    return createEntry('set the defaults of resources', commands.join(' && '), { timeoutSeconds: 60 });
-  },
-};
+  );
 
-export const describeOperation = (operation: Operation): string =>
-  lookUpOperation(ENTRIES, operation).purpose;
+/** For an operation whose output does not matter. `purpose` completes "cannot …". */
+export const performOperation = async <Host extends ClusterHost>(
+  session: Session,
+  hosts: readonly Host[],
+  operation: Operations<Host>,
+  purpose: string,
+): Promise<Outcome> => judgeResults(hosts, await runOnEach(session, hosts, operation), purpose);
 
-/** Acts on all hosts at the same time, and prints nothing. */
-export async function performOperation(
+export async function performOnNodes(
   session: Session,
   hosts: readonly ClusterHost[],
-  operation: Operation,
-): Promise<{ readonly result: ActionResult; readonly notes: readonly string[] }> {
-  const { purpose, run, describeOutput } = lookUpOperation(ENTRIES, operation);
-  const label = (command: HostCommand): OperationCommand => ({ ...command, operation });
-  const results = await Promise.all(
-    hosts.map(host => run(command => runOnHost(session, host, label(command)), host.name)),
-  );
+  operation: NodeOperation,
+  options?: RunOptions,
+): Promise<Outcome> {
+  const select = ({ name }: ClusterHost): Operation =>
+    operation.kind === 'write-corosync'
+      ? {
+          kind: 'write-file',
+          path: COROSYNC_CONF,
+          content: expectDefined(operation.texts.get(name), 'a text for each host'),
+        }
+      : operation;
+  const results = await runOnEach(session, hosts, select, options);
+  const movesFiles = operation.kind === 'install-node' || operation.kind === 'uninstall-node';
   const notes = results.flatMap(({ output }, i) =>
-    describeOutput === undefined || output.trim() === ''
-      ? []
-      : `${hosts[i]?.name}: ${describeOutput(output.trim())}`,
+    movesFiles && output.trim() !== ''
+      ? `${hosts[i]?.name}: the files of the previous cluster are now in ${output.trim()}`
+      : [],
   );
-  const lines = findHostFailure(hosts, results, purpose)?.parts;
-  if (lines === undefined) return { result: OK, notes };
-  return { result: { kind: results.some(isUnknownResult) ? 'unknown' : 'failed', lines }, notes };
+  return { ...judgeResults(hosts, results, describeOperation(operation)), notes };
 }

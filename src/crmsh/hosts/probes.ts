@@ -2,15 +2,12 @@
 
 import { parseVotes } from '../../core/corosync/votes.ts';
 import { readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
+import { UNITS } from '../../planning/procedures/setup/operations.ts';
 import { parseAddresses } from './addresses.ts';
 import { formatAgentSettingScript } from './agent-settings.ts';
 import { COROSYNC_CONF } from './cluster-hosts.ts';
 import { listValues, type Probe, probeLines, probeNumber, probeTest, probeText } from './observe.ts';
 import { parseVariables, type Variables } from './settings-file.ts';
-
-const UNITS = ['corosync', 'pacemaker', 'corosync-qdevice', 'sbd', 'pacemaker_remote', 'sbd_remote'] as const;
-
-export type Unit = (typeof UNITS)[number];
 
 export interface UnitStates {
   /** A unit that starts or stops is neither active nor stopped. */

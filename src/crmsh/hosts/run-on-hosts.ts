@@ -1,21 +1,16 @@
 import { type Failure, failWithAny } from '../../core/base/failure.ts';
-import { describeFailure, type HostCommand, type HostResult } from '../../system/ssh/host-command.ts';
+import { describeFailure, type HostResult, type Script } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 import type { ClusterHost } from './cluster-hosts.ts';
 
-type CommandForHosts = Omit<HostCommand, 'host'>;
-
-export const runOnHost = (
-  { io }: Session,
-  { host }: ClusterHost,
-  command: CommandForHosts,
-): Promise<HostResult> => io.runCommand(host === undefined ? command : { ...command, host });
+export const runOnHost = ({ io }: Session, { host }: ClusterHost, command: Script): Promise<HostResult> =>
+  io.runCommand(host === undefined ? command : { ...command, host });
 
 /** Executes a command on all hosts at the same time. The results have the order of the hosts. */
 export const runOnHosts = (
   session: Session,
   hosts: readonly ClusterHost[],
-  command: CommandForHosts,
+  command: Script,
 ): Promise<readonly HostResult[]> => Promise.all(hosts.map(host => runOnHost(session, host, command)));
 
 /** Has a line for each host on which the command has failed. `action` completes "cannot …". */

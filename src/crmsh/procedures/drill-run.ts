@@ -24,11 +24,9 @@ import {
 } from '../../planning/procedures/drill-steps.ts';
 import type { SwitchoverRequest } from '../../planning/procedures/stage.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { START_SCRIPT } from '../hosts/node-scripts.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
+import { type Operation, type RunOptions, runOperation } from '../hosts/operations.ts';
 import type { Session } from '../shell/session.ts';
 import { reportResult, toActionResult } from './client.ts';
-import { END_FAULT, formatFault } from './drill-faults.ts';
 import { queryVotes } from './votes.ts';
 
 export interface DrillSetting extends DrillGoal {
@@ -90,8 +88,8 @@ export class DrillRun {
     if (host?.host === undefined || client.elapsedMs() < this.#hostPolledAt + HOST_POLL_MS) return undefined;
     const node = readClusterStatus(await client.readInput()).nodeByName.get(drill.node);
     const isOffline = node?.kind === 'cluster' && !node.unclean && (!node.online || node.pending);
-    const script = 'systemctl is-enabled pacemaker';
-    const state = isOffline ? (await runOnHost(session, host, { script, timeoutSeconds: 10 })).output : '';
+
+    const state = isOffline ? (await runOperation(session, host, { kind: 'read-boot-setting' })).output : '';
     this.#hostPolledAt = client.elapsedMs();
     return state === '' ? undefined : state.startsWith('enabled');
   }
@@ -105,7 +103,7 @@ export class DrillRun {
       case 'fault':
         return this.#causeFault(action);
       case 'end-fault':
-        return this.#runScript(END_FAULT, 10, `end the fault on ${node}`);
+        return this.#runOnHost({ kind: 'end-fault' }, `end the fault on ${node}`);
       case 'report':
         return this.#report();
       case 'cleanup': {
@@ -113,7 +111,9 @@ export class DrillRun {
         return this.#request({ kind: 'controller', operation: 'refresh', ...scope }, `clean up ${subject}`);
       }
       case 'start':
-        return this.#runScript(START_SCRIPT, timeoutMs / 1000, `start the cluster on ${node}`);
+        return this.#runOnHost({ kind: 'start-cluster' }, `start the cluster on ${node}`, {
+          timeoutSeconds: timeoutMs / 1000,
+        });
       case 'switchover':
         return this.#moveBack(action);
       case 'record': {
@@ -131,9 +131,9 @@ export class DrillRun {
     return reply.ok ? OK : { kind: 'failed', lines: [`cannot ${purpose}: ${reply.message}`] };
   }
 
-  async #runScript(script: string, timeoutSeconds: number, purpose: string): Promise<ActionResult> {
+  async #runOnHost(operation: Operation, purpose: string, limits?: RunOptions): Promise<ActionResult> {
     const { session, host } = this.#setting;
-    const result = await runOnHost(session, expectDefined(host, 'a host'), { script, timeoutSeconds });
+    const result = await runOperation(session, expectDefined(host, 'a host'), operation, limits);
     return toActionResult(result, purpose);
   }
 
@@ -142,7 +142,7 @@ export class DrillRun {
     const purpose = describeFault(drill);
     const result = await (drill.kind === 'fence'
       ? this.#request({ kind: 'fencer', operation: 'fence', target: nodeName(drill.node), action }, purpose)
-      : this.#runScript(formatFault(drill, timeoutMs), 300, purpose));
+      : this.#runOnHost({ kind: 'cause-fault', drill, timeoutMs }, purpose));
     this.#faultAt = Number(result.kind === 'ok' && result.output?.trim().split('\n').at(-1)) || time;
     this.#hostPolledAt = client.elapsedMs();
     return result;

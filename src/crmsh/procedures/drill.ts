@@ -13,7 +13,7 @@ import { DAEMONS, type DrillRequest, describeFault, planDrill } from '../../plan
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { findClusterHosts, getCorosyncPath } from '../hosts/cluster-hosts.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
+import { runOperation } from '../hosts/operations.ts';
 import { parseOptions, runWithAnswers } from '../setup/arguments.ts';
 import { printPlan, queryDurations } from '../shell/plan.ts';
 import type { Session } from '../shell/session.ts';
@@ -148,7 +148,9 @@ async function prepare(
     ? { name }
     : (hosts.find(entry => isSameNodeName(entry.name, name)) ?? { name, host: name });
   const access =
-    kind === 'fence' ? undefined : await runOnHost(session, host, { script: 'true', timeoutSeconds: 30 });
+    kind === 'fence'
+      ? undefined
+      : await runOperation(session, host, { kind: 'log-in' }, { timeoutSeconds: 30 });
   if (access !== undefined && access.status !== 0)
     return refuse(`cannot connect to ${name} over ssh: ${describeFailure(access)}`);
   return { ...base, drill, host };

@@ -17,8 +17,9 @@ import {
 } from '../../planning/procedures/decision.ts';
 import { RESTORE_ADVICE } from '../../planning/procedures/restore-steps.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { AUTHKEY } from '../hosts/node-scripts.ts';
-import { performOperation } from '../hosts/operations.ts';
+import { performOnNodes } from '../hosts/operations.ts';
+import { printOutcome } from '../hosts/outcome.ts';
+import { AUTHKEY } from '../hosts/scripts/nodes.ts';
 import { parseVariables } from '../hosts/settings-file.ts';
 import {
   checkDevices,
@@ -139,13 +140,12 @@ async function startHosts(session: Session, installation: Installation): Promise
   const starts = hosts
     .filter(host => !isStarted(host))
     .map(async host => {
-      const { result, notes } = await performOperation(session, [host], {
+      const outcome = await performOnNodes(session, [host], {
         kind: 'install-node',
         files: { configuration, authkey },
         enabledUnits: enabledUnits.get(host.name),
       });
-      for (const note of notes) session.info(note);
-      return !('lines' in result) || session.error(result.lines.join('; '));
+      return printOutcome(session, outcome);
     });
   return !(await Promise.all(starts)).includes(false);
 }

@@ -17,17 +17,21 @@ test('a command that outlasts its timeout on this host prevents a reboot until i
   const hosts = new RollHosts({ io: { runCommand } }, [{ name: 'a' }]);
   const running = `${folder}/running`;
   context.mock.timers.enable({ apis: ['setTimeout'] });
-  const patch = hosts.runCommand('a', `: >${running}; while [ -e ${running} ]; do sleep 0.05; done`, 1);
+  const patch = hosts.run(
+    'a',
+    { kind: 'command', command: `: >${running}; while [ -e ${running} ]; do sleep 0.05; done` },
+    1,
+  );
   while (!existsSync(running)) await runProgram(['sleep', '0.01'], {});
   context.mock.timers.tick(1000);
   context.mock.timers.reset();
   assert.ok(isUnknownResult(await patch));
-  assert.deepEqual(await hosts.reboot('a'), {
+  assert.deepEqual(await hosts.run('a', { kind: 'reboot' }), {
     status: 1,
     output: '',
     errors: 'the command of an earlier roll still runs\n',
   });
   rmSync(running);
-  assert.equal((await hosts.runCommand('a', 'exit 7', 30)).status, 7);
-  assert.equal((await hosts.reboot('a')).output, '--no-block reboot\n');
+  assert.equal((await hosts.run('a', { kind: 'command', command: 'exit 7' }, 30)).status, 7);
+  assert.equal((await hosts.run('a', { kind: 'reboot' })).output, '--no-block reboot\n');
 });

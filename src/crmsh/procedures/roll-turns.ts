@@ -10,7 +10,6 @@ import {
   decideRoll,
   giveRollBack,
   ROLL_ADVICE,
-  ROLL_UNIT,
   type RollAction,
   type RollFacts,
   type RollGoal,
@@ -18,7 +17,6 @@ import {
 } from '../../planning/procedures/roll-steps.ts';
 import type { DrainRequest } from '../../planning/procedures/stage.ts';
 import { UNKNOWN_STATUS } from '../../system/ssh/host-command.ts';
-import { START_SCRIPT } from '../hosts/node-scripts.ts';
 import type { Session } from '../shell/session.ts';
 import { toActionResult } from './client.ts';
 import type { RollHosts } from './roll-hosts.ts';
@@ -94,16 +92,23 @@ async function perform(context: RollContext, goal: RollGoal, action: RollAction)
     case 'command':
       return runCommand(context, action.node);
     case 'reboot':
-      return toActionResult(await hosts.reboot(action.node), `reboot ${action.node}`);
+      return toActionResult(await hosts.run(action.node, { kind: 'reboot' }), `reboot ${action.node}`);
     case 'start':
       return toActionResult(
-        await hosts.run(action.node, START_SCRIPT, goal.timeoutMs / 1000),
+        await hosts.run(action.node, { kind: 'start-cluster' }, goal.timeoutMs / 1000),
         `start the cluster on ${action.node}`,
       );
     case 'hand-over':
-      return toActionResult(await hosts.startRunner(action.node, formatHandover(goal)), 'start a runner');
+      return toActionResult(
+        await hosts.run(action.node, {
+          kind: 'hand-over',
+          from: hosts.localNode ?? '',
+          words: formatHandover(goal),
+        }),
+        'start a runner',
+      );
     case 'recall':
-      return toActionResult(await hosts.run(action.node, `systemctl stop ${ROLL_UNIT}`), 'stop a runner');
+      return toActionResult(await hosts.run(action.node, { kind: 'recall' }), 'stop a runner');
     default:
       return unreachable(action);
   }
@@ -121,9 +126,9 @@ async function drain({ client, options }: RollContext, request: DrainRequest): P
 }
 
 async function runCommand({ client, hosts, options }: RollContext, node: string): Promise<ActionResult> {
-  const { status, output, errors } = await hosts.runCommand(
+  const { status, output, errors } = await hosts.run(
     node,
-    options.command ?? '',
+    { kind: 'command', command: options.command ?? '' },
     options.timeoutMs / 1000,
   );
   for (const line of `${output}${errors}`.split('\n').filter(Boolean)) client.report(`    | ${line}`);

@@ -3,6 +3,7 @@ import { parseVotes } from '../../core/corosync/votes.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import { describeFailure, isUnknownResult } from '../../system/ssh/host-command.ts';
+import { LOCAL_HOST, runOperation } from '../hosts/operations.ts';
 import type { Session } from '../shell/session.ts';
 
 /**
@@ -12,7 +13,7 @@ import type { Session } from '../shell/session.ts';
 export async function queryVotes(session: Session): Promise<(node: string) => boolean | undefined> {
   // The Corosync of this host is not that of a file, or of a node in a folder.
   if (session.usesCibFile || session.environment[NODE_FOLDER_VARIABLE]) return () => undefined;
-  const result = await session.io.runCommand({ script: 'corosync-quorumtool -s', timeoutSeconds: 20 });
+  const result = await runOperation(session, LOCAL_HOST, { kind: 'read-votes' });
   if (isUnknownResult(result))
     throw new ObservationError(`cannot read the votes: ${describeFailure(result)}`);
   const votes = parseVotes(result.output);

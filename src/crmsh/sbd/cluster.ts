@@ -1,4 +1,5 @@
 /** Cluster queries and CIB changes of the commands for `sbd`. */
+
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
@@ -7,6 +8,7 @@ import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import { LOCAL_HOST, runOperation } from '../hosts/operations.ts';
 import type { Session } from '../shell/session.ts';
 import { inspectSbdHosts, type SbdHost } from './hosts.ts';
 
@@ -34,7 +36,7 @@ export async function readSbdCluster(session: Session): Promise<SbdCluster | Fai
   if (isExpectedFailure(hosts)) return hosts;
   const [first, ...others] = hosts;
   if (first === undefined) return failWith('corosync.conf has no nodelist');
-  const result = await session.io.runCommand({ script: 'cibadmin --query' });
+  const result = await runOperation(session, LOCAL_HOST, { kind: 'read-cib' });
   const cib = parseXml(result.output);
   if (result.status !== 0 || !cib.ok)
     return failWith(`the cluster must run on this host: ${describeFailure(result)}`);

@@ -4,36 +4,22 @@
  *
  * A command locks all nodes, in the order of their names. It renews its locks while it runs, so those of a killed command expire.
  */
+
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { type RunContext, waitFor } from '../../client/procedure-runner.ts';
 import { compareText } from '../../core/base/text.ts';
-import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { runOnEach, runOperation } from '../hosts/operations.ts';
+import { STATUS_BUSY } from '../hosts/scripts/corosync.ts';
 import { withRunContext } from '../procedures/client.ts';
 import type { Session } from '../shell/session.ts';
 import { reportEnd, showWaits } from './steps.ts';
 
-const LOCK_FILE = '/run/crm-corosync.lock';
-const EXPIRY_SECONDS = 60;
 const RENEWAL_MS = 10_000;
 /** For one command that has the lock. A queue of commands can take longer. */
 const MAX_WAIT_SECONDS = 900;
-const STATUS_BUSY = 75;
-
-/** The file has the name of the owner. `flock` protects only the few lines that read and write it. */
-const createScript = (owner: string, action: string): string => `# lock corosync.conf
-lock=${LOCK_FILE} owner=${quoteForShell(owner)}
-umask 077; exec 9>>"$lock" && flock 9 || exit 1
-present=$(cat "$lock")
-${action}`;
-
-const TAKE = `age=$(($(date +%s) - $(stat -c %Y "$lock")))
-if [ "\${present:-$owner}" != "$owner" ] && [ "\${age#-}" -lt ${EXPIRY_SECONDS} ]; then echo "$present"; exit ${STATUS_BUSY}; fi
-echo "$owner" >"$lock"`;
-const RENEW = '[ "$present" != "$owner" ] || touch "$lock"';
-const RELEASE = '[ "$present" != "$owner" ] || : >"$lock"';
 
 /** `change` must read corosync.conf itself: another command may have changed it during the wait. Prints the errors. */
 export function withConfigurationLock(
@@ -43,10 +29,10 @@ export function withConfigurationLock(
 ): Promise<boolean> {
   const owner = `${hostname()} ${randomUUID()}`;
   const locked: ClusterHost[] = [];
-  const runOnLocked = (action: string) =>
-    runOnHosts(session, locked, { script: createScript(owner, action), timeoutSeconds: 30 });
+  const runOnLocked = (verb: 'renew' | 'release') =>
+    runOnEach(session, locked, { kind: 'lock', verb, owner });
   return withRunContext(session, async context => {
-    const renewal = setInterval(() => void runOnLocked(RENEW), RENEWAL_MS);
+    const renewal = setInterval(() => void runOnLocked('renew'), RENEWAL_MS);
     try {
       for (const host of hosts.toSorted((left, right) => compareText(left.name, right.name))) {
         if (!(await takeLock(session, showWaits(session, context), host, owner))) return false;
@@ -55,7 +41,7 @@ export function withConfigurationLock(
       return await change(context);
     } finally {
       clearInterval(renewal);
-      await runOnLocked(RELEASE);
+      await runOnLocked('release');
     }
   });
 }
@@ -68,7 +54,7 @@ async function takeLock(
 ): Promise<boolean> {
   let awaitedOwner: string | undefined;
   const { facts: result, end } = await waitFor(context, {
-    observe: () => runOnHost(session, host, { script: createScript(owner, TAKE), timeoutSeconds: 30 }),
+    observe: () => runOperation(session, host, { kind: 'lock', verb: 'take', owner }),
     findActivity: ({ status, output }) => {
       awaitedOwner ??= output;
       if (status !== STATUS_BUSY || output !== awaitedOwner) return undefined;

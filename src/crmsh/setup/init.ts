@@ -7,9 +7,10 @@ import { createConfiguration, readNodes } from '../../core/corosync/configuratio
 import { findValue, formatDocument, parseDocument } from '../../core/corosync/document.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import type { ClusterFiles } from '../../planning/procedures/setup/operations.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
-import type { ClusterFiles } from '../hosts/node-scripts.ts';
+import { LOCAL_HOST, runOperation } from '../hosts/operations.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { initializeSbd, type SbdOptions } from '../sbd/changes.ts';
 import type { Session } from '../shell/session.ts';
@@ -198,7 +199,8 @@ async function checkAdminAddress(
   if (adminAddress === undefined) return true;
   if (isIP(adminAddress) === 0) return session.error(`--admin-ip: "${adminAddress}" is not an IP address`);
   const isUsed =
-    !isForced && (await session.io.runCommand({ script: `ping -c 1 -W 1 ${adminAddress}` })).status === 0;
+    !isForced &&
+    (await runOperation(session, LOCAL_HOST, { kind: 'ping', address: adminAddress })).status === 0;
   return !isUsed || session.error(`--admin-ip: ${adminAddress} is already in use; nothing was changed`);
 }
 

@@ -16,12 +16,15 @@ import {
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import type { ClusterFiles } from '../../planning/procedures/setup/operations.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { findUser, splitDestination, USERS_FILE } from '../../system/ssh/logins.ts';
 import { isInNetwork, normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
-import { findClusterHosts } from '../hosts/cluster-hosts.ts';
-import { CERTIFICATE_FOLDER, type ClusterFiles, readClusterFiles } from '../hosts/node-scripts.ts';
+import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { runOperation } from '../hosts/operations.ts';
+import { CERTIFICATE_FOLDER } from '../hosts/scripts/quorum-device.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { copySbdSettings } from '../sbd/hosts.ts';
 import type { Session } from '../shell/session.ts';
@@ -306,4 +309,14 @@ function createNode(
   // A host that was installed again gets back its entry.
   const id = nodes.find(node => isEntryOf(node, host))?.id ?? getNextNodeId(document);
   return { id, name, addresses };
+}
+
+/** Reads the shared files from a node. */
+async function readClusterFiles(session: Session, node: ClusterHost): Promise<ClusterFiles | Failure> {
+  const result = await runOperation(session, node, { kind: 'read-shared-files' });
+  const end = result.output.indexOf('\n');
+  if (result.status === 0) {
+    return { authkey: result.output.slice(0, end), configuration: result.output.slice(end + 1) };
+  }
+  return failWith(`${node.name} is not part of a cluster: ${describeFailure({ ...result, output: '' })}`);
 }

@@ -1,4 +1,5 @@
 /** Shows a command of the set-up in the health. The shell's own connection cannot do that: its node may join, leave or restart. */
+
 import { withMark } from '../../client/procedure-mark.ts';
 import type { RunContext } from '../../client/procedure-runner.ts';
 import { formatMarkDeletion } from '../../core/cib/procedure-records.ts';
@@ -6,9 +7,8 @@ import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { exitNumber } from '../../core/model/exit-code.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { hostTime } from '../../system/clock.ts';
-import { quoteForShell } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { runOnEach, runOperation } from '../hosts/operations.ts';
 import type { Session } from '../shell/session.ts';
 
 /** A host that is off delays the start of another one by this time. */
@@ -22,8 +22,8 @@ export interface Peers {
 }
 
 export async function probePeers(session: Session, hosts: readonly ClusterHost[]): Promise<Peers> {
-  const command = { script: 'crm_node --quorum', loginSeconds: PROBE_SECONDS, timeoutSeconds: PROBE_SECONDS };
-  const results = await runOnHosts(session, hosts, command);
+  const limits = { loginSeconds: PROBE_SECONDS, timeoutSeconds: PROBE_SECONDS };
+  const results = await runOnEach(session, hosts, { kind: 'read-quorum' }, limits);
   return {
     quorate: hosts.filter((_, i) => results[i]?.output.trim() === '1'),
     mayRun: results.some(({ status }) => status !== exitNumber('disconnected')),
@@ -46,11 +46,11 @@ export function withMarkOnHosts<Result>(
   let isWritten = false;
   const request = async (write: ClientRequest): Promise<ClientReply> => {
     if (write.kind !== 'cib' || write.input === undefined) return { ok: true };
-    const script = `cibadmin --${write.operation} --scope status --xml-text ${quoteForShell(formatXml(write.input))}`;
+    const mark = { kind: 'mark', verb: write.operation, xml: formatXml(write.input) } as const;
     const isDeletion = write.operation === 'delete';
     const hosts = listHosts({ isDeletion });
     for (const host of hosts) {
-      if ((await runOnHost(session, host, { script, timeoutSeconds: 10 })).status !== 0) continue;
+      if ((await runOperation(session, host, mark)).status !== 0) continue;
       isWritten = !isDeletion;
       break;
     }

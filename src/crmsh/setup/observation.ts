@@ -5,11 +5,12 @@ import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { parseXml } from '../../core/xml/parse.ts';
+import type { Unit } from '../../planning/procedures/setup/operations.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { type FactsOf, observeHost } from '../hosts/observe.ts';
-import { selectProbes, type Unit, type UnitStates } from '../hosts/probes.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
+import { runOperation } from '../hosts/operations.ts';
+import { selectProbes, type UnitStates } from '../hosts/probes.ts';
 import type { Session } from '../shell/session.ts';
 
 const PROBES = selectProbes('units', 'hasDlm', 'hasResources', 'votes', 'loadedAddresses', 'configuration');
@@ -50,8 +51,7 @@ export async function observeCluster(
     .filter(({ name }) => name !== outsider)
     .toSorted((left, right) => Number(hasQuorum(right)) - Number(hasQuorum(left)));
   const source = sources.find(host => isActive(host, 'pacemaker'));
-  const query =
-    source && (await runOnHost(session, source, { script: 'cibadmin --query', timeoutSeconds: 30 }));
+  const query = source && (await runOperation(session, source, { kind: 'read-cib' }, { timeoutSeconds: 30 }));
   const parsed = query?.status === 0 ? parseXml(query.output) : undefined;
   return {
     hosts,

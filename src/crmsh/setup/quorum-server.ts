@@ -3,8 +3,8 @@
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { CERTIFICATE_FOLDER } from '../hosts/node-scripts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { CERTIFICATE_FOLDER } from '../hosts/scripts/quorum-device.ts';
 import type { Session } from '../shell/session.ts';
 import { formatUnpacking, PACK } from './secrets.ts';
 

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
+import { FIND_KEY } from '../hosts/scripts/remote.ts';
 import { parseVariables } from '../hosts/settings-file.ts';
-import { FIND_KEY } from './remote-key.ts';
 
 /** The value that systemd gives to the variable `K`. */
 const FILES = [

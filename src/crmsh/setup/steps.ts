@@ -16,8 +16,10 @@ import {
   stop,
   waitAtMost,
 } from '../../planning/procedures/decision.ts';
+import { describeOperation, type NodeOperation } from '../../planning/procedures/setup/operations.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { describeOperation, type Operation, performOperation } from '../hosts/operations.ts';
+import { performOnNodes } from '../hosts/operations.ts';
+import { printNotes } from '../hosts/outcome.ts';
 import type { Cause } from '../requirements/separation.ts';
 import type { Session } from '../shell/session.ts';
 import { withMarkOnHosts } from './marks.ts';
@@ -35,7 +37,7 @@ import {
 } from './observation.ts';
 import { AWAIT_ONLINE, CauseSearch, findStartCauses } from './start-causes.ts';
 
-type HostAction = Operation & { readonly hosts: readonly ClusterHost[] };
+type HostAction = NodeOperation & { readonly hosts: readonly ClusterHost[] };
 
 /** Several commands, or a change of the CIB by the shell. `run` prints its own errors. */
 interface Task {
@@ -125,9 +127,7 @@ export async function surveyHosts(
 
 export async function performAction(session: Session, action: Action): Promise<ActionResult> {
   if (action.kind === 'task') return (await action.run(session)) ? OK : { kind: 'failed', lines: [] };
-  const { result, notes } = await performOperation(session, action.hosts, action);
-  for (const note of notes) session.info(note);
-  return result;
+  return printNotes(session, await performOnNodes(session, action.hosts, action));
 }
 
 const hasNoVotes = ({ configuration }: HostState): boolean =>

@@ -3,8 +3,8 @@
 import { parseDocument } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { stop, waitAtMost } from '../../planning/procedures/decision.ts';
+import type { Unit } from '../../planning/procedures/setup/operations.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import type { Unit } from '../hosts/probes.ts';
 import {
   type Facts,
   type HostState,

@@ -3,6 +3,8 @@ export interface HostCommand {
   /** Name or address of another host, also as `USER@HOST`. Absent for this host. */
   readonly host?: string;
   readonly script: string;
+  /** The meaning of the script, as data. A real host runs the script, and the fake of the tests this operation. */
+  readonly operation?: { readonly kind: string };
   readonly input?: string | Uint8Array;
   readonly timeoutSeconds?: number;
   /** For a login that comes before the command. */
@@ -12,6 +14,8 @@ export interface HostCommand {
   /** ssh runs as this local account, and may ask for a password at the terminal. The script does not get sudo. */
   readonly passwordLogin?: { readonly account: string };
 }
+
+export type Script = Omit<HostCommand, 'host'>;
 
 export interface HostResult {
   /** The exit status. 255 also means that the host cannot be reached. */

@@ -1,4 +1,4 @@
-import { type CommandRunner, type HostResult, quoteForShell } from './host-command.ts';
+import { type CommandRunner, type HostResult, quoteForShell, type Script } from './host-command.ts';
 
 /** A file on a host. Without `host`, on this one. */
 interface HostFile {
@@ -8,9 +8,18 @@ interface HostFile {
 
 const optionalHost = (host: string | undefined) => (host === undefined ? {} : { host });
 
+export interface FileContent {
+  readonly path: string;
+  readonly content: string | Uint8Array;
+  /** Without it, the file keeps its permissions. */
+  readonly mode?: string;
+}
+
 /** The content is the output of the result. */
-export const readHostFile = (runCommand: CommandRunner, { host, path }: HostFile): Promise<HostResult> =>
-  runCommand({ ...optionalHost(host), script: `cat -- ${quoteForShell(path)}` });
+export function readHostFile(runCommand: CommandRunner, { host, path }: HostFile): Promise<HostResult> {
+  const operation = { kind: 'read-file', path };
+  return runCommand({ ...optionalHost(host), operation, script: `cat -- ${quoteForShell(path)}` });
+}
 
 /**
  * Defines `replace_file PATH MODE BYTES [OWNER]` for a script. It writes its input so that neither a reader nor a power cut finds a part
@@ -24,23 +33,29 @@ export const REPLACE_FILE = `replace_file() (
   { [ -z "$4" ] || chown "$4" /dev/fd/3; } && chmod "$2" /dev/fd/3 && sync "$new" && mv -T "$new" "$1" && sync "$(dirname "$1")"
 )`;
 
-/** Replaces a file. Creates its folder if necessary. Without `mode`, the file keeps its permissions. */
-export function writeHostFile(
-  runCommand: CommandRunner,
-  { host, path, content, mode }: HostFile & { readonly content: string | Uint8Array; readonly mode?: string },
-): Promise<HostResult> {
+/** Replaces a file, and creates its folder if necessary. For a text that must not be written, returns the failure. */
+export function createFileWrite({ path, content, mode }: FileContent): Script | HostResult {
   // `readHostFile` returns U+FFFD for a byte that is not UTF-8, which must not replace that byte in the file.
   const line =
     typeof content === 'string' ? content.split('\n').findIndex(text => text.includes('\ufffd')) + 1 : 0;
   if (line > 0)
-    return Promise.resolve({
+    return {
       status: 1,
       output: '',
       errors: `line ${line} is not valid UTF-8; save the file as UTF-8`,
-    });
+    };
   const newMode = mode ?? '"$(stat -L -c %a "$file" 2>/dev/null || echo 644)"';
   const script = `file=${quoteForShell(path)}
 ${REPLACE_FILE}
 replace_file "$file" ${newMode} ${Buffer.byteLength(content)}`;
-  return runCommand({ ...optionalHost(host), script, input: content });
+  return { script, input: content };
+}
+
+export async function writeHostFile(
+  runCommand: CommandRunner,
+  { host, ...file }: HostFile & FileContent,
+): Promise<HostResult> {
+  const write = createFileWrite(file);
+  const operation = { kind: 'write-file', ...file };
+  return 'script' in write ? runCommand({ ...optionalHost(host), ...write, operation }) : write;
 }

@@ -1,24 +1,11 @@
-/** The files of a node, and the scripts that turn a host into a node, and a node into a host without a cluster. */
+/** The units and the files of a node. */
 
-import { type Failure, failWith } from '../../core/base/failure.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
-import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
-import type { Session } from '../shell/session.ts';
-import { type ClusterHost, COROSYNC_CONF } from './cluster-hosts.ts';
-import { runOnHost } from './run-on-hosts.ts';
-import { SKIP_DELAY_SCRIPT } from './start-delay.ts';
+import { COROSYNC_CONF, type NodeOperation } from '../../../planning/procedures/setup/operations.ts';
+import { quoteForShell, type Script } from '../../../system/ssh/host-command.ts';
+import { REPLACE_FILE } from '../../../system/ssh/host-files.ts';
+import { SKIP_DELAY_SCRIPT } from '../start-delay.ts';
 
 export const AUTHKEY = '/etc/corosync/authkey';
-/** Of the client of a quorum device. */
-export const CERTIFICATE_FOLDER = '/etc/corosync/qdevice/net/nssdb';
-
-/** The files that all nodes share. */
-export interface ClusterFiles {
-  /** The text of corosync.conf. */
-  readonly configuration: string;
-  /** The key for the encryption, coded in base64. Empty if the cluster has none. */
-  readonly authkey: string;
-}
 
 const HAS_DEVICE = `grep -Eqs '^[[:space:]]*device[[:space:]]*[{]' ${COROSYNC_CONF}`;
 
@@ -48,7 +35,7 @@ systemctl try-restart pacemaker-web 2>/dev/null
 echo "$moved"`;
 
 /** Reads the files from its input, one a line. Opens the firewall if firewalld runs. */
-export const INSTALL_SCRIPT = `read -r configuration; read -r authkey; read -r enabled || exit
+const INSTALL_SCRIPT = `read -r configuration; read -r authkey; read -r enabled || exit
 ${RESET_SCRIPT}
 ${REPLACE_FILE}
 set -e
@@ -64,18 +51,33 @@ for unit in corosync pacemaker corosync-qdevice; do
 done
 ${START_SCRIPT}`;
 
-export const UNINSTALL_SCRIPT = `# leave the cluster
+const UNINSTALL_SCRIPT = `# leave the cluster
 for unit in corosync pacemaker corosync-qdevice sbd; do systemctl --quiet disable $unit 2>/dev/null; done
 ${RESET_SCRIPT}`;
 
-/** Reads the shared files from a node. */
-export async function readClusterFiles(session: Session, node: ClusterHost): Promise<ClusterFiles | Failure> {
-  const result = await runOnHost(session, node, {
+/** Stopping the services of a node takes as long as their agents need. */
+export const allowLongRun = (script: string): Script => ({ script, timeoutSeconds: 1800 });
+
+type Fields<Kind> = Extract<NodeOperation, { readonly kind: Kind }>;
+
+export const NODE_SCRIPTS = {
+  unit: ({ verb, unit }: Fields<'unit'>) =>
+    allowLongRun(`systemctl ${verb === 'enable' || verb === 'disable' ? '--quiet ' : ''}${verb} ${unit}`),
+  'start-cluster': () => allowLongRun(START_SCRIPT),
+  'install-node': ({ files, enabledUnits = ['corosync', 'pacemaker'] }: Fields<'install-node'>) => ({
+    ...allowLongRun(INSTALL_SCRIPT),
+    input: `${Buffer.from(files.configuration).toString('base64')}\n${files.authkey}\n${enabledUnits.join(' ')}\n`,
+  }),
+  'uninstall-node': () => allowLongRun(UNINSTALL_SCRIPT),
+  'read-boot-setting': () => ({ script: 'systemctl is-enabled pacemaker', timeoutSeconds: 10 }),
+  /** Prints the key in the first line, and then corosync.conf. */
+  'read-shared-files': () => ({
     script: `{ base64 -w0 ${AUTHKEY} 2>/dev/null || [ ! -e ${AUTHKEY} ]; } && echo && cat ${COROSYNC_CONF}`,
-  });
-  const end = result.output.indexOf('\n');
-  if (result.status === 0) {
-    return { authkey: result.output.slice(0, end), configuration: result.output.slice(end + 1) };
-  }
-  return failWith(`${node.name} is not part of a cluster: ${describeFailure({ ...result, output: '' })}`);
-}
+  }),
+  /** Prints the name of the host, those of `names` that have an address, and its own addresses. */
+  'resolve-names': ({ names }: { names: readonly string[] }) => ({
+    script: `uname -n\nfor name in ${names.map(quoteForShell).join(' ')}; do getent hosts "$name" >/dev/null && echo "$name"; done
+ip -o addr show 2>/dev/null | sed -n 's|.* inet6\\? \\([^/ ]*\\).*|address \\1|p'`,
+  }),
+  ping: ({ address }: { address: string }) => ({ script: `ping -c 1 -W 1 ${address}` }),
+};

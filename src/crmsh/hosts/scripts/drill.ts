@@ -1,12 +1,12 @@
 /** The faults of a drill, as scripts for the host of its node. */
-import type { Drill } from '../../planning/procedures/drill.ts';
-import { quoteForShell } from '../../system/ssh/host-command.ts';
+import type { Drill } from '../../../planning/procedures/drill.ts';
+import { quoteForShell } from '../../../system/ssh/host-command.ts';
 
 const NAME = 'pacemaker-drill';
 const KILL_LOOP_SECONDS = 120;
 
 /** Changes nothing if no drill has left anything. */
-export const END_FAULT = `systemctl stop ${NAME}.service 2>/dev/null
+const END_FAULT = `systemctl stop ${NAME}.service 2>/dev/null
 ! command -v nft >/dev/null || nft delete table inet ${NAME} 2>/dev/null
 if command -v iptables >/dev/null && iptables -w -nL ${NAME} >/dev/null 2>&1; then
   for command in iptables ip6tables; do
@@ -38,7 +38,7 @@ const runInBackground = (script: string): string =>
   `systemd-run --quiet --collect --unit=${NAME} sh -c ${quoteForShell(script.replaceAll('$', '$$$$'))}`;
 
 /** The script prints the time of the fault. A cut ends by itself after `timeoutMs`. */
-export function formatFault({ kind, subject = '', repeats }: Drill, timeoutMs: number): string {
+function formatFault({ kind, subject = '', repeats }: Drill, timeoutMs: number): string {
   const resource = `--resource ${quoteForShell(subject)}`;
   const kill = `systemctl kill --kill-who=main --signal=KILL ${subject === 'pacemakerd' ? 'pacemaker' : subject}`;
   const loop = runInBackground(`for round in $(seq ${KILL_LOOP_SECONDS}); do sleep 1; ${kill}; done`);
@@ -52,3 +52,11 @@ export function formatFault({ kind, subject = '', repeats }: Drill, timeoutMs: n
   };
   return `set -e\n${scripts[kind]}\ndate +%s%3N`;
 }
+
+export const DRILL_SCRIPTS = {
+  'cause-fault': ({ drill, timeoutMs }: { drill: Drill; timeoutMs: number }) => ({
+    script: formatFault(drill, timeoutMs),
+    timeoutSeconds: 300,
+  }),
+  'end-fault': () => ({ script: END_FAULT, timeoutSeconds: 10 }),
+};

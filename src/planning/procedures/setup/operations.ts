@@ -1,0 +1,77 @@
+/** The operations on hosts that the decisions of the set-up choose. `crmsh/hosts/operations.ts` has their scripts. */
+
+import { unreachable } from '../../../core/base/assert.ts';
+
+export interface ClusterHost {
+  readonly name: string;
+  /** Name or address for ssh. Absent for this host. */
+  readonly host?: string;
+}
+
+export const COROSYNC_CONF = '/etc/corosync/corosync.conf';
+
+export const UNITS = [
+  'corosync',
+  'pacemaker',
+  'corosync-qdevice',
+  'sbd',
+  'pacemaker_remote',
+  'sbd_remote',
+] as const;
+
+export type Unit = (typeof UNITS)[number];
+
+/** The files that all nodes share. */
+export interface ClusterFiles {
+  /** The text of corosync.conf. */
+  readonly configuration: string;
+  /** The key for the encryption, coded in base64. Empty if the cluster has none. */
+  readonly authkey: string;
+}
+
+export type NodeOperation =
+  | { readonly kind: 'unit'; readonly verb: 'stop' | 'restart' | 'enable' | 'disable'; readonly unit: Unit }
+  | { readonly kind: 'start-cluster' }
+  /** Replaces the files of an earlier cluster, and starts the node. */
+  | {
+      readonly kind: 'install-node';
+      readonly files: ClusterFiles;
+      readonly enabledUnits?: readonly string[] | undefined;
+    }
+  | { readonly kind: 'uninstall-node' }
+  /** `texts`: by the name of the host. The host of the shell is a step of its own. */
+  | {
+      readonly kind: 'write-corosync';
+      readonly texts: ReadonlyMap<string, string>;
+      readonly isLocal: boolean;
+    }
+  | { readonly kind: 'reload-corosync' }
+  | { readonly kind: 'remove-device-client' }
+  /** These two change the CIB. */
+  | { readonly kind: 'delete-node'; readonly name: string }
+  | { readonly kind: 'set-resource-defaults'; readonly values: Readonly<Record<string, string>> };
+
+/** Completes "cannot …". */
+export function describeOperation(operation: NodeOperation): string {
+  switch (operation.kind) {
+    case 'unit':
+      return `${operation.verb === 'restart' ? 'start' : operation.verb} ${operation.unit}`;
+    case 'start-cluster':
+    case 'install-node':
+      return 'start the cluster';
+    case 'uninstall-node':
+      return 'leave the cluster';
+    case 'write-corosync':
+      return `write ${COROSYNC_CONF}`;
+    case 'reload-corosync':
+      return 'reload corosync.conf';
+    case 'remove-device-client':
+      return 'stop corosync-qdevice';
+    case 'delete-node':
+      return `delete ${operation.name} from the configuration`;
+    case 'set-resource-defaults':
+      return 'set the defaults of resources';
+    default:
+      return unreachable(operation);
+  }
+}
