@@ -1,21 +1,37 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
+import { createStatements } from '../../src/crmsh/commands/script.ts';
 import { waitUntil } from '../lab/hosts.ts';
 import { formatCorosyncConfiguration } from './configuration.ts';
-import { FENCE_AGENT, findObstacle, Guests } from './guests.ts';
+import { FENCE_AGENT, findObstacle, type GuestOptions, Guests } from './guests.ts';
 
 const MINUTE_MS = 60_000;
 /** Each login costs a guest about a second. */
 const PAUSE_MS = 8000;
 
+export const TWO_NODES = ['node1', 'node2'];
+
 /** The defaults of `crm cluster init`, and timeouts for emulated processors. */
-const BASE_CONFIGURATION = `
+export const BASE_CONFIGURATION = `
 property stonith-enabled=true load-threshold=1000%
 rsc_defaults resource-stickiness=1 early-monitor=true
 op_defaults timeout=300s
 primitive power stonith:fence_guest params pcmk_host_list="node1 node2" pcmk_delay_base=20s pcmk_monitor_timeout=120s
 `;
+
+/** Emulated processors need longer timeouts, and would be busy with the monitors. */
+export const slowDown = (configuration: string): string =>
+  configuration
+    .replace(/timeout=\d+s/g, 'timeout=600s')
+    .replace(/interval=(\d+)s/g, (_, seconds) => `interval=${6 * Number(seconds)}s`);
+
+/** A command with the effect of `crm script run WORDS`, but with such times. */
+export function formatSlowRecipe(words: string): string {
+  const statements = createStatements(words.split(' '));
+  assert.ok(typeof statements === 'string', words);
+  return `crm configure load update - <<'END'\n${slowDown(statements)}END`;
+}
 
 /** Declares a test in new guests. After a failure, it prints their logs. */
 export function testInGuests(
@@ -23,9 +39,10 @@ export function testInGuests(
   count: number,
   body: (context: TestContext, guests: Guests) => Promise<void>,
   neededPrograms: readonly string[] = [],
+  options: GuestOptions = {},
 ): void {
   test(title, { skip: findObstacle(neededPrograms) ?? false, timeout: 60 * MINUTE_MS }, async context => {
-    const guests = await Guests.start(count);
+    const guests = await Guests.start(count, options);
     try {
       await body(context, guests);
     } catch (error) {
@@ -55,16 +72,17 @@ export async function startTwoNodes(guests: Guests): Promise<void> {
   await guests.writeFile('/usr/sbin/fence_guest', FENCE_AGENT);
   await guests.executeOnAll(
     'chmod +x /usr/sbin/fence_guest && systemctl enable --now corosync pacemaker && sync',
+    TWO_NODES,
   );
-  await loadConfiguration(guests, BASE_CONFIGURATION);
+  await loadConfiguration(guests, BASE_CONFIGURATION, TWO_NODES);
 }
 
-/** Waits until all guests are members. */
-export const loadConfiguration = (guests: Guests, text: string): Promise<void> =>
+/** Waits until the nodes are members. */
+export const loadConfiguration = (guests: Guests, text: string, nodes = guests.names): Promise<void> =>
   waitForAnswer('the cluster has its configuration', () =>
     guests.execute(
       'node1',
-      `test "$(crm_node -p | wc -w)" = ${guests.names.length} && crm --force configure load update - <<'END'${text}END`,
+      `test "$(crm_node -p | wc -w)" = ${nodes.length} && crm --force configure load update - <<'END'${text}END`,
     ),
   );
 

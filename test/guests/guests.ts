@@ -1,6 +1,6 @@
 /**
  * Emulated computers with a Linux kernel of their own. Unlike the hosts of test/lab, they have the kernel modules of
- * DRBD, IPVS, GFS2 and the watchdog. Emulation is slow: a guest starts in one to two minutes.
+ * DRBD, IPVS, GFS2, NFS and the watchdog, and SELinux. Emulation is slow: a guest starts in one to two minutes.
  */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,14 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { buildPackage, waitUntil } from '../lab/hosts.ts';
 import { findBuiltPackage } from '../lab/lab-test.ts';
-import { buildImage, formatMacAddress, type Image } from './image.ts';
+import {
+  buildImage,
+  FAST_KEY_EXCHANGE,
+  formatMacAddress,
+  type Image,
+  installPackage,
+  type Preparation,
+} from './image.ts';
 
 const PROGRAMS = ['qemu-system-x86_64', 'mmdebstrap', 'mkfs.ext4', 'ip', 'ssh', 'cc', 'dpkg-deb'];
 const SEARCH_PATH = ['/usr/sbin', '/usr/bin', '/sbin'];
@@ -47,6 +54,12 @@ export function findObstacle(furtherPrograms: readonly string[]): string | undef
   return missing === undefined ? undefined : `${missing} is not installed`;
 }
 
+export interface GuestOptions {
+  /** By default, it installs the package. */
+  readonly prepare?: Preparation;
+  readonly kernelOptions?: string;
+}
+
 export class Guests {
   /** Guest nodeN has the address 10.77.0.N, an empty disk /dev/vdb, and /dev/vdc, which all guests share. */
   readonly names: readonly string[];
@@ -58,10 +71,10 @@ export class Guests {
     this.names = Array.from({ length: count }, (_, index) => `node${index + 1}`);
   }
 
-  static async start(count: number): Promise<Guests> {
+  static async start(count: number, options: GuestOptions = {}): Promise<Guests> {
     const guests = new Guests(count);
     try {
-      await guests.#start();
+      await guests.#start(options);
       return guests;
     } catch (error) {
       await guests.stop();
@@ -69,14 +82,15 @@ export class Guests {
     }
   }
 
-  async #start(): Promise<void> {
+  async #start({ prepare = installPackage, kernelOptions = '' }: GuestOptions): Promise<void> {
     const key = join(this.#folder, 'key');
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
     const packageFile = findBuiltPackage('pacemaker-ts') || buildPackage(this.#folder, '0.0.1');
-    const image = buildImage(this.#folder, packageFile, `${key}.pub`);
+    const image = buildImage(this.#folder, { packageFile, key, prepare });
     this.#createNetwork();
     createDisk(join(this.#folder, 'shared.img'));
-    for (const index of this.names.keys()) this.#processes.push(this.#startGuest(index + 1, image));
+    for (const index of this.names.keys())
+      this.#processes.push(this.#startGuest(index + 1, image, kernelOptions));
     for (const name of this.names) await this.#waitUntilStarted(name);
   }
 
@@ -95,7 +109,7 @@ export class Guests {
     execFileSync('ip', ['-n', this.#network, '-batch', '-'], { input: `${commands.join('\n')}\n` });
   }
 
-  #startGuest(number: number, image: Image): ChildProcess {
+  #startGuest(number: number, image: Image, kernelOptions: string): ChildProcess {
     const name = `node${number}`;
     const data = join(this.#folder, `${name}.img`);
     createDisk(data);
@@ -105,7 +119,7 @@ export class Guests {
       // With random addresses, the emulator would translate each program again for each process.
       [
         '-append',
-        `root=/dev/vda rw console=ttyS0 norandmaps nokaslr mitigations=off quiet systemd.hostname=${name}`,
+        `root=/dev/vda rw console=ttyS0 norandmaps nokaslr mitigations=off quiet systemd.hostname=${name} ${kernelOptions}`,
       ],
       ['-serial', `file:${join(this.#folder, `${name}.console`)}`],
       ['-monitor', `unix:${this.#monitorOf(name)},server,nowait`],
@@ -152,8 +166,8 @@ export class Guests {
     return stdout;
   }
 
-  executeOnAll(command: string): Promise<readonly string[]> {
-    return Promise.all(this.names.map(name => this.execute(name, command)));
+  executeOnAll(command: string, names = this.names): Promise<readonly string[]> {
+    return Promise.all(names.map(name => this.execute(name, command)));
   }
 
   /** Writes a file on all guests. */
@@ -183,8 +197,7 @@ const SSH_OPTIONS = [
   'UserKnownHostsFile=/dev/null',
   'LogLevel=ERROR',
   'ConnectTimeout=60',
-  // The default takes seconds under emulation.
-  'KexAlgorithms=curve25519-sha256',
+  FAST_KEY_EXCHANGE,
   // A connection to a guest that is reset would stay open.
   'ServerAliveInterval=20',
 ].flatMap(option => ['-o', option]);

@@ -11,7 +11,8 @@ const SYSTEM = [
   'systemd systemd-sysv udev dbus kmod procps psmisc iproute2 iputils-ping iputils-arping openssh-server curl',
   'linux-image-amd64 initramfs-tools',
   'corosync pacemaker-common resource-agents sbd drbd-utils ipvsadm ldirectord mariadb-server nginx-light',
-  'dlm-controld libstonithd26 gfs2-utils libgnutls30',
+  'dlm-controld libstonithd26 gfs2-utils libgnutls30 lvm2 nfs-kernel-server postgresql nftables',
+  'selinux-policy-default policycoreutils selinux-utils',
 ];
 
 /** Drivers of the initial RAM disk. Unpacking all drivers would take a minute under emulation. */
@@ -19,9 +20,14 @@ const BOOT_MODULES = ['virtio_pci', 'virtio_blk', 'ext4', 'crc32c_generic'];
 
 /** Started by the cluster, or slow and useless in a guest. */
 const DISABLED_UNITS = [
-  ...['corosync', 'pacemaker', 'sbd', 'drbd', 'dlm', 'ldirectord', 'mariadb', 'nginx'],
+  ...['corosync', 'sbd', 'drbd', 'dlm', 'ldirectord', 'mariadb', 'nginx', 'nfs-server', 'postgresql'],
   ...['e2scrub_reap', 'systemd-timesyncd', 'apt-daily.timer', 'apt-daily-upgrade.timer'],
 ];
+
+const NUMBERS = [1, 2, 3];
+
+/** The default of ssh takes seconds under emulation. */
+export const FAST_KEY_EXCHANGE = 'KexAlgorithms=curve25519-sha256';
 
 export interface Image {
   readonly disk: string;
@@ -31,20 +37,50 @@ export interface Image {
 
 export const formatMacAddress = (number: number): string => `52:54:00:00:00:0${number}`;
 
-/** Writes the files of the image to `folder`. `publicKey` can log in as root. */
-export function buildImage(folder: string, packageFile: string, publicKey: string): Image {
-  const root = join(CACHE, `root-${hash('md5', SYSTEM.join()).slice(0, 8)}`);
-  if (!existsSync(root)) installSystem(root);
-  const run = (...command: readonly string[]): void =>
-    void execFileSync('chroot', [root, ...command], { stdio: 'pipe' });
-  mkdirSync(join(root, 'root/.ssh'), { recursive: true, mode: 0o700 });
-  copyFileSync(publicKey, join(root, 'root/.ssh/authorized_keys'));
-  copyFileSync(packageFile, join(root, 'root/pacemaker-ts.deb'));
-  run('dpkg', '-i', '/root/pacemaker-ts.deb');
-  run('systemctl', 'disable', ...DISABLED_UNITS);
+/** Changes the files of the guests before their first boot. They have the package as `PACKAGE_PATH`. */
+export type Preparation = (root: string) => void;
+
+export const PACKAGE_PATH = '/root/pacemaker-ts.deb';
+
+export const runInRoot = (root: string, command: string): string =>
+  execFileSync('chroot', [root, 'sh', '-ec', command], { stdio: 'pipe', encoding: 'utf8' });
+
+export const installPackage: Preparation = root =>
+  void runInRoot(root, `dpkg --force-unsafe-io -i ${PACKAGE_PATH}; systemctl disable pacemaker`);
+
+interface Contents {
+  readonly packageFile: string;
+  /** The private key with which root logs in, also from one guest to another. */
+  readonly key: string;
+  readonly prepare: Preparation;
+}
+
+/** Writes the disk to `folder`. */
+export function buildImage(folder: string, { packageFile, key, prepare }: Contents): Image {
+  const system = join(CACHE, `root-${hash('md5', SYSTEM.join()).slice(0, 8)}`);
+  if (!existsSync(system)) installSystem(system);
+  const root = join(folder, 'root');
+  execFileSync('cp', ['-a', system, root]);
+  allowLogins(root, key);
+  copyFileSync(packageFile, join(root, PACKAGE_PATH));
+  runInRoot(root, `systemctl disable ${DISABLED_UNITS.join(' ')}`);
+  prepare(root);
   const disk = join(folder, 'system.img');
   execFileSync('mkfs.ext4', ['-q', '-F', '-d', root, disk, '3G']);
-  return { disk, kernel: findBootFile(root, 'vmlinuz'), initialDisk: findBootFile(root, 'initrd') };
+  rmSync(root, { recursive: true });
+  return { disk, kernel: findBootFile(system, 'vmlinuz'), initialDisk: findBootFile(system, 'initrd') };
+}
+
+function allowLogins(root: string, key: string): void {
+  const folder = join(root, 'root/.ssh');
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  copyFileSync(key, join(folder, 'id_ed25519'));
+  for (const name of ['id_ed25519.pub', 'authorized_keys']) copyFileSync(`${key}.pub`, join(folder, name));
+  writeFileSync(join(folder, 'config'), `StrictHostKeyChecking accept-new\n${FAST_KEY_EXCHANGE}\n`);
+  const names = NUMBERS.map(number => `10.77.0.${number} node${number}\n`).join('');
+  writeFileSync(join(root, 'etc/hosts'), `127.0.0.1 localhost\n${names}`);
+  // These are copies from the machine.
+  for (const name of ['hostname', 'resolv.conf']) rmSync(join(root, 'etc', name), { force: true });
 }
 
 function installSystem(root: string): void {
@@ -58,7 +94,7 @@ function installSystem(root: string): void {
   writeFileSync(join(partial, 'etc/initramfs-tools/conf.d/guest'), 'MODULES=list\n');
   writeFileSync(join(partial, 'etc/initramfs-tools/modules'), BOOT_MODULES.join('\n'));
   execFileSync('chroot', [partial, 'update-initramfs', '-u'], { stdio: 'pipe' });
-  for (const number of [1, 2, 3]) {
+  for (const number of NUMBERS) {
     const network = `[Match]\nMACAddress=${formatMacAddress(number)}\n[Network]\nAddress=10.77.0.${number}/24\n`;
     writeFileSync(join(partial, `etc/systemd/network/10-node${number}.network`), network);
   }
