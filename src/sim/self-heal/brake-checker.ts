@@ -60,8 +60,7 @@ export class BrakeChecker extends Checker {
       // Each instance of a clone has its own good start.
       const isStartedInstance = 'CRM_meta_clone' in parameters && !this.#failedStarts.has(`${id} ${node}`);
       // A node without its connection is fenced for that.
-      const isLost =
-        result.status === EXECUTION.notConnected || this.#world.findRemoteHost(node)?.isDisturbed;
+      const isLost = result.status === EXECUTION.notConnected;
       if (operation === 'stop' || (/^(?:monitor|demote)$/.test(operation) && spec?.onFail === 'fence'))
         this.#addFailure(id, node, { isCertain: operation === 'stop' && !isLost && !isStartedInstance });
     } else if (operation === 'start') {
@@ -109,6 +108,10 @@ export class BrakeChecker extends Checker {
   override clientRequested(request: ClientRequest): void {
     const isCleanup = request.kind === 'controller' && request.operation === 'refresh';
     if (isCleanup || (request.kind === 'cib' && request.section === 'resources')) this.faultInjected();
+  }
+
+  override remoteFaultInjected(): void {
+    this.faultInjected();
   }
 
   override faultInjected(): void {
