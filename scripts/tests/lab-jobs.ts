@@ -19,6 +19,7 @@ const CAMPAIGNS = [
   'interrupted-upgrade',
   'stalls',
   'outside-tools',
+  'healthy-guides',
   'postgresql',
   'clients',
 ];

@@ -1,5 +1,7 @@
 /** The examples of `docs/operating/playbooks-and-monitoring.md`, with Debian's programs. Only the host installs them. */
 import assert from 'node:assert/strict';
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Cluster } from './cluster.ts';
 import { downloadWithDependencies } from './debian-packages.ts';
 import type { Hosts } from './hosts.ts';
@@ -82,4 +84,33 @@ testOnHosts(
     for (const [title, check] of Object.entries(CHECKS)) await context.test(title, () => check(hosts));
   },
   ['/usr/sbin/nginx'],
+);
+
+/** Debian has no package of these. The variable names a folder with both scripts. */
+const SCRIPTS = ['check_mk_agent', 'check_crm'];
+const SCRIPT_FOLDER = process.env.MONITORING_SCRIPTS ?? '$MONITORING_SCRIPTS';
+
+testOnHosts(
+  'the scripts of Checkmk and check_crm',
+  1,
+  async hosts => {
+    const files = downloadWithDependencies(['libmonitoring-plugin-perl'], hosts.sharedFolder);
+    for (const name of SCRIPTS) copyFileSync(join(SCRIPT_FOLDER, name), join(hosts.sharedFolder, name));
+    await new Cluster(hosts).start(buildPresentPackage(hosts));
+    await hosts.execute(
+      'node1',
+      `set -e; dpkg -i ${files.join(' ')}; cd ${hosts.sharedFolder}; install ${SCRIPTS.join(' ')} /usr/local/bin
+      crm_attribute -n stonith-enabled -v false
+      crm --wait configure primitive web ocf:heartbeat:Dummy op monitor interval=30s`,
+    );
+    assert.match(await run(hosts, readExample('Checkmk')), /^<<<heartbeat_crm.*web\s.*Started node1/s);
+    assert.match(await run(hosts, readExample('check_crm')), /^check_crm OK.*status 0\n$/s);
+    await hosts.execute('node1', 'crm configure location cli-prefer-web web inf: node1');
+    assert.match(await run(hosts, readExample('check_crm')), /WARNING.*web blocking.*status 1\n$/s);
+    await hosts.execute('node1', 'crm --wait resource stop web');
+    assert.match(await run(hosts, readExample('check_crm')), /CRITICAL.*web stopped.*status 2\n$/s);
+    await hosts.execute('node1', 'systemctl stop pacemaker');
+    assert.doesNotMatch(await run(hosts, readExample('Checkmk')), /heartbeat_crm/);
+  },
+  SCRIPTS.map(name => join(SCRIPT_FOLDER, name)),
 );

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
+import { assertNoWarning } from './health.ts';
 import { waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 
@@ -24,6 +25,8 @@ testOnHosts(
     await new Cluster(nodes).enableFencing();
     await run('crm configure alert file /usr/local/bin/alert meta incidents=true to /var/lib/alerts');
     await expectOutput('crm_mon -s', /^CLUSTER OK/);
+    await run('crm configure primitive job ocf:heartbeat:Dummy op monitor interval=10s');
+    await assertNoWarning(hosts);
 
     await hosts.execute('node2', 'systemctl stop corosync-qdevice');
     await expectOutput('crm_mon -s', /^CLUSTER WARN: node2 has no vote from the quorum device\n/);

@@ -1,6 +1,7 @@
 /** The guide for a shared disk, with Debian's `sbd` and `fence_sbd`. */
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
+import { assertNoWarning } from './health.ts';
 import { type Hosts, SHARED_DISK, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 import { readParts } from './manual.ts';
@@ -41,6 +42,7 @@ testOnHosts(
     await new Cluster(hosts).waitUntilOnline();
     assert.ok(await isMounted('node1'));
     assert.ok(!(await isMounted('node2')));
+    await assertNoWarning(hosts);
 
     // In the place of the random delay, this one lets the node without the mount win.
     await hosts.execute(

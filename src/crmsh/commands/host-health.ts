@@ -15,6 +15,7 @@ import {
   CHECK_FOLDERS,
   findDoubleQuorum,
   findSbdProblems,
+  judgeStartAtBoot,
   MAX_DISK_PERCENT,
   SBD_PROBES,
 } from '../requirements/node.ts';
@@ -55,7 +56,7 @@ export async function checkHosts(
     if (failure !== undefined) ok = session.error(`cannot connect to ${host.name} over ssh: ${failure}`);
   const checks = observations.filter(({ failure }) => failure === undefined);
   const getNodeName = (id: string) => names[nodes.findIndex(node => String(node.id) === id)] ?? id;
-  for (const check of checks) ok = checkHost(session, check, getNodeName) && ok;
+  for (const check of checks) ok = checkHost(session, check, getNodeName, status) && ok;
   if (checks.some(({ facts }) => facts.votes?.members.size !== nodes.length))
     for (const { kind, text } of await findSeparationCauses(session, nodes, hosts))
       if (!REPORTED_CAUSES.includes(kind)) session.warn(text);
@@ -84,13 +85,13 @@ function checkHost(
   session: Session,
   { host: { name }, facts }: HostCheck,
   getNodeName: (id: string) => string,
+  status: ClusterStatus | undefined,
 ): boolean {
   const { activeUnits, enabledUnits } = facts.units;
   let ok = true;
   for (const unit of UNITS)
     if (!activeUnits.includes(unit)) ok = session.error(`${name}: ${unit} does not run`);
-  for (const unit of UNITS)
-    if (!enabledUnits.includes(unit)) session.warn(`${name}: ${unit} does not start after a boot`);
+  for (const { level, text } of judgeStartAtBoot(enabledUnits, status)) session[level](`${name}: ${text}`);
   for (const text of facts.brokenLinks) {
     const [id = '', link = ''] = text.split(' ');
     session.warn(`${name}: link ${link} to ${getNodeName(id)} is disconnected`);

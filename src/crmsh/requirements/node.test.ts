@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ModelCluster } from '../../testing/model-cluster.ts';
 import { createModelShell } from '../../testing/model-shell.ts';
-import { CHECK_FOLDERS, findDoubleQuorum } from './node.ts';
+import { startOnPaper } from '../../testing/paper-cluster.ts';
+import { CHECK_FOLDERS, findDoubleQuorum, judgeStartAtBoot } from './node.ts';
 
 for (const [output, expected] of [
   ['run tmpfs 95%\ncib ext4 rw,barrier=1', /^$/],
@@ -21,6 +22,17 @@ test('a quorum of half the votes is a mistake, except for two nodes and with las
   assert.deepEqual(findDoubleQuorum(read(4), 3), []);
   assert.deepEqual(findDoubleQuorum(read(2), 1), []);
   assert.deepEqual(findDoubleQuorum(read(4).replace('quorum {', '$&\nlast_man_standing: 1'), 2), []);
+});
+
+test('a host must start the cluster at boot, and with pgsqlms it must not', () => {
+  const judge = (agent, units) => {
+    const status = startOnPaper(`node 1: node1\nprimitive db ocf:heartbeat:${agent}`, 0);
+    return judgeStartAtBoot(units, status).map(({ level }) => level);
+  };
+  assert.deepEqual(judge('Dummy', ['corosync', 'pacemaker']), []);
+  assert.deepEqual(judge('Dummy', ['corosync']), ['warn']);
+  assert.deepEqual(judge('pgsqlms', []), ['info', 'info']);
+  assert.deepEqual(judge('pgsqlms', ['pacemaker']), ['warn']);
 });
 
 const mountProc = options => ({ mounts: `proc /proc proc rw,${options} 0 0` });

@@ -1,6 +1,8 @@
 /** The requirements of each node: durable disks, one quorum, and a working `sbd`. */
+
 import { findSections, findValue, parseDocument } from '../../core/corosync/document.ts';
 import { describeHiddenSbd } from '../../core/model/sbd-settings.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { type FactsOf, listValues, probeLines, probeText } from '../hosts/observe.ts';
 import { selectProbes } from '../hosts/probes.ts';
 import { getWatchdog } from '../hosts/settings-file.ts';
@@ -77,4 +79,21 @@ export function findDoubleQuorum(configuration: string, quorum: number | undefin
     : [
         `the quorum is ${quorum} of ${total} votes, so two partitions can have it at once; "corosync-quorumtool -e ${total}" corrects that`,
       ];
+}
+
+/** A host should return by itself, except with the agent pgsqlms: see docs/operating/pgsqlms.md. */
+export function judgeStartAtBoot(
+  enabledUnits: readonly string[],
+  status: ClusterStatus | undefined,
+): readonly { readonly level: 'info' | 'warn'; readonly text: string }[] {
+  const disabled = ['corosync', 'pacemaker']
+    .filter(unit => !enabledUnits.includes(unit))
+    .map(unit => `${unit} does not start after a boot`);
+  if (!status?.resourceById.values().some(({ agent }) => agent?.type === 'pgsqlms'))
+    return disabled.map(text => ({ level: 'warn', text }));
+  if (!enabledUnits.includes('pacemaker'))
+    return disabled.map(text => ({ level: 'info', text: `${text}, as the agent pgsqlms requires` }));
+  const text =
+    'pacemaker starts after a boot, but pgsqlms cannot stop a crashed PostgreSQL, so the node can be fenced again; "systemctl disable pacemaker corosync" prevents that';
+  return [{ level: 'warn', text }];
 }
