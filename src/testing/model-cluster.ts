@@ -1,39 +1,27 @@
-/**
- * A model of hosts with systemd, Corosync, a quorum device, sbd and a cluster manager, for the tests of the set-up. It has one service,
- * `shop`, and records each harm. `model-shell.ts` runs scripts on it, and test/lab/setup.test.ts has the real programs.
- */
-import { memoize } from '../core/base/memoize.ts';
-import { createConfiguration, readNodes } from '../core/corosync/configuration.ts';
+import { createConfiguration } from '../core/corosync/configuration.ts';
 import { findValue, formatDocument, parseDocument, type Section } from '../core/corosync/document.ts';
 import { hasQuorumDevice, setQuorumDevice } from '../core/corosync/quorum-device.ts';
+import { readSbdSettings } from '../core/model/sbd-settings.ts';
 import { COROSYNC_CONF } from '../crmsh/hosts/cluster-hosts.ts';
+import { parseVariables } from '../crmsh/hosts/settings-file.ts';
+import { FakeHost, FakeHosts } from './fake-hosts.ts';
+import { type Answer, type ClusterOperation, SBD_FILE } from './fake-operations.ts';
+import { answerOnModel } from './model-answers.ts';
+import { listProbeOutputs, readLoadedNodes } from './model-outputs.ts';
+import type { ProbeOutputs } from './probe-outputs.ts';
 
-/** Each observation of a host needs them several times. */
-export const readLoadedNodes = memoize(readNodes);
-
-export const SBD_FILE = '/etc/sysconfig/sbd';
 const DEVICE = 'corosync-qdevice';
 
-const createHost = (name: string) => ({
-  name,
-  isOn: true,
-  hasSsh: true,
+export class ModelHost extends FakeHost {
   /** A firewall blocks Corosync and the quorum device. */
-  isBlocked: false,
-  active: new Set<string>(),
-  enabled: new Set<string>(),
+  isBlocked = false;
   /** The configuration of the running Corosync. */
-  loaded: undefined as Section | undefined,
-  starts: 0,
-  hasCib: false,
-  hasCertificates: false,
-  hasNewPackage: false,
-  hasDlm: false,
-  runsShop: false,
-  /** They replace the model's outputs of these probes. */
-  outputs: {} as Readonly<Record<string, string>>,
-});
-export type ModelHost = ReturnType<typeof createHost>;
+  loaded: Section | undefined;
+  starts = 0;
+  hasCib = false;
+  hasDlm = false;
+  runsShop = false;
+}
 
 const createCib = () => ({
   properties: new Map<string, string>(),
@@ -54,21 +42,20 @@ const createStatus = () => ({
   down: new Set<string>(),
 });
 
-export class ModelCluster {
-  readonly hosts = ['node1', 'node2', 'node3', 'node4', 'witness'].map(createHost);
-  /** By `HOST:PATH`. */
-  readonly files = new Map<string, string>();
+export class ModelCluster extends FakeHosts<ModelHost> {
   cib = createCib();
   status = createStatus();
   canFence = true;
   readonly fenced: string[] = [];
-  readonly harms: string[] = [];
   /** Why `shop` has stopped, each time. */
   readonly stops: ('shutdown' | 'quorum' | 'ticket')[] = [];
   #hasSeenAll = false;
 
   /** The first `count` hosts are a running cluster, with `shop` on the last one. */
   constructor(count: number, { hasDevice = false, sbd = '', hasShop = count > 0 } = {}) {
+    super(['node1', 'node2', 'node3', 'node4', 'witness'].map(name => new ModelHost(name)));
+    for (const disk of readSbdSettings(parseVariables(sbd)).disks)
+      this.disks.set(disk, { watchdog: 10, allocate: 2, loop: 1, msgwait: 25 });
     const hosts = this.hosts.slice(0, count);
     const nodes = hosts.map(({ name }, i) => ({
       id: i + 1,
@@ -96,12 +83,12 @@ export class ModelCluster {
     this.settle();
   }
 
-  host(nameOrAddress: string): ModelHost {
-    const host = this.hosts.find(
-      ({ name }) => name === nameOrAddress.replace(/.*@/, '').replace(/^10\.0\.\d\./, 'node'),
-    );
-    if (host === undefined) throw new Error(`no host ${nameOrAddress}`);
-    return host;
+  override listOutputs(host: ModelHost): ProbeOutputs {
+    return { ...super.listOutputs(host), ...listProbeOutputs(this, host) };
+  }
+
+  override askCluster(operation: ClusterOperation, host: ModelHost): Answer {
+    return answerOnModel(this, host, operation);
   }
 
   readConfiguration(name: string): string {
@@ -158,7 +145,7 @@ export class ModelCluster {
   }
 
   /** Each unit of a node requires Corosync. */
-  start(host: ModelHost, unit: string): void {
+  override start(host: ModelHost, unit: string): void {
     if (host.active.has(unit)) return;
     if (host.loaded === undefined && host.enabled.has('sbd')) host.active.add('sbd');
     host.loaded ??= parseDocument(this.readConfiguration(host.name)).document;
@@ -166,11 +153,11 @@ export class ModelCluster {
     host.starts += 1;
   }
 
-  stop(host: ModelHost, unit: string): void {
+  override stop(host: ModelHost, unit: string): void {
     if (!host.active.has(unit)) return;
     if (unit === 'corosync') {
       this.stop(host, 'pacemaker');
-      if (host.hasDlm) this.harms.push(`Corosync has stopped under DLM on ${host.name}`);
+      if (host.hasDlm) this.unsafeActions.push(`Corosync has stopped under DLM on ${host.name}`);
       host.active.clear();
       host.loaded = undefined;
     }
@@ -195,20 +182,16 @@ export class ModelCluster {
     for (const host of this.members) host.loaded = parseDocument(this.readConfiguration(host.name)).document;
     for (const host of this.members)
       if (this.members.some(({ loaded }) => this.identify(host, loaded) === undefined))
-        this.harms.push(`the member ${host.name} was cut off`);
+        this.unsafeActions.push(`the member ${host.name} was cut off`);
   }
 
-  /** Moves the files of the cluster away. */
-  erase(host: ModelHost): void {
-    this.stop(host, 'corosync');
-    this.files.delete(`${host.name}:${COROSYNC_CONF}`);
+  override erase(host: ModelHost, { isFounding = false } = {}): void {
+    super.erase(host);
     host.hasCib = false;
-  }
-
-  /** A host with a new key and no running peer begins a new cluster. */
-  found(): void {
+    // A host with a new key and no running peer begins a new cluster.
+    if (!isFounding || this.online.length > 0) return;
     this.cib = createCib();
-    for (const host of this.hosts) host.hasCib = false;
+    for (const other of this.hosts) other.hasCib = false;
   }
 
   /** A fencing takes some time. */
@@ -222,7 +205,7 @@ export class ModelCluster {
   }
 
   /** The reaction of the cluster manager. */
-  settle(): void {
+  override settle(): void {
     const { online, cib, isQuorate } = this;
     this.#hasSeenAll = this.members.length > 0 && (this.#hasSeenAll || isQuorate);
     if (online.length === 0) this.status = createStatus();

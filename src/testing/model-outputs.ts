@@ -1,9 +1,10 @@
 /** The outputs of the programs on the hosts of a `ModelCluster`. */
 
+import { memoize } from '../core/base/memoize.ts';
+import { readNodes } from '../core/corosync/configuration.ts';
 import { findValues } from '../core/corosync/document.ts';
 import type { ModelCluster, ModelHost } from './model-cluster.ts';
-import { readLoadedNodes, SBD_FILE } from './model-cluster.ts';
-import { NEW_HOST, type ProbeOutputs } from './probe-outputs.ts';
+import type { ProbeOutputs } from './probe-outputs.ts';
 
 const formatPair = (id: string, name: string, value: string): string =>
   `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`;
@@ -63,32 +64,17 @@ function formatLoadedAddresses({ loaded }: ModelHost): string {
   return [...addresses, ...findValues(loaded, 'quorum.device.net.host')].join('\n');
 }
 
-const formatUnits = ({ active, enabled }: ModelHost): string =>
-  [
-    ...['corosync', 'pacemaker', 'corosync-qdevice', 'sbd'].map(
-      unit => `${active.has(unit) ? '' : 'in'}active ${unit}`,
-    ),
-    ...[...enabled].map(unit => `enabled ${unit}`),
-  ].join('\n');
-
 /** Each host is in two networks, with IPv4 and IPv6. */
 const formatAddresses = ({ name }: ModelHost): string =>
   [0, 1].map(i => `eth${i} 10.0.${i}.${name.at(-1)}/24\neth${i} fd0${i}::${name.at(-1)}/64\n`).join('');
 
 export const listProbeOutputs = (cluster: ModelCluster, host: ModelHost): ProbeOutputs => ({
-  ...NEW_HOST,
-  name: host.name,
-  nodeName: host.name,
   addresses: () => formatAddresses(host),
   ownAddresses: () => formatAddresses(host).replace(/^\S+ |\/\d+$/gm, ''),
-  units: () => formatUnits(host),
-  sbd: () => `${SBD_FILE}\nMonday\n${cluster.files.get(`${host.name}:${SBD_FILE}`) ?? ''}`,
   hasDlm: host.hasDlm ? 'yes' : '',
   hasResources: host.hasCib && (cluster.cib.hasShop || cluster.cib.resources.size > 0) ? 'yes' : '',
   votes: () => formatVotes(cluster, host),
   loadedAddresses: () => formatLoadedAddresses(host),
-  configuration: cluster.readConfiguration(host.name),
-  ...host.outputs,
 });
 
 /** A third network is not yet in use. */
@@ -96,3 +82,6 @@ export function formatLinks(cluster: ModelCluster, { name, loaded }: ModelHost):
   const peers = cluster.members.map(member => `nodeid: ${cluster.identify(member)}: connected\n`).join('');
   return `4: eth2 inet 10.0.2.${name.at(-1)}/24\n${loaded === undefined ? '' : `LINK ID 0\n${peers}LINK ID 1\n${peers}`}`;
 }
+
+/** Each observation of a host needs them several times. */
+export const readLoadedNodes = memoize(readNodes);

@@ -5,11 +5,8 @@ import { formatHeading } from '../crmsh/hosts/observe.ts';
 /** What the script of each probe prints. A function is called only if its probe runs. */
 export type ProbeOutputs = Readonly<Record<string, string | (() => string)>>;
 
-export const OBSERVATION = /^# observe (.*)/;
-
 /** A probe without an output fails the test. */
-export function answerProbes(script: string, outputs: ProbeOutputs): string {
-  const names = OBSERVATION.exec(script)?.[1]?.split(' ') ?? [];
+export function answerProbes(names: readonly string[], outputs: ProbeOutputs): string {
   const sections = names.map(name => {
     const output = outputs[name] ?? assert.fail(`the host has no output for the probe ${name}`);
     return formatHeading(name) + (typeof output === 'string' ? output : output());
@@ -44,5 +41,7 @@ export const NEW_HOST: ProbeOutputs = {
   boundAddresses: '',
   names: '',
   unreachable: '',
+  remotePort: '',
+  loadState: 'loaded',
   freeMegabytes: '900',
 };

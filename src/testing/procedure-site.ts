@@ -6,9 +6,11 @@ import { formatXml } from '../core/xml/format.ts';
 import { DEFAULT_OPTIONS, Session, type ShellIo } from '../crmsh/shell/session.ts';
 import { Shell } from '../crmsh/shell/shell.ts';
 import { formatText } from '../planning/change.ts';
-import { ProcedureHosts } from './procedure-hosts.ts';
+import { type HostCommand, quoteForShell } from '../system/ssh/host-command.ts';
+import { getOperation, isRead } from './fake-operations.ts';
 import type { CommandResult } from './procedure-judge.ts';
-import { Injector } from './procedure-sweep.ts';
+import { Injector, type Step } from './procedure-sweep.ts';
+import { SimulatedSite } from './simulated-site.ts';
 
 const REPLIES = {
   failed: { ok: false, refusal: 'denied', message: 'Permission denied' },
@@ -26,8 +28,18 @@ interface ShellSetting {
   readonly onWrite?: () => Promise<void>;
 }
 
+function describeCommand(command: HostCommand): Step {
+  const operation = getOperation(command);
+  // The id of a process differs in each run.
+  const isBoot = operation.kind === 'read-start' && operation.pid === 1;
+  return {
+    label: `${isBoot ? 'read-boot' : operation.kind} ${command.host}`,
+    kind: isRead(command) ? 'read' : 'change',
+  };
+}
+
 /** `db` has its primary on b, and `web` runs there, too. The shell runs on a. */
-export class ProcedureSite extends ProcedureHosts {
+export class ProcedureSite extends SimulatedSite {
   injector = new Injector();
   /** Called for each line that the command of the administrator prints. */
   onLine = (_line: string): unknown => undefined;
@@ -97,9 +109,9 @@ primitive web ocf:pacemaker:Dummy op monitor interval=10s meta migration-thresho
   }
 
   /** The successor rests after its first write, until its predecessor has ended. */
-  async #startSuccessor(node: string, script: string): Promise<void> {
+  async #startSuccessor(node: string, words: readonly string[]): Promise<void> {
     const [claim, turn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-    const line = script.slice(script.lastIndexOf('cluster roll'));
+    const line = ['cluster roll', ...words.map(quoteForShell)].join(' ');
     const result = this.#runProcedure(line, { node, onWrite: () => claim.resolve() ?? turn.promise });
     if ((await Promise.race([claim.promise, result])) === undefined)
       this.#resumeSuccessor = () => turn.resolve() ?? result;
@@ -109,11 +121,12 @@ primitive web ocf:pacemaker:Dummy op monitor interval=10s meta migration-thresho
     const { node, injector, onLine } = setting;
     const texts = { output: '', errors: '', last: '' };
     const execute: ShellIo['runCommand'] = async command => {
+      const operation = getOperation(command);
       const result = this.execute(command, node);
-      if (result.status === 0 && this.takesRollOver && command.script.includes('--unit crm-roll'))
+      if (result.status === 0 && this.takesRollOver && operation.kind === 'hand-over')
         await this.#startSuccessor(
           command.host ?? assert.fail('a handover to the same host'),
-          command.script,
+          operation.words,
         );
       return result;
     };
@@ -129,7 +142,7 @@ primitive web ocf:pacemaker:Dummy op monitor interval=10s meta migration-thresho
         onLine?.(text.trim());
       },
       writeError: text => void Object.assign(texts, { errors: texts.errors + text }),
-      runCommand: injector.wrapCommands(execute, command => this.describe(command, command.host ?? node)),
+      runCommand: injector.wrapCommands(execute, command => describeCommand({ host: node, ...command })),
       connect: async () => ({
         request: request => this.#request(request, setting),
         ...{ onNotification: ignore, onClose: ignore, close: ignore },

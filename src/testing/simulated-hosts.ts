@@ -1,44 +1,33 @@
-/** Hosts for tests: files in memory, and the answers that a test gives to other commands. */
-import type { CommandRunner, HostCommand, HostResult } from '../system/ssh/host-command.ts';
+/** Fake hosts without a cluster, whose answers a test can replace. A host exists from its first command on. */
 
-/** Returns the output of a command, a result, or nothing for a command without output. */
-type Answer = (host: string, command: HostCommand) => string | HostResult | undefined;
+import type { CommandRunner, HostCommand } from '../system/ssh/host-command.ts';
+import { FakeHost, FakeHosts } from './fake-hosts.ts';
+import type { Answer } from './fake-operations.ts';
 
-const fail = (errors: string): HostResult => ({ status: 1, output: '', errors });
+/** Returns nothing to leave the command to the fake. */
+type Replacement = (host: string, command: HostCommand) => Answer;
 
-export class SimulatedHosts {
-  /** The content of each file, by `HOST:PATH`. The shells on several hosts can share one map. */
-  files = new Map<string, string>();
-  /** The commands that are neither reads nor writes of files, as `HOST: SCRIPT`. */
+const FILES_AND_NAMES = ['read-file', 'write-file', 'resolve-names'];
+
+export class SimulatedHosts extends FakeHosts {
+  /** As `HOST: SCRIPT`. Those for files and names are neither listed nor replaced. */
   readonly commands: string[] = [];
-  readonly #localHost: string;
-  readonly #answer: Answer;
-  readonly #canResolveNames: boolean;
+  readonly runCommand: CommandRunner;
+  readonly #hosts = new Map<string, FakeHost>();
 
-  constructor(localHost: string, answer: Answer = () => undefined, { canResolveNames = false } = {}) {
-    this.#localHost = localHost;
-    this.#answer = answer;
-    this.#canResolveNames = canResolveNames;
+  constructor(localHost: string, replace: Replacement = () => undefined) {
+    super([]);
+    this.runCommand = async command => {
+      const { host = localHost, script, operation } = command;
+      if (FILES_AND_NAMES.includes(operation?.kind)) return this.execute(command, localHost);
+      this.commands.push(`${host}: ${script}`);
+      const answer = replace(host, command) ?? this.execute(command, localHost);
+      return typeof answer === 'string' ? { status: 0, output: answer, errors: '' } : answer;
+    };
   }
 
-  readonly runCommand: CommandRunner = async command => {
-    const { host = this.#localHost, script, input = '' } = command;
-    const [, readPath] = /^cat -- '([^']+)'$/.exec(script) ?? [];
-    if (readPath !== undefined) {
-      const output = this.files.get(`${host}:${readPath}`);
-      return output === undefined ? fail('No such file or directory') : { status: 0, output, errors: '' };
-    }
-    const [, writtenPath] = /^file='([^']+)'\nreplace_file/.exec(script) ?? [];
-    if (writtenPath !== undefined) {
-      this.files.set(`${host}:${writtenPath}`, input.toString());
-      return { status: 0, output: '', errors: '' };
-    }
-    if (script.startsWith('uname -n')) {
-      const names = this.#canResolveNames ? [...script.matchAll(/'([^']+)'/g)].map(([, name]) => name) : [];
-      return { status: 0, output: `${[this.#localHost, ...names].join('\n')}\n`, errors: '' };
-    }
-    this.commands.push(`${host}: ${script}`);
-    const answer = this.#answer(host, command) ?? '';
-    return typeof answer === 'string' ? { status: 0, output: answer, errors: '' } : answer;
-  };
+  override host(name: string): FakeHost {
+    if (!this.#hosts.has(name)) this.#hosts.set(name, new FakeHost(name));
+    return this.#hosts.get(name);
+  }
 }

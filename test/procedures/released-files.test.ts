@@ -42,6 +42,6 @@ test('a roll that 0.3.0 has stopped shows with its reason, and continues at its 
   const { status, errors } = await site.crm('cluster roll patch');
   assert.equal(status, 0, errors);
   assert.match(errors, /this command skips a,/);
-  assert.deepEqual(site.log, ['command b', 'start b']);
+  assert.deepEqual(site.log, ['command b', 'start-cluster b']);
   assert.doesNotMatch(site.readConfiguration(), /cli-|standby/);
 });

@@ -54,7 +54,7 @@ const EVENTS: Readonly<Record<string, Change>> = {
   'a failed replica': failReplica,
   'a broken start': breakStart('a'),
   'a lost host': trial => {
-    const name = trial.names.findLast(other => !trial.shells.has(other) && trial.host(other).isUp);
+    const name = trial.names.findLast(other => !trial.shells.has(other) && trial.host(other).isOn);
     if (name !== undefined) trial.lose(name);
   },
 };
@@ -72,13 +72,15 @@ interface Procedure {
 const SECRET = '/var/lib/pacemaker/lrm/secrets/web/passwd';
 
 const hasAllVotes = (trial: Trial): boolean =>
-  trial.names.every(name => !trial.host(name).isUp || trial.host(name).runsDevice);
+  !trial.quorumDevice || trial.hosts.every(({ isOn, active }) => !isOn || active.has('corosync-qdevice'));
 
 const drill = (words: string): Procedure => ({
   line: `cluster drill ${words}`,
   prepare: (trial, enter) => enter().then(() => words.startsWith('service') || trial.dueFencings.push('b')),
   goal: trial => ({
-    'the fault': trial.cluster.fenced.includes('b') || trial.log.includes('kill b'),
+    'the fault': words.startsWith('service')
+      ? trial.killed.includes('web b')
+      : trial.cluster.fenced.includes('b'),
     'a failover that works': trial.readStatus().failures.length === 0,
     'the return of web': trial.cluster.locate('web').includes('b'),
     'the votes': hasAllVotes(trial),
@@ -86,13 +88,13 @@ const drill = (words: string): Procedure => ({
 });
 
 async function saveBackup(trial: Trial, file: string): Promise<void> {
-  trial.host('a').files.set(SECRET, btoa('swordfish'));
+  trial.files.set(`a:${SECRET}`, 'swordfish');
   const { status, errors } = await trial.runAsColleague(`cluster backup ${file}`);
   assert.equal(status, 0, errors);
 }
 
 const hasSecrets = (trial: Trial): boolean =>
-  trial.names.every(name => !trial.host(name).isUp || trial.host(name).files.has(SECRET));
+  trial.names.every(name => !trial.host(name).isOn || trial.files.has(`${name}:${SECRET}`));
 
 /** The backup is that of a cluster with sbd. The nodes keep their promotion scores, which no simulated agent sets. */
 async function replaceHosts(trial: Trial, enter: () => Promise<unknown>, file: string): Promise<void> {
@@ -108,14 +110,15 @@ async function replaceHosts(trial: Trial, enter: () => Promise<unknown>, file: s
   trial.cluster.configure('property maintenance-mode=false', ids);
   // A standby of the backup is still the choice of an administrator, but an unfinished restore need not have it.
   for (const name of trial.choices.keys()) trial.choices.set(name, /^/);
-  for (const name of trial.names.filter(other => trial.host(other).isUp)) {
+  for (const name of trial.names.filter(other => trial.host(other).isOn)) {
     trial.cluster.node(name).powerOff();
     Object.assign(trial.host(name), {
-      isUp: true,
+      isOn: true,
       isUsed: false,
       startsAtBoot: false,
-      runsDevice: !trial.quorumDevice,
-    }).files.clear();
+      active: new Set(),
+    });
+    trial.deleteFiles(name);
   }
 }
 
@@ -173,7 +176,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     goal: trial => ({
       'the secrets': hasSecrets(trial),
       'the votes': hasAllVotes(trial),
-      sbd: trial.sbdDisk === 'header' && trial.names.every(name => trial.host(name).usesSbd),
+      sbd: trial.sbdDisk === 'header' && trial.names.every(name => trial.host(name).enabled.has('sbd')),
     }),
     isRepeatable: true,
     events: {
@@ -182,7 +185,8 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
         trial.sbdDisk === 'empty' && Object.assign(trial, { sbdDisk: 'data' }),
       // The hosts are installed at the same moment.
       'another cluster': trial =>
-        trial.log.includes('install a') || Object.assign(trial.host('b'), { isUsed: true }).startCluster(),
+        trial.log.includes('install-node a') ||
+        Object.assign(trial.host('b'), { isUsed: true }).startCluster(),
     },
   },
 };

@@ -1,10 +1,9 @@
-/** The sweep of the set-up must fail without each of the five rules. */
 import { testOmissions } from './omissions.ts';
 
 testOmissions('./setup-scenarios.ts', [
   {
     title: 'a stop does not count the votes again',
-    file: 'crmsh/setup/services.ts',
+    file: 'planning/procedures/setup/service-steps.ts',
     change: ['!isConfirmed &&', 'false &&'],
     run: ['cluster stop node3', 'healthy', /^a colleague stops node2/],
     violation: /^rule 1: shop was stopped \(quorum\)/m,
@@ -25,14 +24,14 @@ testOmissions('./setup-scenarios.ts', [
   },
   {
     title: 'a removal has no mark',
-    file: 'crmsh/setup/steps.ts',
+    file: 'crmsh/setup/run-setup.ts',
     change: ['selectStates(last, markHosts)', '[]'],
     run: ['cluster remove -y node3', 'healthy'],
     violation: /^rule 4: no mark/m,
   },
   {
     title: 'a quorum device enables the start at boot',
-    file: 'crmsh/setup/quorum-device.ts',
+    file: 'planning/procedures/setup/device-steps.ts',
     change: ['startsAtBoot(host) &&', ''],
     run: ['cluster init qdevice --qnetd-hostname witness', 'no start at boot'],
     violation: /^rule 5: a node starts at boot/m,

@@ -1,11 +1,14 @@
 /** The commands of the set-up, the awkward states from which they run, and the inspection of the hosts afterwards. */
+
 import { listProcedures } from '../../src/core/cib/procedure-records.ts';
 import { formatDocument } from '../../src/core/corosync/document.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
 import { COROSYNC_CONF } from '../../src/crmsh/hosts/cluster-hosts.ts';
-import { ModelCluster, SBD_FILE } from '../../src/testing/model-cluster.ts';
+import { formatCall } from '../../src/testing/fake-hosts.ts';
+import { isRead, SBD_FILE } from '../../src/testing/fake-operations.ts';
+import { ModelCluster } from '../../src/testing/model-cluster.ts';
 import { formatCib } from '../../src/testing/model-outputs.ts';
-import { createModelShell, isRead, takeFingerprint } from '../../src/testing/model-shell.ts';
+import { createModelShell, takeFingerprint } from '../../src/testing/model-shell.ts';
 import type { Inspection } from '../../src/testing/procedure-judge.ts';
 import { type Injector, type SweptHosts, sweepProcedure } from '../../src/testing/procedure-sweep.ts';
 
@@ -247,7 +250,7 @@ class Trial implements SweptHosts {
       const watch = command => {
         if (isRead(command)) hasCluster = cluster.online.length > 0;
         if (mustShow && hasCluster && !injector.injected && !isRead(command) && !this.isShown)
-          this.concealments.push(`no mark at ${command.script}`);
+          this.concealments.push(`no mark at ${formatCall(command)}`);
         cluster.stops.length = 0;
         const result = run(command);
         for (const reason of cluster.stops)
@@ -256,10 +259,10 @@ class Trial implements SweptHosts {
         return result;
       };
       const swept = injector.wrapCommands(watch, command => ({
-        label: `${command.host}: ${command.script.split('\n')[0].slice(0, 70)}`,
+        label: formatCall(command),
         kind: isRead(command) ? 'read' : 'change',
       }));
-      return command => (command.script.includes('<procedure ') ? run(command) : swept(command));
+      return command => (command.operation.kind === 'mark' ? run(command) : swept(command));
     };
     const onWait = () => injector.passWait('wait', () => undefined);
     return createModelShell(cluster, { on: scenario.on, wrap, onWait }).crm(scenario.line);
@@ -305,7 +308,7 @@ class Trial implements SweptHosts {
       !cluster.online.some(host => host.hasSsh) && result?.errors.includes('cibadmin --delete');
     const select = (facts: Record<string, unknown>) => Object.keys(facts).filter(key => facts[key]);
     return {
-      unsafeActions: [...this.unsafeActions, ...cluster.harms],
+      unsafeActions: [...this.unsafeActions, ...cluster.unsafeActions],
       downServices: select({ shop: isDown }),
       withheldServices: select({ shop: isDown && isToRun && stopped.length > 0 }),
       leftovers: [

@@ -1,7 +1,6 @@
 /** One run of a procedure on simulated hosts: the possible faults, and the facts for the judge. */
 
 import assert from 'node:assert/strict';
-import { START_SCRIPT } from '../../src/crmsh/hosts/scripts/nodes.ts';
 import { Checker } from '../../src/sim/world/checker.ts';
 import type { CommandResult, Inspection } from '../../src/testing/procedure-judge.ts';
 import { ProcedureSite } from '../../src/testing/procedure-site.ts';
@@ -56,7 +55,7 @@ export class Trial extends ProcedureSite {
     const result = await this.crm(line);
     if (result.status !== 3) return result;
     this.cluster.run(15_000);
-    for (const host of this.names) this.execute({ host, script: START_SCRIPT }, host);
+    for (const host of this.names) this.execute({ host, operation: { kind: 'start-cluster' } }, host);
     this.cluster.run(15_000);
     return this.crm(line);
   }
@@ -150,7 +149,7 @@ export class Trial extends ProcedureSite {
 
   #listLeftovers(configuration: string): readonly string[] {
     const stopped = this.cluster.fenced.filter(
-      name => this.host(name).isUp && !this.cluster.node(name).isPowered,
+      name => this.host(name).isOn && !this.cluster.node(name).isPowered,
     );
     return [
       ...(this.listTaken().length > 0 ? ['standby'] : []),
@@ -165,7 +164,7 @@ export class Trial extends ProcedureSite {
     const down = this.listDown();
     if (down.length === 0) return [];
     for (const name of this.listTaken()) await this.runAsColleague(`node online ${name}`);
-    if (this.log.includes('kill b'))
+    if (this.killed.includes('web b'))
       this.cluster.request(this.cluster.node('a'), {
         kind: 'controller',
         operation: 'refresh',

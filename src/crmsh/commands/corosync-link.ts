@@ -17,15 +17,15 @@ import {
 } from '../../core/corosync/links.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import type { Facts } from '../../planning/procedures/setup/facts.ts';
+import { applyChange, revertChange } from '../../planning/procedures/setup/reconfigure.ts';
 import { normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { runOnEach } from '../hosts/operations.ts';
 import { findHostFailure } from '../hosts/run-on-hosts.ts';
 import { withConfigurationLock } from '../setup/configuration-lock.ts';
-import type { Facts } from '../setup/observation.ts';
-import { applyChange, revertChange } from '../setup/reconfigure.ts';
-import { runSetup, surveyHosts } from '../setup/steps.ts';
+import { runSetup, surveyHosts } from '../setup/run-setup.ts';
 import type { Command } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 

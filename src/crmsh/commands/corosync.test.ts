@@ -75,8 +75,8 @@ test('set changes one value, adds missing sections, and refuses an ambiguous pat
 
 test('a value that Corosync refuses changes nothing', async () => {
   const refusal = 'parser error: Value of key "totem.token" is expected to be integer';
-  const { crm, read, takeErrors } = createBench((_host, { script }) =>
-    script.includes('corosync -t') ? { status: 8, output: `${refusal}\n`, errors: '' } : undefined,
+  const { crm, read, takeErrors } = createBench((_host, { operation }) =>
+    operation.kind === 'check-corosync' ? { status: 8, output: `${refusal}\n`, errors: '' } : undefined,
   );
   assert.ok(!(await crm('set', 'totem.token', 'fast')));
   assert.match(takeErrors(), /was not changed.*expected to be integer/);
@@ -97,10 +97,7 @@ test('add-node needs an address for each link; del-node accepts a name or an add
 });
 
 test('push copies the file to the other nodes, and reports those that fail', async () => {
-  const { crm, hosts, read, takeErrors } = createBench((host, { script }) => {
-    if (!script.startsWith('file=$(realpath')) return undefined;
-    return host === 'node2' ? `644 ${PATH}\n${Buffer.from(TEXT).toString('base64')}` : undefined;
-  });
+  const { crm, hosts, read, takeErrors } = createBench((_, { operation }) => (operation ? undefined : ''));
   assert.ok(await crm('push'), takeErrors());
   assert.equal(read('10.0.0.1'), TEXT, 'the name node1 cannot be resolved here, so its address is used');
   assert.ok(await crm('reload'));
@@ -111,15 +108,16 @@ test('push copies the file to the other nodes, and reports those that fail', asy
 
 /** Each host has an address in three networks. `down`: the links that connect nothing. */
 function createLinkBench({ down = [], isRunning = true, unreachable = '' } = {}) {
-  const bench = createBench((host, { script }) => {
+  const bench = createBench((host, { operation }) => {
     if (host === unreachable) return { status: 255, output: '', errors: 'No route to host' };
-    if (script.startsWith('# observe')) {
+    if (operation.kind === 'observe') {
       const text = bench.read(host) ?? TEXT;
       const loadedAddresses = text.match(/(?<=_addr: ).*/g).join('\n');
       const running = { units: 'active corosync', votes: 'Total votes: 1\nQuorum: 1', loadedAddresses };
-      return answerProbes(script, { ...NEW_HOST, configuration: text, ...(isRunning && running) });
+      return answerProbes(operation.probes, { ...NEW_HOST, configuration: text, ...(isRunning && running) });
     }
-    if (!script.startsWith('ip -o addr')) return undefined;
+    if (operation.kind === 'reload-corosync') return '';
+    if (operation.kind !== 'read-links') return undefined;
     const id = host === 'node2' ? 2 : 1;
     const addresses = [0, 1, 2].map(link => `2: eth${link}    inet 10.0.${link}.${id}/24 scope global\n`);
     const links = [0, 1].map(
@@ -212,8 +210,8 @@ test('link 0 stays while it identifies a node', async () => {
 
 test('status qnetd asks the quorum device about this cluster', async () => {
   let answer = 'Cluster "shop":\n';
-  const { crm, hosts, takeOutput, takeErrors } = createBench((_, { script }) =>
-    script.includes('qnetd-tool') ? answer : '',
+  const { crm, hosts, takeOutput, takeErrors } = createBench((_, { operation }) =>
+    operation.kind === 'list-device-clients' ? answer : undefined,
   );
   assert.ok(!(await crm('status', 'qnetd')));
   assert.match(takeErrors(), /no quorum device/);

@@ -20,8 +20,11 @@ import { COROSYNC_SCRIPTS } from './scripts/corosync.ts';
 import { DRILL_SCRIPTS } from './scripts/drill.ts';
 import { FILE_SCRIPTS } from './scripts/files.ts';
 import { NODE_SCRIPTS } from './scripts/nodes.ts';
+import { PACKAGE_SCRIPTS } from './scripts/packages.ts';
 import { DEVICE_SCRIPTS } from './scripts/quorum-device.ts';
+import { REMOTE_SCRIPTS } from './scripts/remote.ts';
 import { ROLL_SCRIPTS } from './scripts/roll.ts';
+import { SBD_SCRIPTS } from './scripts/sbd.ts';
 import { SSH_SCRIPTS } from './scripts/ssh.ts';
 
 const SCRIPTS = {
@@ -33,6 +36,9 @@ const SCRIPTS = {
   ...FILE_SCRIPTS,
   ...NODE_SCRIPTS,
   ...ROLL_SCRIPTS,
+  ...PACKAGE_SCRIPTS,
+  ...REMOTE_SCRIPTS,
+  ...SBD_SCRIPTS,
   ...SSH_SCRIPTS,
 };
 
@@ -49,6 +55,9 @@ export type Operation = {
 export type RunOptions = Pick<HostCommand, 'timeoutSeconds' | 'loginSeconds' | 'passwordLogin'>;
 
 export const LOCAL_HOST: ClusterHost = { name: 'this host' };
+
+/** For a host of which only `[USER@]HOST` is known. */
+export const toHost = (destination: string): ClusterHost => ({ name: destination, host: destination });
 
 export function runOperation(
   session: Session,

@@ -2,19 +2,13 @@
 
 import { parseVotes } from '../../core/corosync/votes.ts';
 import { readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
+import type { UnitStates } from '../../planning/procedures/setup/facts.ts';
 import { UNITS } from '../../planning/procedures/setup/operations.ts';
 import { parseAddresses } from './addresses.ts';
 import { formatAgentSettingScript } from './agent-settings.ts';
 import { COROSYNC_CONF } from './cluster-hosts.ts';
 import { listValues, type Probe, probeLines, probeNumber, probeTest, probeText } from './observe.ts';
 import { parseVariables, type Variables } from './settings-file.ts';
-
-export interface UnitStates {
-  /** A unit that starts or stops is neither active nor stopped. */
-  readonly activeUnits: readonly string[];
-  readonly stoppedUnits: readonly string[];
-  readonly enabledUnits: readonly string[];
-}
 
 const units: Probe<UnitStates> = {
   script: `units='${UNITS.join(' ')}'

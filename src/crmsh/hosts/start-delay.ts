@@ -2,8 +2,10 @@
  * `SBD_DELAY_START`: after a boot, `sbd` waits before it lets the cluster start. The files for systemd have the names that
  * crmsh gives them, so that either shell can change them.
  */
+
 import { isTrue } from '../../core/model/boolean.ts';
 import { parseInterval } from '../../core/model/interval.ts';
+import type { StartDelay } from '../../planning/procedures/setup/actions.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
 
@@ -12,9 +14,6 @@ const SKIP_FILE = '/run/systemd/system/sbd.service.d/sbd_delay_start_disabled.co
 
 /** The default of systemd. */
 const START_TIMEOUT_SECONDS = 90;
-
-/** `yes` lets `sbd` choose: msgwait, or without disks twice the watchdog timeout. A number is seconds, and 0 is no delay. */
-export type StartDelay = 'yes' | number;
 
 /** As `sbd` does: 1 means yes. */
 export const parseStartDelay = (text = ''): StartDelay =>

@@ -3,30 +3,24 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { createFakeHosts } from '../../testing/fake-hosts.ts';
 import { createProcedureBench, interruptAt, SERVICES } from '../../testing/procedure-fixture.ts';
 import { formatBackup, parseBackup } from './backup-file.ts';
 
 const COROSYNC = `totem {\ncluster_name: shop\n}\nnodelist {\n${[...'abc'].map((name, i) => `node {\nname: ${name}\nnodeid: ${i + 1}\nring0_addr: 192.0.2.${i + 1}\n}\n`).join('')}}\n`;
 const SECRET = '/var/lib/pacemaker/lrm/secrets/web/passwd';
 
-/** The files of each host are a table. Only b has the secret. */
+/** Only b has the secret. */
 async function createBackup(context: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), 'backup-'));
   context.after(() => rmSync(folder, { recursive: true }));
-  const disks = { a: new Map(), b: new Map([[SECRET, btoa('swordfish')]]), c: new Map() };
-  for (const disk of Object.values(disks)) disk.set('/etc/corosync/corosync.conf', btoa(COROSYNC));
+  const hosts = createFakeHosts([...'abc'], COROSYNC);
+  const { files } = hosts;
+  files.set(`b:${SECRET}`, 'swordfish');
   const scripts: string[] = [];
-  const runCommand = async ({ host = 'a', script, input = '' }) => {
-    const answer = (output = '') => ({ status: 0, output, errors: '' });
-    scripts.push(script);
-    if (script.startsWith('cat --')) return answer(COROSYNC);
-    if (script.startsWith('uname')) return answer('a\nb\nc');
-    if (script.startsWith('# read the files'))
-      return answer(
-        [...disks[host]].map(([path, content]) => `600 root root :${content} ${path}\n`).join(''),
-      );
-    for (const [, content, path] of input.matchAll(/ :(\S*) (.*)/g)) disks[host].set(path, content);
-    return answer();
+  const runCommand = async command => {
+    scripts.push(command.script);
+    return hosts.execute(command, 'a');
   };
   const statements = `${SERVICES}; property cluster-name=shop; property redis_replication: store_REPL_INFO=a`;
   const bench = createProcedureBench(context, statements, { runCommand });
@@ -36,17 +30,17 @@ async function createBackup(context: TestContext) {
   writeFileSync(file, 'earlier', { mode: 0o644 });
   assert.equal((await bench.crm(`cluster backup ${file}`)).status, 0);
   assert.deepEqual(readdirSync(folder), ['shop.backup']);
-  return Object.assign(bench, { file, disks, scripts });
+  return Object.assign(bench, { file, files, scripts });
 }
 
 test('a restore on a running cluster brings objects and secrets back, and keeps the state of the agents', async context => {
   const bench = await createBackup(context);
-  const { crm, cluster, file, disks, readConfiguration } = bench;
+  const { crm, cluster, file, files, readConfiguration } = bench;
   assert.equal(statSync(file).mode & 0o777, 0o600);
   const changes = `node 2: b attributes master-store=5000; property redis_replication: store_REPL_INFO=b
     primitive extra ocf:pacemaker:Dummy`;
   cluster.configure(changes, ['web', 'web-home']);
-  disks.b.delete(SECRET);
+  files.delete(`b:${SECRET}`);
   const before = readConfiguration();
   const { output } = await crm(`cluster restore ${file} --plan`);
   assert.match(
@@ -55,7 +49,7 @@ test('a restore on a running cluster brings objects and secrets back, and keeps 
   );
   assert.doesNotMatch(output, /swordfish/);
   assert.match((await crm(`cluster restore ${file}`)).errors, /not confirmed/);
-  assert.deepEqual([readConfiguration(), disks.b.has(SECRET)], [before, false]);
+  assert.deepEqual([readConfiguration(), files.has(`b:${SECRET}`)], [before, false]);
   bench.onLine = interruptAt(/write the secrets on a/);
   assert.equal((await crm(`cluster restore ${file} -y`)).status, 130);
   bench.onLine = () => undefined;
@@ -63,7 +57,7 @@ test('a restore on a running cluster brings objects and secrets back, and keeps 
   assert.equal(status, 0, errors);
   assert.deepEqual([cluster.locate('web'), cluster.locate('extra'), bench.findPrimary()], [['a'], [], 'b']);
   assert.match(readConfiguration(), /store_REPL_INFO=b/);
-  assert.equal(atob(disks.c.get(SECRET)), 'swordfish');
+  assert.equal(files.get(`c:${SECRET}`), 'swordfish');
   assert.match(
     (await crm(`cluster restore ${file}`)).output,
     /Nothing would be started.*The backup is restored/s,

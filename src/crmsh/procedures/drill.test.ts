@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createProcedureBench, SERVICES } from '../../testing/procedure-fixture.ts';
 
-/** The shell runs on a. The script that kills a service ends it in the simulated world. */
+/** The shell runs on a. The operation that kills a service ends it in the simulated world. */
 function setUp(context, statements = SERVICES) {
   const scripts = [];
   const bench = createProcedureBench(context, statements, {
-    runCommand: async ({ script }) => {
-      const [, service] = /--force-kill --resource '(\w+)'/.exec(script) ?? [];
+    runCommand: async ({ script, operation }) => {
+      const service = operation?.kind === 'cause-fault' ? operation.drill.subject : undefined;
       if (service === undefined) return { status: 127, output: '', errors: '' };
+      assert.ok(script.includes(`--force-kill --resource '${service}'`));
       scripts.push(script);
       const node = bench.cluster.node('a');
       bench.cluster.world.truth.set(service, node.member.name, undefined);

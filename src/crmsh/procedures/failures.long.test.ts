@@ -132,7 +132,7 @@ test('a roll that is interrupted after its command does not run it again', async
   await expect(site, 'cluster roll patch -N b', 130, /b stays in standby/);
   await expect(site, 'cluster roll other --plan', 0, /skips b,/);
   await expect(site, 'cluster roll patch', 0);
-  assert.deepEqual(site.log, ['command b', 'start b']);
+  assert.deepEqual(site.log, ['command b', 'start-cluster b']);
 });
 
 test('a roll keeps a standby that a colleague begins on a later node', async () => {
@@ -155,7 +155,7 @@ test('a roll stops when it loses another node, and can be given up', async () =>
 test('a roll is handed over before the reboot of its host, and recalls a successor that does not begin', async () => {
   const site = new ProcedureSite();
   await expect(site, 'cluster roll --reboot patch -N a', 0, /b continues the roll, and reboots a/);
-  assert.deepEqual(site.log.splice(0), ['command a', 'hand-over b', 'reboot a', 'start a']);
+  assert.deepEqual(site.log.splice(0), ['command a', 'hand-over b', 'reboot a', 'start-cluster a']);
   site.takesRollOver = false;
   await expect(site, 'cluster roll --reboot patch -N a', 3, /No other host/);
   assert.deepEqual(site.log, ['command a', 'hand-over b', 'recall b', 'reboot a']);
@@ -166,7 +166,7 @@ test('a drill starts the cluster on a broken host once, and does not count as pr
   site.cluster.configure('', ['db']);
   Object.assign(site.host('b'), { startsAtBoot: false, defect: 'crash' });
   await expect(site, 'cluster drill fence b', 2, /the drill has failed.*keep b offline/s);
-  assert.deepEqual(site.log, ['start b']);
+  assert.deepEqual(site.log, ['start-cluster b']);
   assert.deepEqual(site.cluster.fenced, ['b', 'b']);
   assert.ok(!isProven(site));
 });
@@ -175,7 +175,7 @@ test('a drill leaves the host of a crashed primary offline if its start at boot 
   const site = new ProcedureSite();
   site.host('b').startsAtBoot = false;
   await expect(site, 'cluster drill cut b', 2, /has passed.*b had the primary of db.*"crm cluster start b"/s);
-  assert.ok(!site.log.includes('start b'));
+  assert.ok(!site.log.includes('start-cluster b'));
   assert.ok(isProven(site));
 });
 
@@ -220,7 +220,7 @@ test('a drill does not move back a service that a colleague has moved, or with -
 const withBackup = (body: (site: ProcedureSite, line: string) => Promise<unknown>) => () =>
   withTemporaryFolder(async folder => {
     const site = new ProcedureSite();
-    site.host('a').files.set('/var/lib/pacemaker/lrm/secrets/web/passwd', btoa('swordfish'));
+    site.files.set('a:/var/lib/pacemaker/lrm/secrets/web/passwd', 'swordfish');
     site.host('b').startsAtBoot = false;
     await expect(site, `cluster backup ${join(folder, 'saved')}`, 0);
     await body(site, `cluster restore ${join(folder, 'saved')}`);
@@ -273,7 +273,7 @@ test(
     ]);
     for (const name of site.names) {
       site.cluster.node(name).powerOff();
-      Object.assign(site.host(name), { isUp: true, isUsed: false, startsAtBoot: name === 'b' });
+      Object.assign(site.host(name), { isOn: true, isUsed: false, startsAtBoot: name === 'b' });
     }
     const text = await expect(site, line, 2, /db has no primary.*its choice was b/s);
     assert.deepEqual(

@@ -33,7 +33,7 @@ async function assertNeedsConsent(site, line, planPattern) {
 
 async function createBackup(context) {
   const [site, file] = [new ProcedureSite(), `${createTestFolder(context)}/saved`];
-  for (const name of site.names) site.host(name).files.set(SECRET, btoa('swordfish'));
+  for (const name of site.names) site.files.set(`${name}:${SECRET}`, 'swordfish');
   assert.equal((await site.crm(`cluster backup ${file}`)).status, 0);
   const backup = parseBackup(readFileSync(file, 'utf8'));
   const sbdDisks = [{ path: '/dev/shared', watchdog: 15, allocate: 2, loop: 1, msgwait: 30 }];
@@ -47,13 +47,13 @@ async function createBackup(context) {
 function replaceHosts(site) {
   for (const name of site.names) {
     site.cluster.node(name).powerOff();
-    Object.assign(site.host(name), { isUp: true, isUsed: false });
+    Object.assign(site.host(name), { isOn: true, isUsed: false });
   }
 }
 
 for (const [subject, prepare] of [
   ['of the configuration', site => site.cluster.configure(NEWER)],
-  ['of a secret', site => site.host('b').files.delete(SECRET)],
+  ['of a secret', site => site.files.delete(`b:${SECRET}`)],
   ['on new hosts', replaceHosts],
 ])
   test(`a restore ${subject} changes nothing without consent`, async context => {
@@ -76,16 +76,16 @@ for (const [title, change, forbidden, error] of [
   [
     'a host that has got resources',
     site => Object.assign(site.host('b'), { isUsed: true }),
-    /write|install/,
+    /restore-files|install-node/,
     /since the plan, b has got a cluster/,
   ],
   [
     'a disk that has got data',
     site => Object.assign(site, { sbdDisk: 'data' }),
-    /initialize|install/,
+    /create-disk|install-node/,
     /cannot use \/dev\/shared/,
   ],
-  ['a disk that has got a header', site => Object.assign(site, { sbdDisk: 'header' }), /initialize/, /^/],
+  ['a disk that has got a header', site => Object.assign(site, { sbdDisk: 'header' }), /create-disk/, /^/],
 ])
   test(`a restore does not overwrite ${title} since its plan`, async context => {
     const { site, line } = await createBackup(context);

@@ -42,16 +42,17 @@ test('a drill fails if its node is fenced again between two looks', async () => 
   const site = new ProcedureSite();
   site.cluster.configure('', ['db']);
   Object.assign(site.host('b'), { startsAtBoot: false, defect: 'crash' });
-  site.onLine = line => line.includes('waiting') && site.log.includes('start b') && site.cluster.run(40_000);
+  site.onLine = line =>
+    line.includes('waiting') && site.log.includes('start-cluster b') && site.cluster.run(40_000);
   assert.match((await site.crm('cluster drill fence b --timeout 60s')).errors, /b was fenced again/);
 });
 
 test('a backup counts its files; a restore names those that stay, and starts no host that is not ready', () =>
   withTemporaryFolder(async folder => {
     const [site, file] = [new ProcedureSite(), `${folder}/saved`];
-    site.host('b').files.set('/etc/default/sbd', '');
+    site.files.set('b:/etc/default/sbd', '');
     assert.match((await site.crm(`cluster backup ${file}`)).output, /b: 2 files/);
-    site.host('b').files.clear();
+    site.deleteFiles('b');
     assert.match(
       (await site.crm(`cluster restore ${file} --plan`)).output,
       /and stay:\n {2}\/etc\/default\/sbd/,
@@ -63,16 +64,18 @@ test('a backup counts its files; a restore names those that stay, and starts no 
       formatBackup({ ...backup, hosts: backup.hosts.map(host => ({ ...host, usesSbd: true })) }),
     );
     for (const name of site.names) site.cluster.node(name).powerOff();
-    site.host('a').isUp = true;
+    site.host('a').isOn = true;
     assert.equal((await site.crm(`cluster restore ${file}`)).status, 1);
-    site.host('b').isUp = true;
+    site.host('b').isOn = true;
     const execute = site.execute.bind(site);
     site.execute = (command, origin) =>
-      command.script.includes('modprobe') ? { status: 1, output: '', errors: '' } : execute(command, origin);
+      command.operation.kind === 'load-saved-driver'
+        ? { status: 1, output: '', errors: '' }
+        : execute(command, origin);
     const { output, errors } = await site.crm(`cluster restore ${file}`);
     assert.match(output, /start the cluster with sbd/);
     assert.match(errors, /cannot load the driver of the watchdog/);
-    assert.deepEqual(site.log, ['write a', 'write b']);
+    assert.deepEqual(site.log, ['restore-files a', 'restore-files b']);
   }));
 
 test('no procedure begins without quorum', async () => {

@@ -14,7 +14,7 @@ const KEY = '/etc/pacemaker/authkey';
 
 async function createBackup(context: TestContext, sbdDisks = []) {
   const [site, file] = [new ProcedureSite(), `${createTestFolder(context)}/saved`];
-  site.host('b').files.set(KEY, btoa('old'));
+  site.files.set(`b:${KEY}`, 'old');
   assert.equal((await site.crm(`cluster backup ${file}`)).status, 0);
   writeFileSync(file, formatBackup({ ...parseBackup(readFileSync(file, 'utf8')), sbdDisks }));
   return { site, file, restore: (node = 'a') => site.crm(`cluster restore ${file}`, node) };
@@ -23,7 +23,7 @@ async function createBackup(context: TestContext, sbdDisks = []) {
 function stopHosts(site: ProcedureSite, { isUsed }: { isUsed: boolean }): void {
   for (const name of site.names) {
     site.cluster.node(name).powerOff();
-    Object.assign(site.host(name), { isUp: true, isUsed });
+    Object.assign(site.host(name), { isOn: true, isUsed });
   }
 }
 
@@ -67,9 +67,9 @@ test('a restore stops a newer database before its volume', async context => {
 
 test('a restore on a running cluster leaves a newer key', async context => {
   const { site, restore } = await createBackup(context);
-  site.host('b').files.set(KEY, btoa('new'));
+  site.files.set(`b:${KEY}`, 'new');
   assert.match((await restore()).output, /and stay:\n.*authkey/);
-  assert.equal(atob(site.host('b').files.get(KEY)), 'new');
+  assert.equal(site.files.get(`b:${KEY}`), 'new');
 });
 
 test('the backup of another cluster does not replace the running one', async context => {
@@ -111,7 +111,7 @@ test('an earlier backup stays if the files of this host cannot be read', async c
   const { site, file } = await createBackup(context);
   const [earlier, execute] = [readFileSync(file, 'utf8'), site.execute.bind(site)];
   site.execute = (command, origin) =>
-    command.host === undefined && command.script.startsWith('# read the files')
+    command.host === undefined && command.operation.kind === 'save-files'
       ? { status: 1, output: '', errors: 'Permission denied' }
       : execute(command, origin);
   assert.match((await site.crm(`cluster backup ${file}`)).errors, /^ERROR: cannot read the files of a/);
@@ -135,7 +135,7 @@ test('a restore is refused on a host that is no node of the backup', async conte
   stopHosts(site, { isUsed: false });
   const execute = site.execute.bind(site);
   site.execute = (command, origin) =>
-    command.script.startsWith('uname')
+    command.operation.kind === 'resolve-names'
       ? { status: 0, output: 'laptop\n', errors: '' }
       : execute(command, origin);
   assert.match((await restore()).errors, /this host is not a node of the backup/);

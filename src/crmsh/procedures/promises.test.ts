@@ -26,7 +26,7 @@ test('a roll does not reboot a host on which its command has timed out', async (
   assert.match(site.readConfiguration(), /cli-roll/);
   assert.doesNotMatch(site.readConfiguration(), /patch/, 'the command is not stored');
   assert.equal((await site.crm(ROLL)).status, 0);
-  assert.deepEqual(site.log, ['command b', 'reboot b', 'start b']);
+  assert.deepEqual(site.log, ['command b', 'reboot b', 'start-cluster b']);
 });
 
 for (const [line, pattern] of [
@@ -57,7 +57,7 @@ test('a roll outlasts a hang-up, and after its end the same command begins a new
   assert.equal((await site.crm('cluster roll patch -N a')).status, 0);
   assert.equal(site.injector.injected, 'hang-up');
   assert.equal((await site.crm('cluster roll patch -N a')).status, 0);
-  assert.deepEqual(site.log, ['command a', 'start a', 'command a', 'start a']);
+  assert.deepEqual(site.log, ['command a', 'start-cluster a', 'command a', 'start-cluster a']);
 });
 
 for (const [change, statement] of [

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { createConfiguration } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
-import { answerProbes, NEW_HOST, OBSERVATION } from '../../testing/probe-outputs.ts';
+import { COROSYNC_CONF } from '../../planning/procedures/setup/operations.ts';
+import { createFakeHosts } from '../../testing/fake-hosts.ts';
 import { ScriptedCluster } from '../../testing/scripted-cluster.ts';
 import { createBench } from '../../testing/shell-fixture.ts';
 import { describeInstallation, prepareHosts } from './restore-hosts.ts';
@@ -27,38 +28,9 @@ const backup = {
 
 /** New hosts in another network, with an empty disk for sbd. */
 function createHosts(context: TestContext) {
-  const hosts = {
-    log: [] as string[],
-    configurations: new Map<string, string>(),
-    state: {},
-    name: 'b',
-    hasHeader: false,
-  };
-  const runCommand = async ({ host = 'a', script, input = '' }) => {
-    const answer = (output = '', status = 0) => ({ status, output, errors: '' });
-    const configuration = hosts.configurations.get(host) ?? '';
-    if (script.startsWith('uname')) return answer('a\na\nb');
-    if (OBSERVATION.test(script))
-      return answer(
-        answerProbes(script, {
-          ...NEW_HOST,
-          name: host === 'a' ? host : hosts.name,
-          addresses: `eth0 198.51.100.${NAMES.indexOf(host) + 1}/24`,
-          units: configuration && 'active corosync\nactive pacemaker',
-          configuration,
-          ...(host === 'b' && hosts.state),
-        }),
-      );
-    if (script.endsWith(' dump')) return answer('UUID : 1', Number(!hosts.hasHeader));
-    hosts.hasHeader ||= script.endsWith(' create');
-    if (script.endsWith(' create')) hosts.log.push(script);
-    if (script.endsWith('enable sbd')) hosts.log.push(`enable sbd on ${host}`);
-    if (script.includes('read -r configuration')) {
-      hosts.log.push(`start ${host}`);
-      hosts.configurations.set(host, atob(input.split('\n')[0]));
-    }
-    return answer();
-  };
+  const hosts = createFakeHosts(NAMES);
+  for (const [i, host] of hosts.hosts.entries()) host.outputs = { addresses: `eth0 198.51.100.${i + 1}/24` };
+  const runCommand = async command => hosts.execute(command, 'a');
   const { createShell, takeErrors } = createBench(context, { runCommand });
   const { session } = createShell();
   const cluster = new ScriptedCluster(2);
@@ -87,26 +59,26 @@ test('new hosts get their own addresses and a disk for sbd, and a repetition sta
   assert.equal(await install(installation, { isInterrupted: true }), 'interrupted');
   assert.deepEqual(hosts.log, []);
   assert.equal(await install(installation), 'done', takeErrors());
-  const enable = ['enable sbd on a', 'enable sbd on b'];
-  assert.deepEqual(hosts.log.splice(0), [
-    "sbd -d '/dev/shared' -1 15 -2 2 -3 1 -4 30 create",
-    ...enable,
-    'start a',
-    'start b',
-  ]);
-  assert.equal(hosts.configurations.get('b'), formatDocument(corosync).replaceAll('192.0.2.', '198.51.100.'));
-  hosts.configurations.delete('b');
+  const takeChanges = () => hosts.log.splice(0).filter(entry => /^(?:create|enable|install)/.test(entry));
+  const enable = ['enable-restored-sbd a', 'enable-restored-sbd b'];
+  assert.deepEqual(takeChanges(), ['create-disk a', ...enable, 'install-node a', 'install-node b']);
+  assert.deepEqual(hosts.disks.get('/dev/shared'), backup.sbdDisks[0]);
+  assert.equal(
+    hosts.readFile('b', COROSYNC_CONF),
+    formatDocument(corosync).replaceAll('192.0.2.', '198.51.100.'),
+  );
+  hosts.erase(hosts.host('b'));
   assert.equal(await install(await prepare()), 'done', takeErrors());
-  assert.deepEqual(hosts.log, [...enable, 'start b']);
+  assert.deepEqual(takeChanges(), [...enable, 'install-node b']);
 });
 
 test('a host with another name, or with a running cluster, is refused', async context => {
   const { hosts, takeErrors, prepare } = createHosts(context);
-  hosts.name = 'other';
+  hosts.host('b').outputs.name = 'other';
   assert.equal(await prepare(), false);
   assert.match(takeErrors(), /b has the name other, and needs the name b/);
-  Object.assign(hosts, { name: 'b', state: { hasResources: 'yes' } });
-  hosts.configurations.set('b', formatDocument(corosync));
+  Object.assign(hosts.host('b').outputs, { name: 'b', hasResources: 'yes', units: 'active pacemaker' });
+  hosts.files.set(`b:${COROSYNC_CONF}`, formatDocument(corosync));
   assert.equal(await prepare(), false);
   assert.match(takeErrors(), /b runs the cluster shop with resources.*crm cluster join -c b/);
   assert.deepEqual(hosts.log, []);
@@ -114,7 +86,7 @@ test('a host with another name, or with a running cluster, is refused', async co
 
 test('without the start at boot in the backup, a former node keeps its setting, and the plan names the others', async context => {
   const { hosts, prepare } = createHosts(context);
-  hosts.state = { hasResources: 'yes', units: 'enabled corosync' };
+  Object.assign(hosts.host('b').outputs, { hasResources: 'yes', units: 'enabled corosync' });
   const installation = await prepare();
   assert.deepEqual(Object.fromEntries(installation.enabledUnits), {
     a: ['corosync', 'pacemaker'],

@@ -8,10 +8,13 @@ import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import type { RestoredHost } from '../../planning/procedures/setup/install-steps.ts';
 import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { observeHosts } from '../hosts/observe.ts';
+import { printOutcome } from '../hosts/outcome.ts';
 import { selectProbes } from '../hosts/probes.ts';
-import { checkUnusedDisk, readDiskHeader } from '../sbd/hosts.ts';
+import { readDiskHeader } from '../sbd/hosts.ts';
+import { checkUnusedDisks } from '../sbd/tasks.ts';
 import { type CandidateHost, checkHosts, inspectHosts } from '../setup/candidates.ts';
 import { selectLinks } from '../setup/links.ts';
 import { ensureAccess } from '../setup/ssh-access.ts';
@@ -33,19 +36,11 @@ export interface Installation {
   readonly newDisks: Backup['sbdDisks'];
 }
 
-export interface HostState {
-  readonly name: string;
-  /** Its disk has the resources of a cluster. */
-  readonly isUsed: boolean;
-  readonly isActive: boolean;
-  readonly enabledUnits: readonly string[];
-}
-
 /** Throws `ObservationError`: a host that does not answer may run services. */
 export async function readHostStates(
   session: Session,
   hosts: readonly ClusterHost[],
-): Promise<readonly HostState[]> {
+): Promise<readonly RestoredHost[]> {
   const observations = await observeHosts(session, hosts, selectProbes('hasResources', 'units'), {
     required: ['units'],
   });
@@ -84,7 +79,7 @@ export async function prepareHosts(
   for (const disk of backup.sbdDisks) {
     const first = expectDefined(hosts[0], 'a host');
     if ((await readDiskHeader(session, first, disk.path)) !== undefined) continue;
-    if (!(await checkUnusedDisk(session, first, disk.path))) return false;
+    if (!printOutcome(session, await checkUnusedDisks(session, hosts, [disk.path]))) return false;
     newDisks.push(disk);
   }
   const usedHosts = states.filter(({ isUsed }) => isUsed).map(({ name }) => name);

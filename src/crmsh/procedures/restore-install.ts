@@ -2,49 +2,34 @@ import { type RunContext, type RunResult, runSteps } from '../../client/procedur
 import { instant } from '../../core/base/time.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument } from '../../core/corosync/document.ts';
-import { isSameNodeName } from '../../core/model/names.ts';
 import { readSbdSettings } from '../../core/model/sbd-settings.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import {
-  type ActionResult,
-  act,
-  type Decision,
-  done,
-  OK,
-  type Past,
-  stop,
-  waitAtMost,
-} from '../../planning/procedures/decision.ts';
+import { OK } from '../../planning/procedures/decision.ts';
 import { RESTORE_ADVICE } from '../../planning/procedures/restore-steps.ts';
+import {
+  decideInstallation,
+  type InstallAction,
+  type InstallFacts,
+} from '../../planning/procedures/setup/install-steps.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { performOnNodes } from '../hosts/operations.ts';
-import { printOutcome } from '../hosts/outcome.ts';
+import { performOnNodes, performOperation } from '../hosts/operations.ts';
+import { combineOutcomes, type Outcome, performInTurn, printNotes } from '../hosts/outcome.ts';
 import { AUTHKEY } from '../hosts/scripts/nodes.ts';
-import { parseVariables } from '../hosts/settings-file.ts';
+import { getWatchdog, parseVariables } from '../hosts/settings-file.ts';
+import { readDiskHeader } from '../sbd/hosts.ts';
 import {
   checkDevices,
   checkSharedDisks,
-  checkUnusedDisk,
+  checkUnusedDisks,
   createDisk,
-  readDiskHeader,
-  runEverywhere,
   skipStartDelay,
-} from '../sbd/hosts.ts';
+} from '../sbd/tasks.ts';
 import type { CandidateHost } from '../setup/candidates.ts';
 import { exchangeKeys } from '../setup/ssh-access.ts';
 import type { Session } from '../shell/session.ts';
-import { readContent, selectHost } from './backup-file.ts';
+import { type Backup, readContent, selectHost } from './backup-file.ts';
 import { writeFiles } from './host-files.ts';
-import { type HostState, type Installation, readHostStates } from './restore-hosts.ts';
-
-/** The hosts until their start, and then the cluster. */
-type Facts = { readonly states: readonly HostState[] } | { readonly onlineNodes: readonly string[] };
-
-type Action =
-  | { readonly kind: 'keys' | 'sbd' | 'start' }
-  | { readonly kind: 'files'; readonly host: ClusterHost };
-
-const START_TIMEOUT_MS = 60_000;
+import { type Installation, readHostStates } from './restore-hosts.ts';
 
 /** Can be repeated. */
 export const installHosts = (
@@ -52,13 +37,18 @@ export const installHosts = (
   context: RunContext,
   installation: Installation,
 ): Promise<RunResult> =>
-  runSteps<Facts, Action>(context, {
+  runSteps<InstallFacts, InstallAction>(context, {
     observe: async ({ attempts }) =>
       attempts.at(-1)?.action.kind === 'start'
         ? { onlineNodes: await listOnlineNodes(session) }
         : { states: await readHostStates(session, installation.hosts) },
-    decide: (facts, past) => decide(facts, installation, past),
-    perform: action => perform(session, installation, action),
+    decide: (facts, past) =>
+      decideInstallation(
+        facts,
+        { ...installation, usesSbd: installation.backup.hosts.some(({ usesSbd }) => usesSbd) },
+        past,
+      ),
+    perform: async action => printNotes(session, await perform(session, installation, action)),
     advice: `no service runs yet: ${RESTORE_ADVICE}`,
   });
 
@@ -71,36 +61,7 @@ async function listOnlineNodes(session: Session): Promise<readonly string[]> {
     .map(({ name }) => name);
 }
 
-function decide(
-  facts: Facts,
-  { backup, hosts, usedHosts }: Installation,
-  past: Past<Action>,
-): Decision<Action> {
-  if ('onlineNodes' in facts) {
-    const missing = hosts.flatMap(({ name }) =>
-      facts.onlineNodes.some(node => isSameNodeName(node, name)) ? [] : name,
-    );
-    if (missing.length === 0) return done(`The cluster runs. Online: ${facts.onlineNodes.join(', ')}`);
-    return (
-      waitAtMost(past, 'all nodes', START_TIMEOUT_MS) ??
-      stop(
-        `not online: ${missing.join(', ')}; see "crm corosync status", and "journalctl -u corosync -u pacemaker" there`,
-      )
-    );
-  }
-  const taken = facts.states.find(
-    ({ name, isUsed, isActive }) => isUsed && (isActive || !usedHosts.includes(name)),
-  );
-  if (taken !== undefined) return stop(`since the plan, ${taken.name} has got a cluster with resources`);
-  const preparations: readonly Decision<Action>[] = [
-    ...(hosts.length > 1 ? [act({ kind: 'keys' } as const)] : []),
-    ...hosts.map(host => act({ kind: 'files', host } as const, `write the files on ${host.name}`)),
-    ...(backup.hosts.some(({ usesSbd }) => usesSbd) ? [act({ kind: 'sbd' } as const, 'prepare sbd')] : []),
-  ];
-  return preparations[past.attempts.length] ?? act({ kind: 'start' }, 'start the cluster');
-}
-
-async function perform(session: Session, installation: Installation, action: Action): Promise<ActionResult> {
+function perform(session: Session, installation: Installation, action: InstallAction): Promise<Outcome> {
   if (action.kind === 'files') {
     const { files } = selectHost(installation.backup, action.host.name);
     return writeFiles(
@@ -109,9 +70,7 @@ async function perform(session: Session, installation: Installation, action: Act
       files.filter(({ path }) => path !== COROSYNC_CONF && path !== AUTHKEY),
     );
   }
-  // These print their errors.
-  const run = { keys: connectHosts, sbd: prepareSbd, start: startHosts }[action.kind];
-  return (await run(session, installation)) ? OK : { kind: 'failed', lines: [] };
+  return { keys: connectHosts, sbd: prepareSbd, start: startHosts }[action.kind](session, installation);
 }
 
 const formatConfiguration = ({ corosync, addresses }: Installation): string =>
@@ -120,7 +79,7 @@ const formatConfiguration = ({ corosync, addresses }: Installation): string =>
     (_, key: string, address: string) => `${key}${addresses.get(address) ?? address}`,
   );
 
-function connectHosts(session: Session, installation: Installation): Promise<boolean> {
+function connectHosts(session: Session, installation: Installation): Promise<Outcome> {
   const nodes = readNodes(parseDocument(formatConfiguration(installation)).document);
   return exchangeKeys(
     session,
@@ -128,7 +87,7 @@ function connectHosts(session: Session, installation: Installation): Promise<boo
   );
 }
 
-async function startHosts(session: Session, installation: Installation): Promise<boolean> {
+async function startHosts(session: Session, installation: Installation): Promise<Outcome> {
   const { backup, hosts, usedHosts, enabledUnits } = installation;
   const configuration = formatConfiguration(installation);
   const authkey = backup.hosts[0]?.files.find(({ path }) => path === AUTHKEY)?.content ?? '';
@@ -139,55 +98,52 @@ async function startHosts(session: Session, installation: Installation): Promise
     !usedHosts.includes(name);
   const starts = hosts
     .filter(host => !isStarted(host))
-    .map(async host => {
-      const outcome = await performOnNodes(session, [host], {
+    .map(host =>
+      performOnNodes(session, [host], {
         kind: 'install-node',
         files: { configuration, authkey },
         enabledUnits: enabledUnits.get(host.name),
-      });
-      return printOutcome(session, outcome);
-    });
-  return !(await Promise.all(starts)).includes(false);
+      }),
+    );
+  return combineOutcomes(await Promise.all(starts));
 }
 
-async function prepareSbd(session: Session, { backup, hosts, newDisks }: Installation): Promise<boolean> {
+async function prepareSbd(session: Session, { backup, hosts, newDisks }: Installation): Promise<Outcome> {
   const users = hosts.filter(({ name }) => selectHost(backup, name).usesSbd);
   const [first] = users;
-  if (first === undefined) return true;
-  const loadDriver =
-    '[ ! -e /etc/modules-load.d/sbd-watchdog.conf ] || modprobe -a $(cat /etc/modules-load.d/sbd-watchdog.conf)';
-  if (!(await runEverywhere(session, users, loadDriver, 'load the driver of the watchdog'))) return false;
-  for (const host of users) {
-    const file = selectHost(backup, host.name).files.find(({ path }) =>
-      /^\/etc\/(?:default|sysconfig)\/sbd$/.test(path),
-    );
-    const variables = parseVariables(readContent(file));
-    if (
-      !(await checkDevices(
+  if (first === undefined) return OK;
+  return performInTurn(
+    () => performOperation(session, users, { kind: 'load-saved-driver' }, 'load the driver of the watchdog'),
+    ...users.map(host => () => checkSavedDevices(session, host, backup)),
+    ...newDisks.map(disk => () => restoreDisk(session, first, disk)),
+    () =>
+      checkSharedDisks(
         session,
-        [host],
-        variables.SBD_WATCHDOG_DEV || '/dev/watchdog',
-        readSbdSettings(variables).disks,
-      ))
-    )
-      return false;
-  }
-  for (const disk of newDisks) {
-    // The disk may have got a header or a file system since the plan.
-    if ((await readDiskHeader(session, first, disk.path)) !== undefined) continue;
-    if (
-      !(await checkUnusedDisk(session, first, disk.path, { keepsHeader: true })) ||
-      !(await createDisk(session, first, disk.path, disk))
-    )
-      return false;
-  }
-  return (
-    (await checkSharedDisks(
-      session,
-      users,
-      backup.sbdDisks.map(({ path }) => path),
-    )) &&
-    (await skipStartDelay(session, users)) &&
-    runEverywhere(session, users, 'systemctl daemon-reload && systemctl --quiet enable sbd', 'enable sbd')
+        users,
+        backup.sbdDisks.map(({ path }) => path),
+      ),
+    () => skipStartDelay(session, users),
+    () => performOperation(session, users, { kind: 'enable-restored-sbd' }, 'enable sbd'),
+  );
+}
+
+function checkSavedDevices(session: Session, host: ClusterHost, backup: Backup): Promise<Outcome> {
+  const file = selectHost(backup, host.name).files.find(({ path }) =>
+    /^\/etc\/(?:default|sysconfig)\/sbd$/.test(path),
+  );
+  const variables = parseVariables(readContent(file));
+  return checkDevices(session, [host], getWatchdog({ variables }), readSbdSettings(variables).disks);
+}
+
+/** The disk may have got a header or a file system since the plan. */
+async function restoreDisk(
+  session: Session,
+  host: ClusterHost,
+  disk: Backup['sbdDisks'][number],
+): Promise<Outcome> {
+  if ((await readDiskHeader(session, host, disk.path)) !== undefined) return OK;
+  return performInTurn(
+    () => checkUnusedDisks(session, [host], [disk.path], { keepsHeader: true }),
+    () => createDisk(session, [host], disk.path, disk),
   );
 }

@@ -1,36 +1,39 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { createFakeHosts } from '../../testing/fake-hosts.ts';
 import { createProcedureBench, interruptAt, killAt, SERVICES } from '../../testing/procedure-fixture.ts';
 
 const COROSYNC = `nodelist {\n${[...'abc'].map((name, i) => `node {\nname: ${name}\nnodeid: ${i + 1}\nring0_addr: 192.0.2.${i + 1}\n}\n`).join('')}}\n`;
 
-/** The hosts answer the scripts of the roll, and reboot in the simulator. */
+/** The hosts answer the operations of the roll, and reboot in the simulator. */
 function createHosts(context: TestContext, statements = SERVICES) {
   const hosts = { log: [] as string[], failing: '', process: 1 };
   const rebootRequests = new Set();
-  const runCommand = async ({ host = bench.node, script }) => {
+  const fake = createFakeHosts([...'abc'], COROSYNC);
+  const runCommand = async command => {
+    const { host = bench.node, operation } = command;
     const answer = (output = '', status = 0) => ({ status, output, errors: '' });
     const node = bench.cluster.node(host);
     if (!node.isPowered) return answer('', 255);
-    if (script.startsWith('cat --')) return answer(COROSYNC);
-    if (script.startsWith('uname')) return answer(`${host}\na\nb\nc`);
-    if (script.startsWith('# start of process'))
-      return answer(script.includes('process 1\n') ? `boot${node.boots}` : `run${hosts.process}`);
-    if (script.startsWith('flock')) {
+    if (operation.kind === 'read-votes') return answer();
+    if (operation.kind === 'read-start')
+      return answer(operation.pid === 1 ? `boot${node.boots}` : `run${hosts.process}`);
+    if (operation.kind === 'command') {
       const services = ['store', 'web', 'address'].filter(id => bench.cluster.locate(id).includes(host));
       hosts.log.push(`command ${host}${services.join()}`);
       return answer('patched\n', hosts.failing === host ? 7 : 0);
     }
-    if (script.includes('systemd-run')) return answer('', 1);
-    if (script.endsWith('reboot')) {
+    if (operation.kind === 'hand-over') return answer('', 1);
+    if (operation.kind === 'reboot') {
       // systemd refuses a second request during the shutdown.
       if (rebootRequests.has(`${host} ${node.boots}`)) return answer('', 1);
       rebootRequests.add(`${host} ${node.boots}`);
       hosts.log.push(`reboot ${host}`);
       node.supervisor?.handle({ kind: 'shut-down' });
       node.schedule(3000, () => node.reset(10_000));
+      return answer();
     }
-    return answer();
+    return fake.execute(command, bench.node);
   };
   const bench = createProcedureBench(context, statements, { runCommand });
   return Object.assign(bench, { hosts });

@@ -55,7 +55,7 @@ test('a start that fails for the lack of a watchdog names it', async () => {
   cluster.stop(cluster.host('node1'), 'corosync');
   cluster.host('node1').outputs = { watchdogs: '' };
   const wrap = next => async command =>
-    command.script.includes('systemctl start')
+    command.operation.kind === 'start-cluster'
       ? { status: 1, output: '', errors: 'A dependency job failed' }
       : next(command);
   const { errors } = await createModelShell(cluster, { wrap }).crm('cluster start');

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ModelCluster, SBD_FILE as PATH } from '../../testing/model-cluster.ts';
+import { formatCall } from '../../testing/fake-hosts.ts';
+import { SBD_FILE } from '../../testing/fake-operations.ts';
+import { ModelCluster } from '../../testing/model-cluster.ts';
 import { createModelShell } from '../../testing/model-shell.ts';
 import { parseVariables, setVariables } from '../hosts/settings-file.ts';
 import { Shell } from '../shell/shell.ts';
-import { copySbdSettings } from './hosts.ts';
+import { copySbdSettings } from './tasks.ts';
 
 const DISK_DEVICE = '<primitive id="pill" class="stonith" type="fence_sbd"/>';
 
-/** `settings`: sbd runs with them. `fails`: commands that fail, as `HOST: SCRIPT`. */
+/** `settings`: sbd runs with them. `fails`: commands that fail, as the text of `formatCall`. */
 function createBench({
   count = 3,
   settings = '',
@@ -24,7 +26,7 @@ function createBench({
   cluster.cib.resources.set('pill', resources);
   cluster.host('node2').hasDlm = hasDlm;
   const wrap = run => async command => {
-    if (fails.test(`${command.host}: ${command.script}`)) return { status: 1, output: '', errors: 'broken' };
+    if (fails.test(formatCall(command))) return { status: 1, output: '', errors: 'broken' };
     const result = await run(command);
     return command.host === otherDiskOn
       ? { ...result, output: result.output.replace('UUID : 1', 'UUID : 2') }
@@ -38,7 +40,7 @@ function createBench({
       session.options.force = force;
       return new Shell(session).executeWords(line.split(' '));
     },
-    readVariables: (host = 'node2') => parseVariables(hosts.files.get(`${host}:${PATH}`) ?? ''),
+    readVariables: (host = 'node2') => parseVariables(hosts.files.get(`${host}:${SBD_FILE}`) ?? ''),
     /** The commands of the local host that change something, in a short form. */
     listChanges: () =>
       hosts.commands
@@ -158,7 +160,7 @@ const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], R
   ['cluster init sbd -S -s /dev/a', {}, /either shared disks/],
   ['cluster init sbd -S', { count: 2 }, /each of two nodes/],
   ['cluster init sbd -S', { fails: /^node3: / }, /node3: cannot read the settings/],
-  ['cluster init sbd -S', { fails: /^node2: .*test -c/s }, /node2: cannot use sbd/],
+  ['cluster init sbd -S', { fails: /^node2: check-sbd/ }, /node2: cannot use sbd/],
   ['cluster init sbd -S', { hasDlm: true }, /node2: cannot restart/],
   [
     'cluster init sbd -S',
@@ -167,7 +169,7 @@ const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], R
   ],
   ['cluster init sbd -S', { settings: 'SBD_OPTS="-1 90"' }, /would override/],
   ['cluster init sbd -s /dev/a', {}, /data on \/dev\/a will be lost.*not confirmed/s],
-  ['cluster init sbd -s /dev/a', { fails: /blkid/ }, /cannot use \/dev\/a/],
+  ['cluster init sbd -s /dev/a', { fails: /check-disk/ }, /cannot use \/dev\/a/],
   ['cluster init sbd -s /dev/a;/dev/b;/dev/c;/dev/d', {}, /at most 3/],
   ['cluster init sbd -S', { settings: '# Gr\ufffd\ufffde' }, /not valid UTF-8/],
   ['cluster init sbd -s sda', {}, /absolute path/],
@@ -176,7 +178,7 @@ const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], R
   ['sbd configure watchdog-timeout=30 msgwait-timeout=30', WITH_DISK, /longer than 30 s/],
   ['sbd configure msgwait-timeout=30', { settings: '#' }, /unknown argument/],
   ['sbd configure watchdog-timeout=30', { settings: '#', hasQuorumDevice: true }, /sync_timeout/],
-  ['sbd device add /dev/b', { ...WITH_DISK, fails: / dump$/ }, /cannot read the timeouts/],
+  ['sbd device add /dev/b', { ...WITH_DISK, fails: /read-disk/ }, /cannot read the timeouts/],
   ['sbd device remove /dev/b', WITH_DISK, /not a disk of sbd/],
   ['sbd device remove /dev/a', WITH_DISK, /last disk/],
   ['sbd purge', WITH_DISK, /fencing will be disabled.*not confirmed/s],
@@ -199,7 +201,7 @@ test('a path that names another disk on one node ends the command before the res
 });
 
 test('after a failed start the cluster stays in maintenance mode, and does not rely on watchdogs', async () => {
-  const { crm, listChanges, takeErrors } = createBench({ fails: /^node2: .*systemctl start/s });
+  const { crm, listChanges, takeErrors } = createBench({ fails: /^node2: start-cluster/ });
   assert.equal(await crm('cluster init sbd -S'), false);
   assert.deepEqual(listChanges(), ['maintenance-mode true', ...RESTART]);
   assert.match(takeErrors(), /stays in maintenance mode/);
@@ -208,13 +210,13 @@ test('after a failed start the cluster stays in maintenance mode, and does not r
 test('a new node gets the settings of a member, if it has the same disks', async () => {
   for (const otherDiskOn of ['', 'node4']) {
     const { session, hosts, readVariables } = createBench({ ...WITH_DISK, otherDiskOn });
-    const isCopied = await copySbdSettings(session, {
+    const { kind } = await copySbdSettings(session, {
       from: { name: 'node1' },
       to: { name: 'node4', host: 'node4' },
     });
     const isEnabled = hosts.commands.includes('node4: systemctl --quiet enable sbd');
     assert.deepEqual(
-      [isCopied, isEnabled, readVariables('node4').SBD_DEVICE],
+      [kind === 'ok', isEnabled, readVariables('node4').SBD_DEVICE],
       otherDiskOn ? [false, false, undefined] : [true, true, '/dev/a'],
     );
   }
@@ -293,8 +295,10 @@ test('a start by a command skips the start delay, and a new node gets its timeou
   assert.deepEqual(listSteps(), ['Unset', 'start corosync p']);
   assert.ok(await crm('sbd configure watchdog-timeout=20'));
   assert.deepEqual(listSteps(), ['TimeoutStartSec=130', 'Unset', 'start corosync p']);
-  assert.ok(
-    await copySbdSettings(session, { from: { name: 'node1' }, to: { name: 'node3', host: 'node3' } }),
-  );
+  const { kind } = await copySbdSettings(session, {
+    from: { name: 'node1' },
+    to: { name: 'node3', host: 'node3' },
+  });
+  assert.equal(kind, 'ok');
   assert.deepEqual(listSteps(), ['TimeoutStartSec=130', 'Unset']);
 });

@@ -6,47 +6,31 @@ import { lookUp } from '../../core/base/table.ts';
 import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { attribute } from '../../core/xml/element.ts';
-import { quoteForShell } from '../../system/ssh/host-command.ts';
+import type { SbdSetup, StartDelay } from '../../planning/procedures/setup/actions.ts';
+import { setProperty } from '../../planning/procedures/setup/operations.ts';
+import { REPEAT } from '../../planning/procedures/setup/steps.ts';
+import { performOperation } from '../hosts/operations.ts';
+import { printOutcome } from '../hosts/outcome.ts';
+import { DISK_TIMEOUTS } from '../hosts/scripts/sbd.ts';
 import { getWatchdog, setVariables } from '../hosts/settings-file.ts';
-import { parseStartDelay, type StartDelay } from '../hosts/start-delay.ts';
+import { parseStartDelay } from '../hosts/start-delay.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { withMarkOnHosts } from '../setup/marks.ts';
-import { REPEAT } from '../setup/steps.ts';
 import type { Session } from '../shell/session.ts';
-import {
-  formatOptionCommand,
-  getOptionName,
-  listDiskDevices,
-  readSbdCluster,
-  type SbdCluster,
-} from './cluster.ts';
-import {
-  checkDevices,
-  checkSharedDisks,
-  checkUnusedDisk,
-  createDisk,
-  DISK_TIMEOUTS,
-  inspectSbdHosts,
-  readDiskHeader,
-  runEverywhere,
-  type SbdHost,
-  warnOfSbdProblems,
-  writeSettings,
-  writeStartTimeout,
-} from './hosts.ts';
+import { getOptionName, listDiskDevices, readSbdCluster, type SbdCluster } from './cluster.ts';
+import { readDiskHeader, type SbdHost, warnOfSbdProblems } from './hosts.ts';
 import { restartCluster } from './restart.ts';
 import {
-  createCibCommands,
   createDelayVariable,
-  createDeletionCommands,
-  createVariables,
   findProblem,
   getDefaultTimeouts,
   getDelaySeconds,
   getFullDelay,
+  listCibEdits,
+  listDeletionEdits,
   readCrashdumpTimeout,
-  type SbdSetup,
 } from './setup.ts';
+import { checkDevices, checkUnusedDisks, writeSettings, writeStartTimeout } from './tasks.ts';
 
 export interface SbdOptions {
   readonly disks: readonly string[];
@@ -105,10 +89,13 @@ async function prepareWatchdog(
   name: string,
 ): Promise<string | undefined> {
   if (!/^\w[\w-]*$/.test(name)) return name;
-  const script = `modprobe ${name} && mkdir -p /etc/modules-load.d && echo ${name} >/etc/modules-load.d/sbd-watchdog.conf`;
-  return (await runEverywhere(session, hosts, script, `load the driver ${name}`))
-    ? '/dev/watchdog'
-    : undefined;
+  const loaded = await performOperation(
+    session,
+    hosts,
+    { kind: 'load-driver', name },
+    `load the driver ${name}`,
+  );
+  return printOutcome(session, loaded) ? '/dev/watchdog' : undefined;
 }
 
 async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup): Promise<boolean> {
@@ -116,39 +103,19 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
   const { watchdog, disks, timeouts } = setup;
   const problem = findProblem(cluster, setup);
   if (problem !== undefined) return session.error(problem);
-  if (!(await checkDevices(session, hosts, watchdog, disks))) return false;
+  if (!printOutcome(session, await checkDevices(session, hosts, watchdog, disks))) return false;
   await warnOfSbdProblems(session, hosts, { isPlanned: true });
   const isInUse = (disk: string) =>
     hosts.some(({ isActive, settings }) => isActive && settings.disks.includes(disk));
   const newDisks = disks.filter(disk => !isInUse(disk));
-  const checkNewDisks = async (): Promise<boolean> => {
-    for (const disk of newDisks) if (!(await checkUnusedDisk(session, hosts[0], disk))) return false;
-    return true;
-  };
-  if (!(await checkNewDisks())) return false;
+  if (!printOutcome(session, await checkUnusedDisks(session, hosts, newDisks))) return false;
   if (watchdog === '/dev/null')
     session.warn('without a watchdog, a node that hangs is not reset: use /dev/null only for tests');
-  const createDisks = async (paths: readonly string[]) => {
-    for (const disk of paths) if (!(await createDisk(session, hosts[0], disk, timeouts))) return false;
-    return checkSharedDisks(session, hosts, paths);
-  };
-  // A colleague may have edited a file during the question.
-  const writeVariables = async (): Promise<boolean> => {
-    const present = session.accept(await inspectSbdHosts(session, hosts));
-    const getText = ({ text, variables }: SbdHost) => setVariables(text, createVariables(setup, variables));
-    return present !== undefined && writeSettings(session, present, getText);
-  };
   const isDone = await restartCluster(session, cluster, {
-    usesSbd: true,
     warnings: newDisks.map(disk => `all data on ${disk} will be lost`),
-    prepare: async () => (await checkNewDisks()) && createDisks(newDisks),
-    // A running sbd drops a disk whose header changes.
-    changeHosts: async () =>
-      (await createDisks(disks.filter(isInUse))) &&
-      (await writeVariables()) &&
-      (await writeStartTimeout(session, hosts, getDelaySeconds(setup))) &&
-      runEverywhere(session, hosts, 'systemctl --quiet enable sbd', 'enable sbd'),
-    commands: createCibCommands(cluster, setup),
+    preparation: { kind: 'create-disks', hosts, disks: newDisks, timeouts },
+    task: { kind: 'write-sbd', hosts, setup, usedDisks: disks.filter(isInUse) },
+    edits: listCibEdits(cluster, setup),
   });
   const means = disks.length === 0 ? 'the watchdogs' : `the disks ${disks.join(', ')}`;
   if (isDone) session.writeLine(`sbd fences with ${means}. The watchdog timeout is ${timeouts.watchdog} s.`);
@@ -217,7 +184,7 @@ function resolveDelay(cluster: SbdCluster, present: SbdSetup, request: SbdReques
 async function applyDelay(session: Session, { hosts }: SbdCluster, setup: SbdSetup): Promise<boolean> {
   const { startDelay } = setup;
   const seconds = getDelaySeconds(setup);
-  if (!(await writeStartTimeout(session, hosts, seconds))) return false;
+  if (!printOutcome(session, await writeStartTimeout(session, hosts, seconds))) return false;
   const differing = hosts.filter(
     ({ variables }) => parseStartDelay(variables.SBD_DELAY_START) !== startDelay,
   );
@@ -227,7 +194,7 @@ async function applyDelay(session: Session, { hosts }: SbdCluster, setup: SbdSet
   }
   const getText = ({ text, variables }: SbdHost): string =>
     setVariables(text, createDelayVariable(startDelay, variables));
-  if (!(await writeSettings(session, differing, getText))) return session.error(REPEAT);
+  if (!printOutcome(session, await writeSettings(session, differing, getText))) return session.error(REPEAT);
   session.writeLine(
     `After a boot, a node joins the cluster ${seconds === 0 ? 'without a delay' : `with a delay of ${seconds} s`}.`,
   );
@@ -319,19 +286,11 @@ export async function purgeSbd(session: Session): Promise<boolean> {
   const warning =
     'the cluster has no other fence device, so fencing will be disabled: after a failure, a service can run twice';
   return restartCluster(session, cluster, {
-    usesSbd: false,
     warnings: hasDevice ? [] : [warning],
-    changeHosts: async () => {
-      for (const host of hosts) {
-        const path = quoteForShell(host.path);
-        const script = `systemctl --quiet disable sbd && { [ ! -e ${path} ] || mv ${path} ${path}.bak; }`;
-        if (!(await runEverywhere(session, [host], script, 'disable sbd'))) return false;
-      }
-      return writeStartTimeout(session, hosts, 0);
-    },
-    commands: [
-      ...createDeletionCommands(cluster),
-      ...(hasDevice ? [] : [formatOptionCommand(getOptionName(cluster, 'enabled'), 'false')]),
+    task: { kind: 'purge-sbd', hosts },
+    edits: [
+      ...listDeletionEdits(cluster),
+      ...(hasDevice ? [] : [setProperty(getOptionName(cluster, 'enabled'), 'false')]),
     ],
   });
 }

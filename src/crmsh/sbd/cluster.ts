@@ -1,4 +1,4 @@
-/** Cluster queries and CIB changes of the commands for `sbd`. */
+/** The cluster, as the commands for `sbd` need it. */
 
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
@@ -6,7 +6,7 @@ import { readNodes } from '../../core/corosync/configuration.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import { findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { LOCAL_HOST, runOperation } from '../hosts/operations.ts';
 import type { Session } from '../shell/session.ts';
@@ -72,14 +72,3 @@ type FencingOption = 'enabled' | 'timeout' | 'watchdog-timeout';
 /** The name under which the CIB has the option, or should get it. */
 export const getOptionName = ({ properties }: SbdCluster, option: FencingOption): string =>
   properties.has(`fencing-${option}`) ? `fencing-${option}` : `stonith-${option}`;
-
-/** Without a value, the command deletes the option. */
-export const formatOptionCommand = (name: string, value?: string | number): string =>
-  `crm_attribute --type crm_config --name ${name} ${value === undefined ? '--delete' : `--update ${value}`}`;
-
-export const formatParameterCommand = (device: string, name: string, value?: string): string =>
-  `crm_resource --resource ${quoteForShell(device)} ${
-    value === undefined
-      ? `--delete-parameter ${name}`
-      : `--set-parameter ${name} --parameter-value ${quoteForShell(value)}`
-  }`;

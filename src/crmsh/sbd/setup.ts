@@ -1,28 +1,12 @@
 /** A complete setup of `sbd`, and everything that follows from it: variables, timeouts of the cluster, the fence device. */
+
 import { parseInterval } from '../../core/model/interval.ts';
 import { attribute, walk } from '../../core/xml/element.ts';
+import type { DiskTimeouts, SbdSetup, StartDelay } from '../../planning/procedures/setup/actions.ts';
+import { type CibEdit, setProperty } from '../../planning/procedures/setup/operations.ts';
 import type { Variables } from '../hosts/settings-file.ts';
-import { parseStartDelay, type StartDelay } from '../hosts/start-delay.ts';
-import {
-  formatOptionCommand,
-  formatParameterCommand,
-  getOptionName,
-  listDiskDevices,
-  type SbdCluster,
-} from './cluster.ts';
-import type { DiskTimeouts } from './hosts.ts';
-
-/** All times are seconds. */
-export interface SbdSetup {
-  readonly watchdog: string;
-  /** Empty: the nodes rely on their watchdogs alone. */
-  readonly disks: readonly string[];
-  /** Without disks, only `watchdog` counts. */
-  readonly timeouts: DiskTimeouts;
-  /** Above 0: a node writes a crash dump instead of restarting at once, and has this time for it. */
-  readonly crashdumpTimeout: number;
-  readonly startDelay: StartDelay;
-}
+import { parseStartDelay } from '../hosts/start-delay.ts';
+import { getOptionName, listDiskDevices, type SbdCluster } from './cluster.ts';
 
 const MAX_DISKS = 3;
 const DEFAULT_WATCHDOG_TIMEOUT = 15;
@@ -128,8 +112,8 @@ export function getFullDelay(cluster: SbdCluster, setup: SbdSetup): number {
   return cluster.detectionTime + (setup.disks.length > 0 ? deviceDelay : 0) + getFencingDuration(setup);
 }
 
-/** The commands that make the cluster fence with `sbd`. */
-export function createCibCommands(cluster: SbdCluster, setup: SbdSetup): readonly string[] {
+/** The edits that make the cluster fence with `sbd`. */
+export function listCibEdits(cluster: SbdCluster, setup: SbdSetup): readonly CibEdit[] {
   const { disks } = setup;
   const duration = getFencingDuration(setup);
   const timeoutName = getOptionName(cluster, 'timeout');
@@ -138,34 +122,39 @@ export function createCibCommands(cluster: SbdCluster, setup: SbdSetup): readonl
   const needed = Math.ceil(1.2 * duration) + 10;
   return [
     ...(disks.length > 0
-      ? createDeviceCommands(cluster, setup)
+      ? listDeviceEdits(cluster, setup)
       : [
-          ...createDeletionCommands(cluster),
-          formatOptionCommand(getOptionName(cluster, 'watchdog-timeout'), `${duration}s`),
+          ...listDeletionEdits(cluster),
+          setProperty(getOptionName(cluster, 'watchdog-timeout'), `${duration}s`),
         ]),
-    ...(needed > present ? [formatOptionCommand(timeoutName, `${needed}s`)] : []),
-    formatOptionCommand(getOptionName(cluster, 'enabled'), 'true'),
+    ...(needed > present ? [setProperty(timeoutName, `${needed}s`)] : []),
+    setProperty(getOptionName(cluster, 'enabled'), 'true'),
   ];
 }
 
 const DEVICE_ID = 'stonith-sbd';
 
-function createDeviceCommands(cluster: SbdCluster, { disks, crashdumpTimeout }: SbdSetup): readonly string[] {
+const setParameter = (id: string, name: string, value: string | undefined): CibEdit => ({
+  kind: 'parameter',
+  id,
+  name,
+  value,
+});
+
+function listDeviceEdits(cluster: SbdCluster, { disks, crashdumpTimeout }: SbdSetup): readonly CibEdit[] {
   const existing = listDiskDevices(cluster);
-  const creation = [
-    `cibadmin --create --scope resources --xml-text '<primitive id="${DEVICE_ID}" class="stonith" type="fence_sbd"/>'`,
+  const creation: readonly CibEdit[] = [
+    { kind: 'create-disk-device', id: DEVICE_ID },
     // Otherwise two nodes that lose their connection would reset each other.
-    ...(hasTwoVotes(cluster)
-      ? [formatParameterCommand(DEVICE_ID, 'pcmk_delay_max', `${TWO_NODE_DELAY}s`)]
-      : []),
+    ...(hasTwoVotes(cluster) ? [setParameter(DEVICE_ID, 'pcmk_delay_max', `${TWO_NODE_DELAY}s`)] : []),
   ];
   const parameters = (existing.length > 0 ? existing : [DEVICE_ID]).flatMap(id => [
-    formatParameterCommand(id, 'devices', disks.join(',')),
-    formatParameterCommand(id, 'crashdump', crashdumpTimeout > 0 ? '1' : undefined),
+    setParameter(id, 'devices', disks.join(',')),
+    setParameter(id, 'crashdump', crashdumpTimeout > 0 ? '1' : undefined),
   ]);
   return [...(existing.length > 0 ? [] : creation), ...parameters];
 }
 
 /** A message on a disk that no node watches would count as a fencing. */
-export const createDeletionCommands = (cluster: SbdCluster): readonly string[] =>
-  listDiskDevices(cluster).map(id => `crm --force configure delete ${id}`);
+export const listDeletionEdits = (cluster: SbdCluster): readonly CibEdit[] =>
+  listDiskDevices(cluster).map(id => ({ kind: 'delete-resource', id }));

@@ -1,7 +1,7 @@
 /** `crm sbd status` and `crm sbd configure show`. */
 
 import { selectHosts } from '../hosts/cluster-hosts.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
+import { runOperation } from '../hosts/operations.ts';
 import { getWatchdog } from '../hosts/settings-file.ts';
 import type { Session } from '../shell/session.ts';
 import { listDiskDevices, readSbdCluster } from './cluster.ts';
@@ -50,12 +50,13 @@ export async function printSbdStatus(session: Session): Promise<boolean> {
   return hosts.length === all.length;
 }
 
-/** Reads the kernel's description, because `sbd query-watchdog` opens the watchdogs. */
 async function describeWatchdog(session: Session, host: SbdHost): Promise<readonly string[]> {
   const device = getWatchdog(host);
   const number = /^\/dev\/watchdog(\d*)$/.exec(device)?.[1];
-  const script = `cat /sys/class/watchdog/watchdog${number || 0}/identity`;
-  const driver = number === undefined ? '' : (await runOnHost(session, host, { script })).output.trim();
+  const driver =
+    number === undefined
+      ? ''
+      : (await runOperation(session, host, { kind: 'read-driver', number: Number(number) })).output.trim();
   return [host.name, device, driver || 'N/A', `${host.settings.watchdogTimeout / 1000} s`];
 }
 

@@ -6,8 +6,8 @@ import { createModelShell } from '../../testing/model-shell.ts';
 import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
 import { createTestSession } from '../../testing/test-session.ts';
 import { Shell } from '../shell/shell.ts';
+import { connectRemotes } from './restart-tasks.ts';
 import { checkScheduler } from './takeover-checks.ts';
-import { connectRemotes } from './takeover-status.ts';
 
 /**
  * A cluster with one service. `actions`: the actions that the cluster would start at the end of maintenance. `edit`
@@ -174,12 +174,11 @@ test('the maintenance mode ends for the connection of a remote node only if noth
       () =>
         `<r><nodes><node name="far" type="remote" online="true"/></nodes><actions>${actions}</actions></r>`,
     );
-    const isConnected = await connectRemotes(createTestSession(hosts.runCommand).session, {
-      remoteNodes: ['far'],
-      attributes: [],
+    const { kind } = await connectRemotes(createTestSession(hosts.runCommand).session, {
+      record: { remoteNodes: ['far'], attributes: [] },
     });
-    const hasEnded = hosts.commands.some(command => /^node1: crm_attribute.*--update false/.test(command));
-    assert.equal(isConnected, actions === '');
+    const hasEnded = hosts.commands.some(command => /^crm_attribute.*--update false/m.test(command));
+    assert.equal(kind === 'ok', actions === '');
     assert.equal(hasEnded, actions === '');
   }
 });

@@ -4,28 +4,38 @@
  * stops in order during maintenance.
  */
 
-import { waitFor } from '../../client/procedure-runner.ts';
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
-import { parseBoolean } from '../../core/model/boolean.ts';
-import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
-import type { Session } from '../shell/session.ts';
+import type { Action } from '../../planning/procedures/setup/actions.ts';
+import { listNames } from '../../planning/procedures/setup/facts.ts';
 import {
   isUnfinished,
-  listTitles,
-  type Progress,
-  prepareRestart,
+  listRestartActions,
   type Restart,
-  runRestart,
-} from './maintenance-restart.ts';
-import { listNames } from './observation.ts';
-import { installPackages, preparePackages, simulateInstallation } from './packages.ts';
+} from '../../planning/procedures/setup/restart-steps.ts';
+import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import { printOutcome } from '../hosts/outcome.ts';
+import type { Session } from '../shell/session.ts';
+import { prepareRestart, runRestart } from './maintenance-restart.ts';
+import { preparePackages, simulateInstallation } from './packages.ts';
+import { editCib, indentLines, readXml, SETTLE } from './restart-tasks.ts';
 import { ensureAccess } from './ssh-access.ts';
 import { checkCluster, checkHosts, checkScheduler } from './takeover-checks.ts';
-import { compareActiveResources, listActiveResources, listInterventions } from './takeover-record.ts';
-import { READ_STATUS, readXml, runHere, SIMULATE, WAIT_UNTIL_IDLE } from './takeover-status.ts';
 
-/** After all probes have finished, their results are in the CIB. */
-const RESULT_TIMEOUT_MS = 15_000;
+const TITLES: Readonly<Partial<Record<Action['kind'], string>>> = {
+  'begin-maintenance': 'Set maintenance-mode=true, so that the cluster manager leaves all services alone',
+  'stop-manager': 'Stop the cluster manager on all nodes',
+  'install-packages': 'Install the packages on all nodes',
+  'start-cluster': 'Start the new cluster manager on all nodes',
+  'restore-status': 'Restore the temporary node attributes and the tickets',
+  'connect-remotes': 'Connect to the remote and guest nodes again, and restore their attributes',
+  'compare-resources': 'Check that it finds the same active resources',
+  'rehearse-end': 'Simulate the end of maintenance, which must not affect any service',
+  'end-maintenance': 'Restore maintenance-mode',
+};
+
+const ADVICE =
+  'the cluster stays in maintenance mode. The services run, but the cluster does not manage them. When the reason is repaired, ' +
+  'execute the same command again. To go back, execute it with the packages of the previous cluster manager.';
 
 export async function adoptCluster(session: Session, words: readonly string[]): Promise<boolean> {
   const document = session.accept(await readCorosyncConfiguration(session));
@@ -48,41 +58,31 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
   const restart: Restart = {
     ...begin,
     command: 'crm cluster adopt',
-    printsTitles: true,
-    change: {
-      title: 'Install the packages on all nodes',
-      run: () => installPackages(session, hosts, packages),
-    },
-    lastStages: [
-      { title: 'Check that it finds the same active resources', run: checkActiveResources },
-      { title: 'Simulate the end of maintenance, which must not affect any service', run: rehearseEnd },
-    ],
-    advice:
-      'the cluster stays in maintenance mode. The services run, but the cluster does not manage them. When the reason is repaired, ' +
-      'execute the same command again. To go back, execute it with the packages of the previous cluster manager.',
+    change: { kind: 'packages', packages },
   };
-  const steps = listTitles(restart).map((title, i) => `  ${i + 1}. ${title}`);
+  const kinds = listRestartActions(begin.first, restart).map(({ kind }) => kind);
+  const steps = kinds.map((kind, i) => `  ${i + 1}. ${TITLES[kind]}`);
   session.writeLine(
     `\nThis replaces the cluster manager on ${listNames(hosts)}. All services continue to run, but ` +
       `until the end, the cluster does not recover them after a failure.\n${steps.join('\n')}`,
   );
   if (!(await session.confirm('Continue')))
     return session.error('not confirmed; nothing was changed (-y confirms)');
-  if (!(await runRestart(session, restart))) return false;
+  const formatTitle = ({ kind }: Action): string =>
+    `${kinds.indexOf(kind) + 1}/${kinds.length} ${TITLES[kind]}`;
+  if (!(await runRestart(session, restart, { advice: ADVICE, formatTitle }))) return false;
   session.writeLine('The new cluster manager is responsible for all services now.');
   return true;
 }
-
-const indent = (lines: readonly string[]): string => lines.map(line => `\n  ${line}`).join('');
 
 async function checkTakeover(
   session: Session,
   nodes: readonly CorosyncNode[],
   hosts: readonly ClusterHost[],
 ): Promise<boolean> {
-  if (!(await runHere(session, WAIT_UNTIL_IDLE))) return false;
-  const cib = await readXml(session, 'cibadmin --query');
-  const report = await readXml(session, READ_STATUS);
+  if (!printOutcome(session, await editCib(session, SETTLE))) return false;
+  const cib = await readXml(session, 'read-cib');
+  const report = await readXml(session, 'read-status');
   if (cib === undefined || report === undefined)
     return session.error('cannot read the status of the cluster');
   const problems = [
@@ -90,30 +90,5 @@ async function checkTakeover(
     ...checkCluster(cib, report, hosts),
     ...(await checkScheduler(session, cib)),
   ];
-  return problems.length === 0 || session.error(`nothing was changed, because:${indent(problems)}`);
-}
-
-async function checkActiveResources({ session, context, record }: Progress): Promise<boolean> {
-  if (!(await runHere(session, WAIT_UNTIL_IDLE))) return false;
-  const { facts: differences } = await waitFor(context, {
-    observe: async () => {
-      const report = await readXml(session, READ_STATUS);
-      return compareActiveResources(record.active, report === undefined ? [] : listActiveResources(report));
-    },
-    findActivity: ({ length }) => (length === 0 ? undefined : 'the results of the probes'),
-    timeoutMs: RESULT_TIMEOUT_MS,
-  });
-  return differences.length === 0 || session.error(`the active resources differ:${indent(differences)}`);
-}
-
-async function rehearseEnd({ session, record }: Progress): Promise<boolean> {
-  if (parseBoolean(record.maintenanceMode) === true) return true;
-  const report = await readXml(session, SIMULATE);
-  if (report === undefined) return session.error('crm_simulate failed');
-  const interventions = listInterventions(report);
-  if (interventions.length === 0) return true;
-  return session.error(
-    `maintenance does not end, because the cluster would then:${indent(interventions)}\n` +
-      'To allow it: crm configure property maintenance-mode=false',
-  );
+  return problems.length === 0 || session.error(`nothing was changed, because:${indentLines(problems)}`);
 }

@@ -4,13 +4,13 @@ import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import { type Facts, isOnline, listNames } from '../../planning/procedures/setup/facts.ts';
 import { isLoopback } from '../hosts/addresses.ts';
 import { type ClockOffset, findClockDifference } from '../hosts/clock-offset.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { type FactsOf, observeHost } from '../hosts/observe.ts';
 import { selectProbes } from '../hosts/probes.ts';
 import type { Session } from '../shell/session.ts';
-import { type Facts, type HostState, isOnline, isStopped, listNames } from './observation.ts';
 
 const PROBES = selectProbes(
   'name',
@@ -79,14 +79,6 @@ export const isConfigured = ({ configuration }: Pick<HostFacts, 'configuration'>
   readNodes(parseDocument(configuration).document).some(
     ({ addresses }) => ![...addresses.values()].every(isLoopback),
   );
-
-/** `-y` is not enough: a provisioning script may run a second time. */
-export function findErasureProblem(hosts: readonly HostState[]): string | undefined {
-  const used = hosts.filter(host => host.hasResources && !isStopped(host, 'pacemaker'));
-  return used.length === 0
-    ? undefined
-    : `a cluster with resources is already running on ${listNames(used)}, and only --force erases it`;
-}
 
 export function printOnlineNodes(session: Session, facts: Facts): void {
   const nodes = facts.status?.nodes.filter(node => isOnline(facts, node)) ?? [];

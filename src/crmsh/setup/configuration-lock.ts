@@ -15,7 +15,7 @@ import { runOnEach, runOperation } from '../hosts/operations.ts';
 import { STATUS_BUSY } from '../hosts/scripts/corosync.ts';
 import { withRunContext } from '../procedures/client.ts';
 import type { Session } from '../shell/session.ts';
-import { reportEnd, showWaits } from './steps.ts';
+import { reportEnd, showWaits } from './run-setup.ts';
 
 const RENEWAL_MS = 10_000;
 /** For one command that has the lock. A queue of commands can take longer. */

@@ -1,7 +1,9 @@
 /** The documented guards of the commands that erase a host or restart the cluster. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ModelCluster, SBD_FILE } from '../../testing/model-cluster.ts';
+import { formatCall } from '../../testing/fake-hosts.ts';
+import { SBD_FILE } from '../../testing/fake-operations.ts';
+import { ModelCluster } from '../../testing/model-cluster.ts';
 import { createModelShell } from '../../testing/model-shell.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 
@@ -12,8 +14,8 @@ const INSTALLATION = /read -r configuration/;
 function pretendUse(name: string, begin = /^/) {
   let phase = 'unused';
   return next => async command => {
-    if (phase === 'unused' && begin.test(command.script)) phase = 'used';
-    if (command.host === name && command.script.startsWith('systemctl stop pacemaker')) phase = 'stopped';
+    if (phase === 'unused' && begin.test(formatCall(command))) phase = 'used';
+    if (formatCall(command) === `${name}: unit stop pacemaker`) phase = 'stopped';
     const result = await next(command);
     return phase === 'used' && command.host === name
       ? {
@@ -33,8 +35,8 @@ test('join --force stops the cluster of a used host, and then erases it', async 
 });
 
 for (const [line, count, on, begin] of [
-  [JOIN, 3, 'node4', /^# lock/],
-  ['cluster init -y -N node2', 0, 'node1', /corosync -t/],
+  [JOIN, 3, 'node4', /: lock/],
+  ['cluster init -y -N node2', 0, 'node1', /check-corosync/],
 ] as const)
   test(`"${line}" does not erase a host that has got resources since the first check`, async () => {
     const { crm, commands } = createModelShell(new ModelCluster(count), { on, wrap: pretendUse(on, begin) });
@@ -55,7 +57,7 @@ test('join does not erase the stopped cluster of a host without consent', async 
 async function failJoin(isMember: boolean) {
   const cluster = new ModelCluster(3);
   const wrap = next => async command => {
-    if (!INSTALLATION.test(command.script)) return next(command);
+    if (command.operation.kind !== 'install-node') return next(command);
     if (isMember) await next(command);
     return { status: 1, output: '', errors: 'busy' };
   };
@@ -77,7 +79,7 @@ test('a failed join does not erase a host that has become a member', async () =>
 test('a failed join does not erase a host that has left with a service', async () => {
   const cluster = new ModelCluster(3);
   const wrap = next => async command => {
-    if (!INSTALLATION.test(command.script)) return next(command);
+    if (command.operation.kind !== 'install-node') return next(command);
     await next(command);
     const host = cluster.host('node4');
     cluster.host('node3').runsShop = false;
@@ -94,7 +96,7 @@ test('a failed join does not erase a host that has left with a service', async (
 test('remove does not stop a node whose service has entered maintenance since the confirmation', async () => {
   const cluster = new ModelCluster(3);
   const wrap = next => command => {
-    if (command.script.startsWith('# lock')) cluster.cib.properties.set('maintenance-mode', 'true');
+    if (command.operation.kind === 'lock') cluster.cib.properties.set('maintenance-mode', 'true');
     return next(command);
   };
   const { crm, commands } = createModelShell(cluster, { wrap });
@@ -106,11 +108,11 @@ const SETTINGS = 'SBD_WATCHDOG_DEV=/dev/watchdog\nSBD_WATCHDOG_TIMEOUT=15\n';
 const TIMEOUT = 'stonith-watchdog-timeout';
 const SUCCESS = { status: 0, output: '', errors: '' };
 
-/** `intervene` gets each command as `HOST: SCRIPT`. If it returns a result, the command does not run. */
+/** `intervene` gets each command as the text of `formatCall`. If it returns a result, the command does not run. */
 async function changeWatchdog(intervene: (command: string, cluster: ModelCluster) => unknown) {
   const cluster = new ModelCluster(3, { sbd: SETTINGS });
   cluster.cib.properties.set(TIMEOUT, '30s');
-  const wrap = next => command => intervene(`${command.host}: ${command.script}`, cluster) || next(command);
+  const wrap = next => command => intervene(formatCall(command), cluster) || next(command);
   const { crm } = createModelShell(cluster, { wrap });
   const { status, errors } = await crm('--force sbd configure watchdog-timeout=20');
   assert.notEqual(status, 0);
@@ -119,9 +121,7 @@ async function changeWatchdog(intervene: (command: string, cluster: ModelCluster
 
 test('after a failed stop, a change of sbd restores the timeout and ends the maintenance', async () => {
   const failure = { status: 1, output: '', errors: 'busy' };
-  const { cluster, settings } = await changeWatchdog(
-    command => command.startsWith('node2: systemctl stop pacemaker') && failure,
-  );
+  const { cluster, settings } = await changeWatchdog(command => command === 'node2: stop-manager' && failure);
   assert.deepEqual(Object.fromEntries(cluster.cib.properties), { [TIMEOUT]: '30s' });
   assert.equal(settings, SETTINGS);
   assert.deepEqual(cluster.shopHosts, ['node3']);
@@ -129,23 +129,21 @@ test('after a failed stop, a change of sbd restores the timeout and ends the mai
 
 test('the settings of sbd stay while it still runs on a node', async () => {
   const { errors, settings } = await changeWatchdog(
-    command => command === 'node2: systemctl stop corosync' && SUCCESS,
+    command => command === 'node2: unit stop corosync' && SUCCESS,
   );
   assert.match(errors, /sbd still runs on node2/);
   assert.equal(settings, SETTINGS);
 });
 
 test('the settings of sbd stay while the cluster manager still runs on a node', async () => {
-  const { errors, settings } = await changeWatchdog(
-    command => command.startsWith('node2: systemctl stop pacemaker') && SUCCESS,
-  );
+  const { errors, settings } = await changeWatchdog(command => command === 'node2: stop-manager' && SUCCESS);
   assert.match(errors, /the cluster manager runs again on node2/);
   assert.equal(settings, SETTINGS);
 });
 
 test('the cluster does not rely on watchdogs if sbd has not started on a node', async () => {
   const { cluster, errors } = await changeWatchdog((command, model) => {
-    if (/^node2: .*systemctl start/s.test(command)) model.host('node2').enabled.delete('sbd');
+    if (command === 'node2: start-cluster') model.host('node2').enabled.delete('sbd');
   });
   assert.match(errors, /sbd does not run on node2/);
   assert.equal(cluster.cib.properties.get(TIMEOUT), undefined);
@@ -154,7 +152,7 @@ test('the cluster does not rely on watchdogs if sbd has not started on a node', 
 for (const unit of ['corosync', 'pacemaker'])
   test(`the maintenance does not end after ${unit} has stopped on a node with a service`, async () => {
     const { cluster, errors } = await changeWatchdog((command, model) => {
-      if (command.includes(`${TIMEOUT} --update`)) model.stop(model.host('node3'), unit);
+      if (command.includes(`${TIMEOUT} 40s`)) model.stop(model.host('node3'), unit);
     });
     assert.match(errors, /node3 has left the cluster with shop active/);
     assert.ok(cluster.isInMaintenance);

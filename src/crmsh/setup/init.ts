@@ -7,10 +7,14 @@ import { createConfiguration, readNodes } from '../../core/corosync/configuratio
 import { findValue, formatDocument, parseDocument } from '../../core/corosync/document.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import { type Facts, findErasureProblem, isActive } from '../../planning/procedures/setup/facts.ts';
+import { decideAdminAddress, decideInit, giveInitBack } from '../../planning/procedures/setup/init-steps.ts';
 import type { ClusterFiles } from '../../planning/procedures/setup/operations.ts';
+import type { Situation } from '../../planning/procedures/setup/steps.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { LOCAL_HOST, runOperation } from '../hosts/operations.ts';
+import { printOutcome } from '../hosts/outcome.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { initializeSbd, type SbdOptions } from '../sbd/changes.ts';
 import type { Session } from '../shell/session.ts';
@@ -18,26 +22,14 @@ import {
   type CandidateHost,
   checkHosts,
   confirmReplacement,
-  findErasureProblem,
   inspectHosts,
   isConfigured,
   printOnlineNodes,
 } from './candidates.ts';
 import { type Link, type LinkOptions, selectLinks } from './links.ts';
 import { printMissingParts } from './missing-parts.ts';
-import { type Facts, isActive, listIds, listServices } from './observation.ts';
+import { runSetup, surveyHosts } from './run-setup.ts';
 import { ensureAccess, exchangeKeys } from './ssh-access.ts';
-import {
-  hasTried,
-  type Next,
-  performOnce,
-  refuseIf,
-  runSetup,
-  type Situation,
-  surveyHosts,
-  waitOrStop,
-} from './steps.ts';
-import { awaitOnline, restoreNodes, stopUnit } from './units.ts';
 
 export interface InitOptions extends LinkOptions {
   readonly clusterName: string;
@@ -75,11 +67,8 @@ export async function initializeCluster(session: Session, options: InitOptions):
     runSetup(session, context, {
       command: 'crm cluster init',
       first,
-      decide: now =>
-        (files && installAll(now, files, options)) ??
-        awaitOnline(now, hosts, START_SECONDS) ??
-        setDefaults(now),
-      giveBack: (now, taken) => (hasTried(taken, INSTALL) ? undefined : restoreNodes(now, first, hosts)),
+      decide: now => decideInit(now, { files, isForced: options.isForced }),
+      giveBack: (now, taken) => giveInitBack(now, taken, first),
     }),
   );
   if (last === undefined) return false;
@@ -125,7 +114,8 @@ async function prepareFiles(
     ...host,
     addresses: links.map(link => link[index] ?? ''),
   }));
-  if (hosts.length > 1 && !(await exchangeKeys(session, connectedHosts, options))) return undefined;
+  if (hosts.length > 1 && !printOutcome(session, await exchangeKeys(session, connectedHosts, options)))
+    return undefined;
   const nodes = connectedHosts.map(({ name, addresses }, index) => ({
     id: index + 1,
     name,
@@ -136,31 +126,6 @@ async function prepareFiles(
     authkey: randomBytes(AUTHKEY_BYTES).toString('base64'),
   };
   return (await checkCorosyncConfiguration(session, hosts, files.configuration)) ? files : undefined;
-}
-
-const INSTALL = { kind: 'install-node' } as const;
-const START_SECONDS = 60;
-
-/** The nodes of an old cluster all stop their services before one leaves Corosync. */
-function installAll(now: Situation, files: ClusterFiles, { isForced }: InitOptions): Next {
-  if (hasTried(now, INSTALL)) return undefined;
-  return (
-    refuseIf(!isForced && findErasureProblem(now.hosts)) ??
-    stopUnit(now, now.hosts, 'pacemaker') ??
-    performOnce(now, { ...INSTALL, files, hosts: now.hosts })
-  );
-}
-
-/** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
-const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true', 'self-heal': 'true' };
-
-function setDefaults(now: Situation): Next {
-  if (now.status?.resourceDefaults !== undefined) return undefined;
-  return performOnce(now, {
-    kind: 'set-resource-defaults',
-    values: RESOURCE_DEFAULTS,
-    hosts: now.hosts.slice(0, 1),
-  });
 }
 
 async function addParts(session: Session, first: Facts, options: InitOptions): Promise<boolean> {
@@ -205,29 +170,10 @@ async function checkAdminAddress(
 }
 
 async function createAdminAddress(session: Session, first: Facts, address: string): Promise<boolean> {
-  const { Shell } = await import('../shell/shell.ts');
-  session.isSingleCommand = true;
-  const line = `configure primitive admin-ip ocf:heartbeat:IPaddr2 params ip=${address} op monitor interval=10 timeout=20`;
-  // No service starts without fencing.
-  const awaitStart = (now: Situation): Next =>
-    now.status?.options.haveFencing && !listIds(listServices(now)).includes('admin-ip')
-      ? waitOrStop(
-          now,
-          'admin-ip',
-          START_SECONDS,
-          'admin-ip has not started; see "crm_resource --why -r admin-ip"',
-        )
-      : undefined;
-  const decide = (now: Situation): Next =>
-    performOnce(now, {
-      kind: 'task',
-      name: 'create admin-ip',
-      run: () => new Shell(session).executeWords(line.split(' ')),
-    }) ?? awaitStart(now);
   const setup = {
     command: 'crm cluster init',
     first,
-    decide,
+    decide: (now: Situation) => decideAdminAddress(now, address),
     advise: () => 'the cluster runs without that address',
   };
   return (await withRunContext(session, context => runSetup(session, context, setup))) !== undefined;

@@ -3,7 +3,6 @@
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunContext } from '../../client/procedure-runner.ts';
-import { expectDefined } from '../../core/base/assert.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import {
   addNode,
@@ -15,46 +14,39 @@ import {
 } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
-import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import { isSameNodeName } from '../../core/model/names.ts';
+import type { Task } from '../../planning/procedures/setup/actions.ts';
+import { type Facts, findErasureProblem, selectStates } from '../../planning/procedures/setup/facts.ts';
+import {
+  awaitCluster,
+  awaitJoin,
+  decideJoin,
+  giveJoinBack,
+  hasJoined,
+} from '../../planning/procedures/setup/join-steps.ts';
 import type { ClusterFiles } from '../../planning/procedures/setup/operations.ts';
+import type { Next, Situation } from '../../planning/procedures/setup/steps.ts';
+import { describeUnvoted, listUnvoted } from '../../planning/procedures/setup/units.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { findUser, splitDestination, USERS_FILE } from '../../system/ssh/logins.ts';
 import { isInNetwork, normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
-import { runOperation } from '../hosts/operations.ts';
-import { CERTIFICATE_FOLDER } from '../hosts/scripts/quorum-device.ts';
+import { runOperation, toHost } from '../hosts/operations.ts';
 import { withRunContext } from '../procedures/client.ts';
-import { copySbdSettings } from '../sbd/hosts.ts';
 import type { Session } from '../shell/session.ts';
 import {
   type CandidateHost,
   checkHosts,
   confirmReplacement,
-  findErasureProblem,
   inspectHosts,
   isConfigured,
   printOnlineNodes,
 } from './candidates.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
-import { type Facts, type HostState, isActive, listServices, selectStates } from './observation.ts';
-import { applyChange, type Change, checkChange, deleteFromCib, revertChange } from './reconfigure.ts';
-import { copyKey } from './remote-key.ts';
-import { copyFolder, copySecrets } from './secrets.ts';
-import { authorizeThrough, ensureAccess, exchangeKeys, recordUsers } from './ssh-access.ts';
-import {
-  hasTried,
-  type Next,
-  performOnce,
-  pursue,
-  refuseIf,
-  runSetup,
-  type Situation,
-  surveyHosts,
-  waitOrStop,
-} from './steps.ts';
-import { awaitOnline, awaitVotes, describeUnvoted, listUnits, listUnvoted, stopUnit } from './units.ts';
+import { runSetup, surveyHosts } from './run-setup.ts';
+import { authorizeThrough, ensureAccess } from './ssh-access.ts';
 
 export interface JoinOptions {
   /** Name or address of a node of the cluster. */
@@ -64,11 +56,6 @@ export interface JoinOptions {
   readonly isForced: boolean;
   readonly usesAgent: boolean;
 }
-
-/** A playbook may run `init` on the member at the same time. */
-const MEMBER_SECONDS = 120;
-const START_SECONDS = 60;
-const INSTALL = { kind: 'install-node' } as const;
 
 export async function joinCluster(session: Session, options: JoinOptions): Promise<boolean> {
   const { member } = options;
@@ -84,7 +71,7 @@ export async function joinCluster(session: Session, options: JoinOptions): Promi
   const parties = { own, member, memberHost };
   if (hasJoined(facts, own)) {
     session.info(`${own.name} is a node of this cluster already`);
-    const decide = (now: Situation) => awaitOnline(now, [own], START_SECONDS);
+    const decide = (now: Situation) => awaitJoin(now, own);
     const setup = { command: formatCommand(own), first: facts, decide };
     return reportJoin(session, await withRunContext(session, context => runSetup(session, context, setup)));
   }
@@ -109,23 +96,10 @@ async function awaitMember(
   const first = session.accept(await surveyHosts(session, [own, member], own.name));
   if (first === undefined) return undefined;
   const decide = (now: Situation): Next =>
-    now.status !== undefined && selectStates(now, [member]).every(isConfigured)
-      ? undefined
-      : waitOrStop(now, `the cluster on ${member.name}`, MEMBER_SECONDS, `no cluster runs on ${member.name}`);
+    awaitCluster(now, { ...member, isConfigured: selectStates(now, [member]).every(isConfigured) });
   const setup = { command: formatCommand(own), first, outsider: own.name, markHosts: [], decide };
   return withRunContext(session, context => runSetup(session, context, setup));
 }
-
-/** Another cluster can have the same ids, and a cloned host the same name. */
-const isMember = ({ hosts, votes }: Facts, own: HostState): boolean =>
-  votes?.members.has(own.votes?.ownId ?? 0) === true &&
-  hosts.some(
-    host =>
-      host !== own && isDeepStrictEqual(host.loadedAddresses.toSorted(), own.loadedAddresses.toSorted()),
-  );
-
-const hasJoined = (facts: Facts, own: CandidateHost): boolean =>
-  selectStates(facts, [own]).some(host => isActive(host, 'pacemaker') && isMember(facts, host));
 
 function reportJoin(session: Session, facts: Facts | undefined): boolean {
   if (facts === undefined) return false;
@@ -161,7 +135,8 @@ async function reachCluster(session: Session, { own, member, memberHost }: Parti
     }),
   );
   for (const { host } of members) {
-    if (host === member || (await session.io.runCommand({ host, script: 'true' })).status === 0) continue;
+    if (host === member || (await runOperation(session, toHost(host), { kind: 'log-in' })).status === 0)
+      continue;
     await authorizeThrough(session, { member, host });
     if (!(await ensureAccess(session, host))) return undefined;
   }
@@ -197,67 +172,33 @@ async function addOwnNode(
   const first = session.accept(await surveyHosts(session, [own, ...members], own.name));
   if (first === undefined || !(await checkCorosyncConfiguration(session, first.hosts, configuration)))
     return false;
-  const way = { from: memberHost, to: own };
-  const copyFiles = async (): Promise<boolean> =>
-    (await recordUsers(session, [own], users.split('\n'))) &&
-    (await exchangeKeys(
-      session,
-      [{ name: own.name, addresses: [...node.addresses.values()] }, ...members],
-      options,
-    )) &&
-    (await copySbdSettings(session, way)) &&
-    (await copyKey(session, way)) &&
-    (await copySecrets(session, way)) &&
-    (!hasDevice || copyFolder(session, CERTIFICATE_FOLDER, way));
+  const to = { name: own.name, addresses: [...node.addresses.values()] };
+  const copy: Task<'copy-to-node'> = {
+    kind: 'copy-to-node',
+    from: memberHost,
+    to,
+    members,
+    users: users.split('\n'),
+    usesAgent: options.usesAgent,
+    hasDevice,
+  };
   const change = { hosts: selectStates(first, members), document: changed };
-  const goal = { node, change, files: { ...files, configuration }, copyFiles, isForced: options.isForced };
+  const goal = {
+    node,
+    change,
+    files: { ...files, configuration },
+    copy,
+    isNew: position < 0,
+    isForced: options.isForced,
+  };
   const last = await runSetup(session, context, {
     command: formatCommand(own),
     first,
     outsider: own.name,
-    decide: now => (hasTried(now, INSTALL) ? awaitNode(now, node) : install(now, goal)),
-    giveBack: (now, taken) => (position < 0 ? withdraw(now, goal, hasTried(taken, INSTALL)) : undefined),
+    decide: now => decideJoin(now, goal),
+    giveBack: (now, taken) => giveJoinBack(now, taken, goal),
   });
   return reportJoin(session, last);
-}
-
-interface Goal {
-  readonly node: CorosyncNode;
-  readonly change: Change;
-  readonly files: ClusterFiles;
-  readonly copyFiles: () => Promise<boolean>;
-  readonly isForced: boolean;
-}
-
-function install(now: Situation, { node, change, files, copyFiles, isForced }: Goal): Next {
-  const own = expectDefined(findNodeByName(now.hosts, node.name), 'this host');
-  // A node that only joins again keeps its choice for the boot.
-  const enabledUnits =
-    own.configuration === files.configuration && own.hasResources ? own.enabledUnits : listUnits(files);
-  const hasTwin = now.attempts.length === 0 && now.votes?.members.has(node.id ?? 0) && !isMember(now, own);
-  return (
-    refuseIf(hasTwin && `another host is a member with the name ${node.name}`) ??
-    refuseIf(!isForced && findErasureProblem([own])) ??
-    checkChange(now, change) ??
-    performOnce(now, { kind: 'task', name: 'copy the keys and the settings', run: copyFiles }) ??
-    stopUnit(now, [own], 'pacemaker') ??
-    applyChange(now, change) ??
-    performOnce(now, { ...INSTALL, files, enabledUnits, hosts: [own] })
-  );
-}
-
-const awaitNode = (now: Situation, node: CorosyncNode): Next =>
-  awaitOnline(now, [node], START_SECONDS) ?? awaitVotes(now, [node]);
-
-/** An entry without its host counts against the quorum, and the cluster would fence it. A member may have services already. */
-function withdraw(now: Situation, { node, change, files }: Goal, isInstalled: boolean): Next {
-  if (now.votes?.members.has(node.id ?? 0) || listServices(now, [node]).length > 0) return undefined;
-  const hosts = selectStates(now, [node]).filter(
-    host => isInstalled && host.configuration === files.configuration,
-  );
-  return (
-    pursue(now, { kind: 'uninstall-node', hosts }) ?? revertChange(now, change) ?? deleteFromCib(now, node)
-  );
 }
 
 /** An entry without a name has the address in its place. */

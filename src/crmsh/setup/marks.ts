@@ -6,6 +6,7 @@ import { formatMarkDeletion } from '../../core/cib/procedure-records.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { exitNumber } from '../../core/model/exit-code.ts';
 import { formatXml } from '../../core/xml/format.ts';
+import type { Peers } from '../../planning/procedures/setup/service-steps.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { runOnEach, runOperation } from '../hosts/operations.ts';
@@ -13,13 +14,6 @@ import type { Session } from '../shell/session.ts';
 
 /** A host that is off delays the start of another one by this time. */
 const PROBE_SECONDS = 3;
-
-export interface Peers {
-  /** The hosts that answer, and run a node with quorum. */
-  readonly quorate: readonly ClusterHost[];
-  /** Whether a host runs a node, or does not answer. */
-  readonly mayRun: boolean;
-}
 
 export async function probePeers(session: Session, hosts: readonly ClusterHost[]): Promise<Peers> {
   const limits = { loginSeconds: PROBE_SECONDS, timeoutSeconds: PROBE_SECONDS };

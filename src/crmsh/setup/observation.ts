@@ -1,33 +1,22 @@
-/** The facts from which the commands of the set-up choose their next step. */
+/** Reads the facts of the set-up from the hosts. */
 
-import type { Votes } from '../../core/corosync/votes.ts';
-import { findNodeByName } from '../../core/model/names.ts';
-import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import type { Unit } from '../../planning/procedures/setup/operations.ts';
+import {
+  type Facts,
+  type HostState,
+  hasQuorum,
+  isActive,
+  type SilentHost,
+} from '../../planning/procedures/setup/facts.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { type FactsOf, observeHost } from '../hosts/observe.ts';
+import { observeHost } from '../hosts/observe.ts';
 import { runOperation } from '../hosts/operations.ts';
-import { selectProbes, type UnitStates } from '../hosts/probes.ts';
+import { selectProbes } from '../hosts/probes.ts';
 import type { Session } from '../shell/session.ts';
 
 const PROBES = selectProbes('units', 'hasDlm', 'hasResources', 'votes', 'loadedAddresses', 'configuration');
-
-export type HostState = ClusterHost & UnitStates & Omit<FactsOf<typeof PROBES>, 'units'>;
-
-export interface SilentHost extends ClusterHost {
-  readonly reason: string;
-}
-
-export interface Facts {
-  readonly hosts: readonly HostState[];
-  readonly silentHosts: readonly SilentHost[];
-  /** Both are from the first host that has them, preferably one with quorum. */
-  readonly votes: Votes | undefined;
-  readonly status: ClusterStatus | undefined;
-}
 
 async function readState(session: Session, { name, host }: ClusterHost): Promise<HostState | SilentHost> {
   const place = { name, ...(host !== undefined && { host }) };
@@ -73,36 +62,3 @@ export async function observeWithRetry(
   const countAnswers = ({ hosts, status }: Facts): number => hosts.length + Number(status !== undefined);
   return countAnswers(second) < countAnswers(first) ? first : second;
 }
-
-export const isActive = (host: HostState, unit: Unit): boolean => host.activeUnits.includes(unit);
-export const isStopped = (host: HostState, unit: Unit): boolean => host.stoppedUnits.includes(unit);
-export const hasQuorum = ({ votes }: Pick<Facts, 'votes'>): boolean => votes?.isQuorate === true;
-
-export const listNames = (hosts: readonly { readonly name: string }[]): string =>
-  hosts.map(({ name }) => name).join(', ');
-
-/** The present states of these hosts, if they have answered. */
-export const selectStates = ({ hosts }: Facts, places: readonly ClusterHost[]): readonly HostState[] =>
-  hosts.filter(({ name }) => findNodeByName(places, name) !== undefined);
-
-export const describeSilence = ({ name, reason }: SilentHost): string => `${name} does not answer: ${reason}`;
-
-export function isOnline({ status }: Facts, { name }: ClusterHost): boolean {
-  const node = status?.dc && findNodeByName(status.nodes, name);
-  return node?.online === true && !node.pending && !node.unclean;
-}
-
-/** The active resources of these nodes, or of all, without the fence devices. */
-export const listServices = ({ status }: Facts, hosts?: readonly ClusterHost[]): readonly ResourceStatus[] =>
-  (status?.nodes ?? [])
-    .filter(({ name }) => hosts === undefined || findNodeByName(hosts, name) !== undefined)
-    .flatMap(({ activeResources }) => activeResources.filter(({ flags }) => !flags.fenceDevice));
-
-/** The services that continue when Pacemaker stops. */
-export const listUnmanaged = (facts: Facts, hosts: readonly ClusterHost[]): readonly ResourceStatus[] =>
-  listServices(facts, hosts).filter(({ flags }) => !flags.managed || flags.blocked);
-
-/** Without the numbers of instances. */
-export const listIds = (resources: readonly ResourceStatus[]): readonly string[] => [
-  ...new Set(resources.map(({ id }) => id.replace(/:\d+$/, ''))),
-];

@@ -1,18 +1,16 @@
-/** Installs packages on all nodes, with the package manager of the distribution. */
+/** Prepares the installation of packages on all nodes, with the package manager of the distribution. */
 
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { type Failure, failWith } from '../../core/base/failure.ts';
-import { writeHostFile } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { findHostFailure, reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { runOnEach } from '../hosts/operations.ts';
+import { findHostFailure } from '../hosts/run-on-hosts.ts';
+import { readChanges } from '../hosts/scripts/packages.ts';
 import type { Session } from '../shell/session.ts';
-import { formatInstallation, formatSimulation, readChanges } from './package-managers.ts';
 
 /** Folder on the nodes for package files. */
 const PACKAGE_FOLDER = '/var/cache/crm';
-
-const INSTALL_TIMEOUT_SECONDS = 1800;
 
 /** Copies files to all nodes and keeps names. Returns the words for the package manager. */
 export async function preparePackages(
@@ -29,9 +27,7 @@ export async function preparePackages(
     const content = await readFile(word).catch((error: Error) => error);
     if (content instanceof Error) return failWith(`cannot read ${word}: ${content.message}`);
     const path = `${PACKAGE_FOLDER}/${basename(word)}`;
-    const results = await Promise.all(
-      hosts.map(({ host }) => writeHostFile(session.io.runCommand, { host, path, content })),
-    );
+    const results = await runOnEach(session, hosts, { kind: 'write-file', path, content });
     const failure = findHostFailure(hosts, results, `write ${path}`);
     if (failure !== undefined) return failure;
     packages.push(path);
@@ -48,8 +44,7 @@ export async function simulateInstallation(
   hosts: readonly ClusterHost[],
   packages: readonly string[],
 ): Promise<{ readonly hasChanges: boolean } | Failure> {
-  const script = formatSimulation(packages);
-  const results = await runOnHosts(session, hosts, { script, timeoutSeconds: INSTALL_TIMEOUT_SECONDS });
+  const results = await runOnEach(session, hosts, { kind: 'simulate-packages', packages });
   const failure = findHostFailure(hosts, results, 'install the packages');
   if (failure !== undefined) return failure;
   const trials = results.map(({ output }) => readChanges(output));
@@ -78,24 +73,4 @@ function reportTrials(
     }
   }
   return undefined;
-}
-
-/** Installs the packages on all nodes without starting the cluster manager. */
-export async function installPackages(
-  session: Session,
-  hosts: readonly ClusterHost[],
-  packages: readonly string[],
-): Promise<boolean> {
-  // The packages of some distributions start their services at once, but the nodes have to start together. Their scripts also
-  // enable or disable the unit.
-  const script = `export DEBIAN_FRONTEND=noninteractive
-at_boot=$(systemctl is-enabled pacemaker 2>/dev/null)
-systemctl --quiet --runtime mask pacemaker
-${formatInstallation(packages)} >/var/log/crm-install.log 2>&1 || { status=$?; tail -n 3 /var/log/crm-install.log >&2; }
-systemctl --quiet --runtime unmask pacemaker
-systemctl daemon-reload
-case $at_boot in enabled | disabled) systemctl --quiet "\${at_boot%d}" pacemaker ;; esac
-exit $status`;
-  const results = await runOnHosts(session, hosts, { script, timeoutSeconds: INSTALL_TIMEOUT_SECONDS });
-  return reportFailures(session, hosts, results, 'install the packages (see /var/log/crm-install.log there)');
 }

@@ -1,4 +1,5 @@
 /** `crm cluster init qdevice` and `crm cluster remove --qdevice`: a further host that votes, but runs no services. */
+
 import { isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, formatDocument, type Section } from '../../core/corosync/document.ts';
 import {
@@ -8,32 +9,23 @@ import {
   removeQuorumDevice,
   setQuorumDevice,
 } from '../../core/corosync/quorum-device.ts';
-import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import {
+  decideDevice,
+  decideDeviceRemoval,
+  giveDeviceBack,
+  listClients,
+} from '../../planning/procedures/setup/device-steps.ts';
+import { type Change, listVoteWarnings } from '../../planning/procedures/setup/reconfigure.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
-import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { runOnEach, runOperation, toHost } from '../hosts/operations.ts';
+import { reportFailures } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
-import { type Facts, type HostState, isActive, isStopped, selectStates } from './observation.ts';
-import { installCertificates, prepareServer } from './quorum-server.ts';
-import { applyChange, type Change, checkChange, revertChange, warnOfTwoVotes } from './reconfigure.ts';
-import { ensureAccess, recordUsers } from './ssh-access.ts';
-import {
-  type Next,
-  performOnce,
-  pursue,
-  refuseIf,
-  runSetup,
-  type Setup,
-  type Situation,
-  surveyHosts,
-} from './steps.ts';
-import { awaitVotes, describeUnvoted, listUnvoted } from './units.ts';
-
-const UNIT = 'corosync-qdevice';
-
-const CHECK_SCRIPT = `command -v ${UNIT} >/dev/null || { echo 'the package ${UNIT} is not installed' >&2; exit 1; }`;
+import { runSetup, type Setup, surveyHosts } from './run-setup.ts';
+import { ensureAccess } from './ssh-access.ts';
 
 const formatDevice = (document: Section): string =>
   ['host', 'port', 'algorithm', 'tie_breaker', 'tls']
@@ -55,7 +47,7 @@ export async function addQuorumDevice(session: Session, device: QuorumDevice): P
   if (first === undefined) return false;
   if (first.votes === undefined)
     return session.error('the cluster does not run; "crm cluster start --all" starts it');
-  const checks = await runOnHosts(session, first.hosts, { script: CHECK_SCRIPT });
+  const checks = await runOnEach(session, first.hosts, { kind: 'check-device-client' });
   if (!reportFailures(session, first.hosts, checks, 'use a quorum device')) return false;
   const after = setQuorumDevice(before, { ...device, host });
   const isSame = formatDevice(after) === formatDevice(before);
@@ -63,49 +55,17 @@ export async function addQuorumDevice(session: Session, device: QuorumDevice): P
   const clients = first.hosts.filter(state => !isSame || !state.votes?.device);
   const server = { ...device, clusterName: findValue(before, 'totem.cluster_name') ?? '' };
   if (clients.length > 0 && !(await ensureAccess(session, device.host))) return false;
-  const prepare = async (): Promise<boolean> =>
-    (await prepareServer(session, server, { isNew })) &&
-    (await recordUsers(session, first.hosts, [device.host])) &&
-    (device.tls === 'off' || installCertificates(session, server, clients));
   const change = { hosts: first.hosts, document: isSame ? before : after, restartsDevice: !isSame };
-  const isNeeded = !isSame || clients.some(state => !isStopped(state, 'corosync'));
+  const addition = { change, server, isNew, clients };
   const isDone = await runChange(session, change, {
     command: 'crm cluster init qdevice',
     first,
-    decide: now =>
-      checkChange(now, change) ??
-      (isNeeded
-        ? performOnce(now, { kind: 'task', name: 'prepare the quorum device', run: prepare })
-        : undefined) ??
-      applyChange(now, change) ??
-      startClients(now, selectStates(now, clients)),
-    // A device that does not vote is worse than none: neither of two nodes would survive the other.
-    giveBack: now => (isNew ? (revertChange(now, change) ?? stopClients(now)) : undefined),
+    decide: now => decideDevice(now, addition),
+    giveBack: now => giveDeviceBack(now, addition),
   });
   if (isDone) session.writeLine(`${host} is the quorum device. "corosync-quorumtool" shows the votes.`);
   return isDone;
 }
-
-/** The unit also starts Corosync. So it is started, and enabled, only where Corosync is. */
-function startClients(now: Situation, clients: readonly HostState[]): Next {
-  const startsAtBoot = ({ enabledUnits }: HostState) =>
-    ['corosync', 'pacemaker'].some(unit => enabledUnits.includes(unit));
-  const disabled = clients.filter(host => startsAtBoot(host) && !host.enabledUnits.includes(UNIT));
-  const hosts = clients.filter(host => isActive(host, 'corosync'));
-  const unvoted = listUnvoted(now.hosts);
-  return (
-    pursue(now, { kind: 'unit', verb: 'enable', unit: UNIT, hosts: disabled }) ??
-    performOnce(now, { kind: 'unit', verb: 'restart', unit: UNIT, hosts }) ??
-    awaitVotes(now, now.hosts) ??
-    refuseIf(unvoted.length > 0 && describeUnvoted(unvoted))
-  );
-}
-
-const listClients = ({ hosts }: Facts): readonly HostState[] =>
-  hosts.filter(host => !isStopped(host, UNIT) || host.enabledUnits.includes(UNIT));
-
-const stopClients = (now: Situation): Next =>
-  pursue(now, { kind: 'remove-device-client', hosts: listClients(now) });
 
 const runChange = async (session: Session, { hosts, document }: Change, setup: Setup): Promise<boolean> =>
   (await checkCorosyncConfiguration(session, hosts, formatDocument(document))) &&
@@ -124,9 +84,9 @@ export async function printQuorumServer(session: Session): Promise<boolean> {
   const name = findValue(document, 'totem.cluster_name');
   if (name === undefined) return session.error('corosync.conf has no totem.cluster_name');
   if (!(await ensureAccess(session, host))) return false;
-  const result = await session.io.runCommand({
-    host,
-    script: `corosync-qnetd-tool -lv -c ${quoteForShell(name)}`,
+  const result = await runOperation(session, toHost(host), {
+    kind: 'list-device-clients',
+    clusterName: name,
   });
   if (result.status !== 0) return session.error(`${host}: ${describeFailure(result)}`);
   if (result.output.trim() === '')
@@ -149,12 +109,12 @@ export async function deleteQuorumDevice(session: Session): Promise<boolean> {
     hosts: first.hosts,
     document: hasQuorumDevice(document) ? removeQuorumDevice(document) : document,
   };
-  warnOfTwoVotes(session, first, change);
+  for (const text of listVoteWarnings(first, change)) session.warn(text);
   if (!(await confirmDeletion(session, first.hosts, findQuorumDeviceHost(document)))) return false;
   return runChange(session, change, {
     command: 'crm cluster remove --qdevice',
     first,
-    decide: now => applyChange(now, change) ?? stopClients(now),
+    decide: now => decideDeviceRemoval(now, change),
   });
 }
 

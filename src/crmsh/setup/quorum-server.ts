@@ -1,79 +1,52 @@
 /** The host of a quorum device: its daemon `corosync-qnetd`, and the certificates that it signs. */
 
-import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
-import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
-import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
-import { CERTIFICATE_FOLDER } from '../hosts/scripts/quorum-device.ts';
+import { OK } from '../../planning/procedures/decision.ts';
+import type { Task } from '../../planning/procedures/setup/actions.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
+import { performOperation, runOperation, toHost } from '../hosts/operations.ts';
+import { failAction, judgeResult, type Outcome, performInTurn } from '../hosts/outcome.ts';
 import type { Session } from '../shell/session.ts';
-import { formatUnpacking, PACK } from './secrets.ts';
+import { recordUsers } from './ssh-access.ts';
 
-const SERVER_FOLDER = '/etc/corosync/qnetd/nssdb';
+export const prepareDevice = (session: Session, task: Task<'prepare-device'>): Promise<Outcome> =>
+  performInTurn(
+    () => startServer(session, task),
+    () => recordUsers(session, task.nodes, [task.server.host]),
+    () => (task.server.tls === 'off' ? OK : installCertificates(session, task)),
+  );
 
-type Server = QuorumDevice & { readonly clusterName: string };
-
-const START_SCRIPT = `command -v corosync-qnetd >/dev/null ||
-  { echo 'the package corosync-qnetd is not installed' >&2; exit 1; }
-[ -e ${SERVER_FOLDER}/qnetd-cacert.crt ] || corosync-qnetd-certutil -i >&2
-if command -v firewall-cmd && firewall-cmd --state; then
-  firewall-cmd --permanent --add-port=$port/tcp && firewall-cmd --reload
-fi >/dev/null 2>&1
-corosync-qnetd-tool -s >/dev/null 2>&1 || systemctl --quiet enable --now corosync-qnetd || exit
-corosync-qnetd-tool -s && corosync-qnetd-tool -l -c "$name"`;
-
-/** Prints the error. The daemon distinguishes clusters only by their names. */
-export async function prepareServer(
-  session: Session,
-  { host, port = '5403', clusterName }: Server,
-  { isNew }: { readonly isNew: boolean },
-): Promise<boolean> {
-  const result = await session.io.runCommand({
-    host,
-    script: `port=${port} name=${quoteForShell(clusterName)}\n${START_SCRIPT}`,
+/** The daemon distinguishes clusters only by their names. */
+async function startServer(session: Session, { server, isNew }: Task<'prepare-device'>): Promise<Outcome> {
+  const { host, port = '5403', clusterName } = server;
+  const result = await runOperation(session, toHost(host), {
+    kind: 'start-device-server',
+    port,
+    clusterName,
   });
-  if (result.status !== 0) return session.error(`${host}: ${describeFailure(result)}`);
+  if (result.status !== 0) return judgeResult(result, `${host}: ${describeFailure(result)}`);
   const [, usedPort = port] = /^QNetd address:.*:(\d+)$/m.exec(result.output) ?? [];
   if (usedPort !== port)
-    return session.error(
-      `corosync-qnetd on ${host} has the port ${usedPort}; add --qdevice-port ${usedPort}`,
-    );
-  const isNameUsed = isNew && /^Cluster "/m.test(result.output);
-  return (
-    !isNameUsed ||
-    session.error(
-      `${host} already serves a cluster with the name ${clusterName}; this one needs another totem.cluster_name`,
-    )
+    return failAction(`corosync-qnetd on ${host} has the port ${usedPort}; add --qdevice-port ${usedPort}`);
+  if (!isNew || !/^Cluster "/m.test(result.output)) return OK;
+  return failAction(
+    `${host} already serves a cluster with the name ${clusterName}; this one needs another totem.cluster_name`,
   );
 }
 
-/** The tool of Corosync for this needs root's login on all hosts, and no old certificates. The nicknames are those of corosync-qdevice(8). */
-const CERTIFICATE_SCRIPT = `set -e; work=$(mktemp -d); trap 'rm -rf "$work"' EXIT; folder=$work/nssdb; mkdir -m 700 "$folder"
-{ head -c 256 /dev/urandom >"$work/noise"
-  certutil -d "$folder" -N --empty-password
-  certutil -d "$folder" -A -n 'QNet CA' -t CT,c,c -i ${SERVER_FOLDER}/qnetd-cacert.crt
-  certutil -d "$folder" -R -s "CN=$name" -z "$work/noise" -o "$work/request"
-  corosync-qnetd-certutil -s -c "$work/request" -n "$name"
-  certutil -d "$folder" -A -n 'Cluster Cert' -t u,u,u -i "${SERVER_FOLDER}/cluster-$name.crt"
-} >&2
-${PACK}`;
-
-/** Prints the errors. */
-export async function installCertificates(
+async function installCertificates(
   session: Session,
-  { host, clusterName }: Server,
-  nodes: readonly ClusterHost[],
-): Promise<boolean> {
-  const result = await session.io.runCommand({
-    host,
-    script: `name=${quoteForShell(clusterName)}\n${CERTIFICATE_SCRIPT}`,
-  });
+  { server: { host, clusterName }, clients }: Task<'prepare-device'>,
+): Promise<Outcome> {
+  const result = await runOperation(session, toHost(host), { kind: 'create-certificates', clusterName });
   if (result.status !== 0)
-    return session.error(`cannot create the certificates: ${describeFailure({ ...result, output: '' })}`);
-  const script = `${formatUnpacking(`${CERTIFICATE_FOLDER}.new`)} && rm -rf ${CERTIFICATE_FOLDER} && mv -T "$folder" ${CERTIFICATE_FOLDER}`;
-  return reportFailures(
+    return judgeResult(
+      result,
+      `cannot create the certificates: ${describeFailure({ ...result, output: '' })}`,
+    );
+  return performOperation(
     session,
-    nodes,
-    await runOnHosts(session, nodes, { script, input: result.output }),
+    clients,
+    { kind: 'install-certificates', archive: result.output },
     'write the certificates',
   );
 }

@@ -9,37 +9,34 @@ import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import {
+  addRemoteNode,
+  findRemoteNode,
+  type RemoteNode,
+} from '../../planning/procedures/setup/remote-configuration.ts';
 import { hostTime } from '../../system/clock.ts';
-import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { observeHost, observeHosts, probeText } from '../hosts/observe.ts';
+import { LOCAL_HOST, runOnEach, runOperation, toHost } from '../hosts/operations.ts';
+import { printOutcome } from '../hosts/outcome.ts';
 import { selectProbes } from '../hosts/probes.ts';
-import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
-import { FIND_KEY } from '../hosts/scripts/remote.ts';
+import { CERTIFICATE, FIND_KEY, REMOTE_UNIT } from '../hosts/scripts/remote.ts';
 import type { Session } from '../shell/session.ts';
-import { addRemoteNode, findRemoteNode, type RemoteNode } from './remote-configuration.ts';
-import { CERTIFICATE, readKey, shareKey, writeKey } from './remote-key.ts';
-import { connectRemoteNode, removeRemoteNode } from './remote-steps.ts';
+import { readKey, shareKey, writeKey } from './remote-key.ts';
+import { connectRemoteNode, removeRemoteNode } from './remote-run.ts';
 import { copySecrets } from './secrets.ts';
 import { ensureAccess, recordUsers } from './ssh-access.ts';
 
-const UNIT = 'pacemaker_remote';
 const DEFAULT_PORT = String(REMOTE_PORT);
-/** The daemon computes its parameters for TLS before it listens. */
-const LISTEN_SECONDS = 30;
 
 const remotePort = probeText(`${FIND_KEY}\nsetting PCMK_remote_port`);
 const PROBES = {
   ...selectProbes('name', 'units'),
   remotePort,
-  loadState: probeText(`systemctl show -P LoadState ${UNIT}`),
+  loadState: probeText(`systemctl show -P LoadState ${REMOTE_UNIT}`),
 };
-
-const formatStart = (port: string): string => `if command -v firewall-cmd && firewall-cmd --state; then
-  firewall-cmd --permanent --add-port=${port}/tcp && firewall-cmd --add-port=${port}/tcp
-fi >/dev/null 2>&1
-systemctl --quiet enable ${UNIT} 2>/dev/null && systemctl restart ${UNIT}`;
 
 export interface AddOptions {
   /** Name or address, for ssh and for the connection; also as `USER@HOST`. */
@@ -61,12 +58,15 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
   const host = { name: node.name, host: options.host };
   const key = session.accept(await shareKey(session, members));
   if (key === undefined || !(await installKey(session, host, { key, isActive }))) return false;
-  if (!(await copySecrets(session, { from: { name: 'this host' }, to: host }))) return false;
+  if (!printOutcome(session, await copySecrets(session, { from: LOCAL_HOST, to: host }))) return false;
   // Like the key, the account may be missing on a member that is off.
-  await recordUsers(session, members, [options.host]);
-  const started = await runOnHost(session, host, { script: formatStart(node.port ?? DEFAULT_PORT) });
+  printOutcome(session, await recordUsers(session, members, [options.host]));
+  const started = await runOperation(session, host, {
+    kind: 'start-remote',
+    port: node.port ?? DEFAULT_PORT,
+  });
   if (started.status !== 0)
-    return session.error(`${node.name}: cannot start ${UNIT}: ${describeFailure(started)}`);
+    return session.error(`${node.name}: cannot start ${REMOTE_UNIT}: ${describeFailure(started)}`);
   if (!(await checkPort(session, members, node))) return false;
   if (!(await connectRemoteNode(session, node, options))) return false;
   session.writeLine(`${node.name} is online as a ${node.container === undefined ? 'remote' : 'guest'} node`);
@@ -111,12 +111,12 @@ async function inspectHost(session: Session, cib: XmlElement, { host, name, cont
     ['pacemaker', 'corosync'].some(unit => activeUnits.includes(unit)) &&
       `${host} is a member of a cluster; to end that: systemctl disable --now pacemaker corosync`,
     facts.loadState !== 'loaded' &&
-      `${host} has no unit ${UNIT}; install the package pacemaker-ts-remote or pacemaker-remote there`,
+      `${host} has no unit ${REMOTE_UNIT}; install the package pacemaker-ts-remote or pacemaker-remote there`,
     needsWatchdog &&
       !enabledUnits.includes('sbd_remote') &&
       `the cluster fences by watchdog, so ${host} needs sbd: configure it there, and run "systemctl enable sbd_remote"`,
   ].find(text => text !== false);
-  if (problem === undefined) return { node, isActive: activeUnits.includes(UNIT) };
+  if (problem === undefined) return { node, isActive: activeUnits.includes(REMOTE_UNIT) };
   return failWith(problem);
 }
 
@@ -131,10 +131,10 @@ async function installKey(
     return session.error(
       `the nodes and ${host.name} must all have certificates (PCMK_cert_file), or none of them; now only ${key === CERTIFICATE ? 'the nodes do' : `${host.name} does`}`,
     );
-  const question = `${host.name} runs ${UNIT} with another key, so it may belong to another cluster. Replace the key`;
+  const question = `${host.name} runs ${REMOTE_UNIT} with another key, so it may belong to another cluster. Replace the key`;
   if (isActive && present !== '' && !(await session.confirm(question)))
     return session.error(`${host.name} has the key of another cluster, and was not changed (-y replaces it)`);
-  return session.accept(await writeKey(session, [host], key)) !== undefined;
+  return printOutcome(session, await writeKey(session, [host], key));
 }
 
 /** A connection that fails in the cluster is a failed resource. This finds a firewall before that. */
@@ -143,9 +143,7 @@ async function checkPort(
   members: readonly ClusterHost[],
   { address, port = DEFAULT_PORT, container }: RemoteNode,
 ): Promise<boolean> {
-  const probe = `timeout 3 bash -c ': >"/dev/tcp/$0/$1"' ${quoteForShell(address)} ${port} 2>/dev/null`;
-  const wait = `end=$(($(date +%s) + ${LISTEN_SECONDS})); until ${probe}; do [ $(date +%s) -lt $end ] || exit 1; sleep 0.3; done`;
-  const results = await runOnHosts(session, members, { script: wait });
+  const results = await runOnEach(session, members, { kind: 'await-port', address, port });
   const failed = results.flatMap(({ status }, index) => (status === 1 ? (members[index]?.name ?? []) : []));
   if (results.some(({ status }) => status === 0)) {
     // The connection of a guest runs on its host.
@@ -154,7 +152,7 @@ async function checkPort(
     return true;
   }
   return session.error(
-    `no connection to port ${port} of ${address}; check its firewall, and "journalctl -u ${UNIT}" there. The configuration was not changed`,
+    `no connection to port ${port} of ${address}; check its firewall, and "journalctl -u ${REMOTE_UNIT}" there. The configuration was not changed`,
   );
 }
 
@@ -169,11 +167,10 @@ export async function removeRemoteHost(session: Session, givenName: string): Pro
   if (!(await session.confirm(`Move all services away from ${name} and remove it from the cluster`)))
     return session.error('not confirmed; nothing was changed (-y confirms)');
   if (!(await removeRemoteNode(session, node))) return false;
-  const script = `${FIND_KEY}\nsystemctl --quiet disable --now ${UNIT} && rm -f "$key"`;
-  const result = await session.io.runCommand({ host: address, script, timeoutSeconds: 60 });
+  const result = await runOperation(session, toHost(address), { kind: 'disable-remote' });
   if (result.status !== 0)
     session.warn(
-      `${name} still has the key of the cluster (${describeFailure(result)}). There: systemctl disable --now ${UNIT}; rm /etc/pacemaker/authkey`,
+      `${name} still has the key of the cluster (${describeFailure(result)}). There: systemctl disable --now ${REMOTE_UNIT}; rm /etc/pacemaker/authkey`,
     );
   session.writeLine(`${name} is no longer part of the cluster`);
   return true;

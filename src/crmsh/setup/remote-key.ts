@@ -1,53 +1,31 @@
 /** The key that the nodes share with all remote and guest nodes. Its owner can run any agent as root on those. */
 
 import { randomBytes } from 'node:crypto';
-import { type Failure, failWith } from '../../core/base/failure.ts';
+import { type Failure, failWith, failWithAll, isExpectedFailure } from '../../core/base/failure.ts';
+import { OK } from '../../planning/procedures/decision.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
-import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { findHostFailure, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
-import { FIND_KEY } from '../hosts/scripts/remote.ts';
+import { performOperation, runOnEach, runOperation } from '../hosts/operations.ts';
+import { failAction, type Outcome } from '../hosts/outcome.ts';
+import { CERTIFICATE } from '../hosts/scripts/remote.ts';
 import type { Session } from '../shell/session.ts';
+import type { Way } from './secrets.ts';
 
 const KEY_BYTES = 256;
 
-/** In the place of a key: the host has certificates, which its administrator distributes. */
-export const CERTIFICATE = 'certificate:';
-
-const READ_KEY = `${FIND_KEY}
-if [ -n "$certificate" ]; then echo ${CERTIFICATE}; elif [ -s "$key" ]; then base64 -w0 "$key"; fi`;
-
-/** Pacemaker's controller reads the key as a member of haclient. */
-const formatKeyWrite = (bytes: number): string => `${FIND_KEY}
-${REPLACE_FILE}
-set -e; umask 077
-group=root; ! getent group haclient >/dev/null || group=haclient
-[ -d "$(dirname "$key")" ] || install -d -m 750 -g $group "$(dirname "$key")"
-base64 -d | replace_file "$key" 640 ${bytes} :$group`;
-
 /** Returns the key in base64, empty if the host has none. */
 export async function readKey(session: Session, host: ClusterHost): Promise<string | Failure> {
-  const result = await runOnHost(session, host, { script: READ_KEY });
+  const result = await runOperation(session, host, { kind: 'read-remote-key' });
   if (result.status === 0) return result.output.trim();
   return failWith(`${host.name}: cannot read the key of Pacemaker Remote: ${describeFailure(result)}`);
 }
 
-/** Returns the key. */
-export async function writeKey(
-  session: Session,
-  hosts: readonly ClusterHost[],
-  key: string,
-): Promise<string | Failure> {
-  const results = await runOnHosts(session, hosts, {
-    script: formatKeyWrite(Buffer.byteLength(key, 'base64')),
-    input: key,
-  });
-  return findHostFailure(hosts, results, 'write the key of Pacemaker Remote') ?? key;
-}
+export const writeKey = (session: Session, hosts: readonly ClusterHost[], key: string): Promise<Outcome> =>
+  performOperation(session, hosts, { kind: 'write-remote-key', key }, 'write the key of Pacemaker Remote');
 
 /** Gives the cluster's key to the nodes without one, and creates it if none has it. No key is replaced. */
 export async function shareKey(session: Session, hosts: readonly ClusterHost[]): Promise<string | Failure> {
-  const results = await runOnHosts(session, hosts, { script: READ_KEY });
+  const results = await runOnEach(session, hosts, { kind: 'read-remote-key' });
   const keys = new Map<ClusterHost, string>();
   for (const [index, result] of results.entries()) {
     const host = hosts[index] as ClusterHost;
@@ -71,19 +49,15 @@ export async function shareKey(session: Session, hosts: readonly ClusterHost[]):
     );
   }
   const [key = randomBytes(KEY_BYTES).toString('base64')] = present;
-  return key === CERTIFICATE ? key : writeKey(session, owners.get('') ?? [], key);
+  const written = key === CERTIFICATE ? OK : await writeKey(session, owners.get('') ?? [], key);
+  return 'lines' in written ? failWithAll(written.lines) : key;
 }
 
 /** For a new node of the cluster. */
-export async function copyKey(
-  session: Session,
-  { from, to }: { readonly from: ClusterHost; readonly to: ClusterHost },
-): Promise<boolean> {
-  const key = session.accept(await readKey(session, from));
+export async function copyKey(session: Session, { from, to }: Way): Promise<Outcome> {
+  const key = await readKey(session, from);
+  if (isExpectedFailure(key)) return failAction(key.message);
   if (key === CERTIFICATE)
-    session.warn(`${to.name} needs a certificate for Pacemaker Remote, as ${from.name} has`);
-  if (key === undefined) return false;
-  return (
-    key === '' || key === CERTIFICATE || session.accept(await writeKey(session, [to], key)) !== undefined
-  );
+    return { ...OK, warnings: [`${to.name} needs a certificate for Pacemaker Remote, as ${from.name} has`] };
+  return key === '' ? OK : writeKey(session, [to], key);
 }

@@ -5,13 +5,18 @@ import { addNodeEntries } from '../../core/cib/node-entries.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { formatText } from '../../planning/change.ts';
+import {
+  addRemoteNode,
+  deleteRemoteNode,
+  disconnect,
+  findRemoteNode,
+} from '../../planning/procedures/setup/remote-configuration.ts';
 import { compareTexts } from '../../planning/statements.ts';
 import { createCib } from '../../playground/example.ts';
 import { REMOTE_EXAMPLE } from '../../testing/paper-cluster.ts';
 import { createBench } from '../../testing/shell-fixture.ts';
 import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
 import { createTestSession } from '../../testing/test-session.ts';
-import { addRemoteNode, deleteRemoteNode, disconnect, findRemoteNode } from './remote-configuration.ts';
 import { shareKey } from './remote-key.ts';
 
 const CIB = createCib(`${REMOTE_EXAMPLE}primitive cloned Dummy\nclone c cloned\nprimitive vm2 Dummy`);

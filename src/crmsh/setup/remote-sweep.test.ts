@@ -7,15 +7,14 @@ import { listProcedures } from '../../core/cib/procedure-records.ts';
 import { settle } from '../../core/rehearsal/settle.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { applyChange, formatText } from '../../planning/change.ts';
+import { setStandby } from '../../planning/procedures/setup/remote-configuration.ts';
 import { hostTime } from '../../system/clock.ts';
 import { startOnPaper } from '../../testing/paper-cluster.ts';
-import { answerProbes, OBSERVATION } from '../../testing/probe-outputs.ts';
 import { Injector, sweepProcedure } from '../../testing/procedure-sweep.ts';
 import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
 import { createTestSession } from '../../testing/test-session.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { Shell } from '../shell/shell.ts';
-import { setStandby } from './remote-configuration.ts';
 
 const { now } = hostTime();
 const START = startOnPaper(
@@ -34,7 +33,7 @@ const REPLIES = {
   unknown: { ok: false, refusal: 'timeout', message: 'Timer expired' },
 };
 
-function createHosts(line: string, state: string, injector: Injector, facts = {}, answer = () => '') {
+function createHosts(line: string, state: string, injector: Injector, facts = {}, answer = undefined) {
   let cib = STATES[state](START);
   let elapsed = 0;
   const read = () => readClusterStatus({ cib, now });
@@ -64,18 +63,15 @@ function createHosts(line: string, state: string, injector: Injector, facts = {}
       ? perform(message)
       : injector.pass(step, () => perform(message), REPLIES);
   };
-  const hosts = new SimulatedHosts('node1', (host, { script }) =>
-    OBSERVATION.test(script)
-      ? answerProbes(script, { name: host, units: '', remotePort: '', loadState: 'loaded', ...facts })
-      : answer(host, script),
-  );
+  const hosts = new SimulatedHosts('node1', answer);
+  hosts.host('near').outputs = facts;
   hosts.files.set(
     `node1:${COROSYNC_CONF}`,
     'nodelist {\nnode {\nname: node1\n}\nnode {\nname: node2\n}\n}\n',
   );
   const { session, takeOutput, takeErrors } = createTestSession(
-    injector.wrapCommands(hosts.runCommand, ({ host, script }) => ({
-      label: `${host}: ${script.slice(-40)}`,
+    injector.wrapCommands(hosts.runCommand, command => ({
+      label: `${command.host}: ${command.operation.kind}`,
       kind: 'read',
     })),
     {
@@ -90,7 +86,7 @@ function createHosts(line: string, state: string, injector: Injector, facts = {}
     const isStandby = text.includes('standby=on');
     const isAddition = line.includes('add');
     const isReached = isAddition
-      ? read().nodeByName.get('near')?.online && hosts.commands.join().includes('restart pacemaker_remote')
+      ? read().nodeByName.get('near')?.online && hosts.host('alice@near').active.has('pacemaker_remote')
       : !/primitive far/.test(text);
     const down = listPlaces().length === 0 ? ['web'] : [];
     return {
@@ -150,10 +146,17 @@ test('add-remote refuses a member, a host without the daemon, and a node under a
 test('add-remote names the side with certificates, and the members that do not reach the port', async () => {
   const run = async answer =>
     (await createHosts('node add-remote near', 'healthy', new Injector(), undefined, answer).run()).errors;
-  assert.match(await run(host => (host === 'near' ? 'certificate:' : '')), /now only near does/);
+  assert.match(
+    await run((host, { operation }) =>
+      host === 'near' && operation.kind === 'read-remote-key' ? 'certificate:' : undefined,
+    ),
+    /now only near does/,
+  );
   const closed = { status: 1, output: '', errors: '' };
   assert.match(
-    await run((host, script) => (host === 'node2' && script.includes('/dev/tcp') ? closed : '')),
+    await run((host, { operation }) =>
+      host === 'node2' && operation.kind === 'await-port' ? closed : undefined,
+    ),
     /node2 cannot reach port 3121/,
   );
 });

@@ -1,56 +1,34 @@
 /** `crm cluster remove`: takes nodes out of the cluster. */
 
 import { readNodes, removeNode } from '../../core/corosync/configuration.ts';
-import { formatDocument, parseDocument } from '../../core/corosync/document.ts';
+import { formatDocument } from '../../core/corosync/document.ts';
 import { findNodeByName } from '../../core/model/names.ts';
+import { describeSilence, selectStates } from '../../planning/procedures/setup/facts.ts';
+import { listVoteWarnings } from '../../planning/procedures/setup/reconfigure.ts';
+import {
+  decideRemoval,
+  findRemovalObstacle,
+  giveRemovalBack,
+  type RemovalOptions,
+} from '../../planning/procedures/setup/remove-steps.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
-import {
-  type ClusterHost,
-  findClusterHosts,
-  findNodePosition,
-  readCorosyncConfiguration,
-} from '../hosts/cluster-hosts.ts';
+import { findClusterHosts, findNodePosition, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
-import {
-  describeSilence,
-  type Facts,
-  type HostState,
-  listIds,
-  listServices,
-  listUnmanaged,
-  observeWithRetry,
-  selectStates,
-} from './observation.ts';
-import { applyChange, type Change, checkChange, deleteFromCib, warnOfTwoVotes } from './reconfigure.ts';
-import { hasTried, type Next, pursue, refuseIf, runSetup, type Situation, waitOrStop } from './steps.ts';
-import { restoreNodes, stopUnit } from './units.ts';
-import { findLossByStop } from './votes.ts';
-
-interface Options {
-  /** Allows to remove this host, and to lose the quorum. */
-  readonly isForced: boolean;
-}
-
-interface Removal extends Options {
-  readonly node: ClusterHost;
-  /** Of the nodes that stay. */
-  readonly change: Change;
-}
-
-const LEAVE_SECONDS = 60;
+import { observeWithRetry } from './observation.ts';
+import { runSetup } from './run-setup.ts';
 
 export async function removeNodes(
   session: Session,
   names: readonly string[],
-  options: Options,
+  options: RemovalOptions,
 ): Promise<boolean> {
   for (const name of names) if (!(await removeOneNode(session, name, options))) return false;
   return true;
 }
 
-async function removeOneNode(session: Session, word: string, { isForced }: Options): Promise<boolean> {
+async function removeOneNode(session: Session, word: string, { isForced }: RemovalOptions): Promise<boolean> {
   const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const nodes = readNodes(document);
@@ -79,10 +57,10 @@ async function removeOneNode(session: Session, word: string, { isForced }: Optio
     document: listed ? removeNode(document, position) : document,
   };
   const removal = { node, change, isForced };
-  const obstacle = findObstacle(first, removal);
+  const obstacle = findRemovalObstacle(first, removal);
   if (obstacle !== undefined) return session.error(`${obstacle}; nothing was changed`);
   if (!(await checkCorosyncConfiguration(session, others, formatDocument(change.document)))) return false;
-  warnOfTwoVotes(session, first, change);
+  for (const text of listVoteWarnings(first, change)) session.warn(text);
   if (!(await session.confirm(`Stop all services on ${node.name} and remove it from the cluster`)))
     return session.error('not confirmed; nothing was changed (-y confirms)');
   return withConfigurationLock(session, first.hosts, async context => {
@@ -91,10 +69,7 @@ async function removeOneNode(session: Session, word: string, { isForced }: Optio
       first,
       outsider,
       decide: now => decideRemoval(now, removal),
-      giveBack: (now, taken) =>
-        hasTried(taken, { kind: 'unit', verb: 'stop', unit: 'pacemaker' })
-          ? restoreNodes(now, first, selectInstalled(now, removal))
-          : undefined,
+      giveBack: (now, taken) => giveRemovalBack(now, taken, { ...removal, first }),
       advise: () =>
         `the removal of ${node.name} is unfinished; correct the problem, and repeat the command on a node that stays`,
     });
@@ -106,72 +81,4 @@ async function removeOneNode(session: Session, word: string, { isForced }: Optio
     if (others.length > 0) session.writeLine(`${node.name} is no longer part of the cluster`);
     return true;
   });
-}
-
-/** The host of the node, if it answers and has the files of this cluster. It may have become a part of another one. */
-function selectInstalled(facts: Facts, { node, change }: Removal): readonly HostState[] {
-  const staying = readNodes(change.document).flatMap(({ addresses }) => [...addresses.values()]);
-  return selectStates(facts, [node]).filter(({ configuration }) =>
-    readNodes(parseDocument(configuration).document).some(
-      ({ addresses }) =>
-        staying.length === 0 || [...addresses.values()].some(address => staying.includes(address)),
-    ),
-  );
-}
-
-/** After the removal, the cluster counts all services of the node as stopped, and cannot fence it. */
-function findObstacle(facts: Facts, removal: Removal): string | undefined {
-  const { node, change, isForced } = removal;
-  const { name } = node;
-  const unmanaged = listIds(listUnmanaged(facts, [node])).join(', ');
-  if (unmanaged !== '')
-    return `${unmanaged} would continue on ${name}, and then run twice: the cluster stops nothing that is in maintenance, unmanaged or blocked. End that while ${name} is online`;
-  if (change.hosts.length === 0) return undefined;
-  if (facts.status === undefined)
-    return 'the cluster must run on a node that stays: "crm cluster start" starts it';
-  const state = findNodeByName(facts.status.nodes, name);
-  if (state?.unclean)
-    return `the state of ${name} is unknown. If it is off, confirm that first: crm node clearstate ${name}`;
-  const hosts = selectInstalled(facts, removal);
-  if (hosts.length === 0 && state?.online)
-    return `${name} is a running member that this host cannot stop over ssh, so it would be fenced. First type "crm cluster stop" there`;
-  const loss = isForced ? undefined : findLossByStop(hosts);
-  return loss && `${loss}. Start the other nodes first, or add --force`;
-}
-
-function decideRemoval(now: Situation, removal: Removal): Next {
-  const { node, change } = removal;
-  const hosts = selectInstalled(now, removal);
-  const state = findNodeByName(now.status?.nodes ?? [], node.name);
-  const hasLeft = !state?.online && listServices(now, [node]).length === 0;
-  const isLast = change.hosts.length === 0;
-  // The others need a moment to notice a stop, and to elect a DC.
-  const isUnsettled =
-    !isLast &&
-    now.status !== undefined &&
-    (now.status.dc === undefined ||
-      (hasTried(now, { kind: 'unit', verb: 'stop', unit: 'corosync' }) && !hasLeft));
-  const problem = findObstacle(now, removal);
-  const awaitCluster = () =>
-    waitOrStop(
-      now,
-      'the other nodes',
-      LEAVE_SECONDS,
-      problem ?? `${node.name} has not left cleanly; see "crm status"`,
-    );
-  if (isUnsettled) return awaitCluster();
-  return (
-    refuseIf(problem) ??
-    checkChange(
-      now,
-      change,
-      hosts.length > 0 && state !== undefined ? Number(state.id) : hosts[0]?.votes?.ownId,
-    ) ??
-    stopUnit(now, hosts, 'pacemaker') ??
-    stopUnit(now, hosts, 'corosync') ??
-    (hasLeft ? undefined : awaitCluster()) ??
-    pursue(now, { kind: 'uninstall-node', hosts }) ??
-    applyChange(now, change) ??
-    deleteFromCib(now, node)
-  );
 }

@@ -17,12 +17,12 @@ test('a new node gets the secrets of a member, which only root can read', async 
     runCommand({ ...command, script: script.replaceAll(pathsOf(undefined).secretFolder, folderOf(host)) }),
   );
   const copy = () => copySecrets(session, { from: { name: 'a', host: 'a' }, to: { name: 'b', host: 'b' } });
-  await copy();
+  assert.equal((await copy()).kind, 'ok');
   assert.equal(statSync(folderOf('b'), { throwIfNoEntry: false }), undefined);
 
   const name = { resource: 'db', parameter: 'password' };
   new SecretStore(folderOf('a')).write(name, 'open sesame');
-  await copy();
+  assert.equal((await copy()).kind, 'ok');
   const store = new SecretStore(folderOf('b'));
   assert.deepEqual(store.read(name), { ok: true, value: 'open sesame' });
   assert.equal(statSync(store.pathOf(name)).mode & 0o077, 0);

@@ -100,7 +100,7 @@ test('a stop in a script names the unmanaged member for which it waits, and cont
     history: ['node1 disk start', 'node1 web start'],
   });
   const wrap = next => async command =>
-    command.script === 'cibadmin --query' ? { status: 0, output: formatXml(cib), errors: '' } : next(command);
+    command.operation.kind === 'read-cib' ? { status: 0, output: formatXml(cib), errors: '' } : next(command);
   const { status, errors } = await createModelShell(new ModelCluster(1), { wrap }).crm('cluster stop');
   assert.match(errors, /WARNING: the stop of node1 waits for disk, because web/);
   assert.equal(status, 0);

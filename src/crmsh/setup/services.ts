@@ -1,42 +1,34 @@
 /** `crm cluster start`, `stop`, `restart`, `enable` and `disable`. */
 
-import { parseDocument } from '../../core/corosync/document.ts';
-import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import { describeBlockedShutdown } from '../../planning/procedures/blocked-shutdown.ts';
-import { waitAtMost } from '../../planning/procedures/decision.ts';
-import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
-import { withRunContext } from '../procedures/client.ts';
-import type { Session } from '../shell/session.ts';
-import { type Peers, probePeers } from './marks.ts';
 import {
   describeSilence,
   type Facts,
   hasQuorum,
   isActive,
   isOnline,
-  isStopped,
   listIds,
   listNames,
   listUnmanaged,
-  observeCluster,
-  observeWithRetry,
   selectStates,
-} from './observation.ts';
-import { findStartCauses } from './start-causes.ts';
-import { hasTried, type Next, pursue, refuseIf, runSetup, type Situation } from './steps.ts';
+} from '../../planning/procedures/setup/facts.ts';
 import {
-  awaitOnline,
-  awaitVotes,
-  describeUnvoted,
-  listUnits,
-  listUnvoted,
-  restoreNodes,
-  START,
-  startNodes,
-  stopUnit,
-} from './units.ts';
-import { findLossByStop } from './votes.ts';
+  decideServices,
+  findDanger,
+  findStopObstacle,
+  type Peers,
+  type ServiceGoal,
+  type Verb,
+} from '../../planning/procedures/setup/service-steps.ts';
+import { describeUnvoted, listUnvoted, restoreNodes } from '../../planning/procedures/setup/units.ts';
+import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
+import { withRunContext } from '../procedures/client.ts';
+import type { Session } from '../shell/session.ts';
+import { probePeers } from './marks.ts';
+import { observeCluster, observeWithRetry } from './observation.ts';
+import { runSetup } from './run-setup.ts';
+import { findStartCauses } from './start-causes.ts';
 
 /** Printed for each node afterwards. */
 const RESULTS = {
@@ -46,17 +38,6 @@ const RESULTS = {
   enable: ['starts after a boot'],
   disable: ['does not start after a boot'],
 } as const;
-
-const QUORUM_MS = 20_000;
-
-type Verb = keyof typeof RESULTS;
-
-interface Goal {
-  readonly verb: Verb;
-  readonly all: readonly ClusterHost[];
-  readonly selected: readonly ClusterHost[];
-  readonly first: Facts;
-}
 
 /** Controls the cluster's services on the given nodes, on all with `--all`, and otherwise on this host. */
 export async function controlServices(
@@ -86,7 +67,7 @@ export async function controlServices(
       first,
       markHosts,
       markPeers: peers.quorate,
-      decide: now => decide(now, goal, peers),
+      decide: now => decideServices(now, goal, peers),
       giveBack: now => (verb === 'restart' ? restoreNodes(now, first, selected) : undefined),
     }),
   );
@@ -105,7 +86,7 @@ async function warnOfSeparation(session: Session, facts: Facts): Promise<void> {
 /** A stopped node cannot write the mark. A node that stops cannot delete it, but the mark ends with the last node. */
 async function surveyOthers(
   session: Session,
-  { verb, all, selected, first }: Goal,
+  { verb, all, selected, first }: ServiceGoal,
 ): Promise<{ readonly markHosts: readonly ClusterHost[]; readonly peers: Peers }> {
   const others = all.filter(({ name }) => findNodeByName(selected, name) === undefined);
   const peers = others.filter(host => first.status?.dc === undefined || isOnline(first, host));
@@ -117,101 +98,9 @@ async function surveyOthers(
   };
 }
 
-function decide(now: Situation, goal: Goal, peers: Peers): Next {
-  const { verb } = goal;
-  if (verb === 'enable' || verb === 'disable') return decideBoot(now, verb, goal);
-  if (verb === 'stop') return decideStop(now, goal);
-  return (
-    (verb === 'start' || hasTried(now, START) ? undefined : decideStop(now, goal)) ??
-    decideStart(now, goal, peers)
-  );
-}
-
-/** The client of the quorum device would start Corosync, too. */
-function decideBoot(now: Situation, verb: 'enable' | 'disable', { selected }: Goal): Next {
-  const steps = (['corosync', 'pacemaker', 'corosync-qdevice'] as const).map(unit => {
-    const hosts = selectStates(now, selected).filter(host =>
-      host.enabledUnits.includes(unit)
-        ? verb === 'disable'
-        : verb === 'enable' && listUnits(host).includes(unit),
-    );
-    return pursue(now, { kind: 'unit', verb, unit, hosts });
-  });
-  return steps.find(step => step !== undefined);
-}
-
-/** All nodes stop their services before the first one leaves Corosync. Otherwise the last nodes would lose the quorum. */
-function decideStop(now: Situation, goal: Goal): Next {
-  const next = stopUnit(now, goal.selected, 'pacemaker') ?? stopUnit(now, goal.selected, 'corosync');
-  const isConfirmed = findDanger(goal.first, goal) !== undefined;
-  return (
-    next && (refuseIf(findObstacle(now, goal)) ?? refuseIf(!isConfirmed && findDanger(now, goal)) ?? next)
-  );
-}
-
-/** The first nodes of a cluster have started even though they have no quorum yet. */
-function decideStart(now: Situation, goal: Goal, peers: Peers): Next {
-  const { all, selected, first, verb } = goal;
-  const hosts = selectStates(now, selected);
-  const rejoins = verb === 'restart' && hasQuorum(first) && findDanger(first, goal) === undefined;
-  const expectsQuorum = hasQuorum(now) || rejoins || peers.quorate.length > 0 || hosts.length === all.length;
-  const broken = listUnvoted(hosts).filter(host => !isActive(host, 'corosync-qdevice'));
-  return (
-    startNodes(now, hosts) ??
-    (expectsQuorum ? awaitOnline(now, hosts) : awaitQuorum(now, goal, peers)) ??
-    refuseIf(broken.length > 0 && describeUnvoted(broken)) ??
-    awaitVotes(now, hosts)
-  );
-}
-
-/** Corosync's links come up after a part of the token time. Until then, a started node is alone beside running ones. */
-function awaitQuorum(now: Situation, { all, selected }: Goal, { mayRun }: Peers): Next {
-  const hosts = selectStates(now, selected);
-  const { tokenMs, consensusMs } = readCorosyncTimes(parseDocument(hosts[0]?.configuration ?? '').document);
-  const ringMs = tokenMs + consensusMs;
-  if (2 * hosts.length > all.length) return waitAtMost(now, 'the quorum', Math.max(ringMs, QUORUM_MS));
-  return mayRun ? waitAtMost(now, 'the quorum', ringMs) : undefined;
-}
-
-function findObstacle(facts: Facts, { selected, first }: Goal): string | undefined {
-  const member = first.silentHosts.find(host => findNodeByName(selected, host.name) && isOnline(facts, host));
-  if (member !== undefined)
-    return `${describeSilence(member)}. It is a running member: type the command there, or name the other nodes`;
-  const isHeld = (host: ClusterHost): boolean =>
-    facts.status?.options.maintenanceMode ||
-    listUnmanaged(facts, [host]).some(({ agent }) => agent?.type === 'controld');
-  const held = selectStates(facts, selected).filter(host => host.hasDlm && isHeld(host));
-  return held.length === 0
-    ? undefined
-    : `DLM would continue on ${listNames(held)} without Corosync, which ends in a fencing: end the maintenance first`;
-}
-
-/** A loss of all services that the administrator may not expect. */
-function findDanger(facts: Facts, goal: Goal): string | undefined {
-  const { verb, all, selected } = goal;
-  const hosts = selectStates(facts, selected);
-  const loss =
-    selected.length < all.length && !stopsLastNodes(facts, goal) ? findLossByStop(hosts) : undefined;
-  if (loss !== undefined || verb === 'stop' || !hasQuorum(facts)) return loss;
-  // A restart of all running nodes deletes the record that the others have left cleanly.
-  const absent = all.filter(({ name }) => findNodeByName(hosts, name) === undefined);
-  return areAllMembers(facts, selected) && absent.length > 0
-    ? `after the restart, no service would start until ${listNames(absent)} has joined or is fenced`
-    : undefined;
-}
-
-const areAllMembers = (facts: Facts, hosts: readonly ClusterHost[]): boolean =>
-  selectStates(facts, hosts).filter(hasQuorum).length === facts.votes?.members.size;
-
-/** Then no other node loses the quorum. If the others have left since the begin, the caller may still count on them. */
-function stopsLastNodes(facts: Facts, { selected, first }: Goal): boolean {
-  const haveStopped = selectStates(facts, selected).every(host => isStopped(host, 'pacemaker'));
-  return areAllMembers(facts, selected) && (areAllMembers(first, selected) || haveStopped);
-}
-
-async function confirmStop(session: Session, goal: Goal): Promise<boolean> {
+async function confirmStop(session: Session, goal: ServiceGoal): Promise<boolean> {
   const { first, selected, verb, all } = goal;
-  const obstacle = findObstacle(first, goal);
+  const obstacle = findStopObstacle(first, goal);
   if (obstacle !== undefined) return session.error(`${obstacle}; nothing was changed`);
   const unmanaged = listIds(listUnmanaged(first, selected)).join(', ');
   const waits =
@@ -239,7 +128,7 @@ async function confirmStop(session: Session, goal: Goal): Promise<boolean> {
   );
 }
 
-function reportResults(session: Session, last: Facts, { verb, selected, first }: Goal): boolean {
+function reportResults(session: Session, last: Facts, { verb, selected, first }: ServiceGoal): boolean {
   const hosts = selectStates(last, selected);
   for (const result of RESULTS[verb])
     for (const { name } of hosts) session.info(`${name}: the cluster ${result}`);

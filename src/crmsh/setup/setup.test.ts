@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
+import { formatCall } from '../../testing/fake-hosts.ts';
 import { ModelCluster } from '../../testing/model-cluster.ts';
 import { createModelShell, takeFingerprint } from '../../testing/model-shell.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
@@ -29,12 +30,10 @@ const listNodes = (cluster, host) => readEntries(cluster, host).map(({ id, name 
 const listAddresses = cluster =>
   readEntries(cluster, 'node1').map(({ addresses }) => [...addresses.values()].join());
 
-/** The commands that match, as `HOST: SCRIPT`, do not run, and have this result. */
+/** The commands whose text of `formatCall` matches do not run, and have this result. */
 const answer = (pattern, result = { status: 1 }) => ({
   wrap: next => async command =>
-    pattern.test(`${command.host}: ${command.script}`)
-      ? { status: 0, output: '', errors: '', ...result }
-      : next(command),
+    pattern.test(formatCall(command)) ? { status: 0, output: '', errors: '', ...result } : next(command),
 });
 
 const editOutput = (before, after) => ({
@@ -53,7 +52,7 @@ const maintain = ({ cib }) => cib.properties.set('maintenance-mode', 'true');
 const JOIN = 'cluster join -y -c node1';
 const DEVICE = 'cluster init qdevice --qnetd-hostname witness';
 const NEW = { on: 'node4' };
-const BAD_TEXT = answer(/^node3: .*corosync -t/s, { status: 3, output: 'parse error' });
+const BAD_TEXT = answer(/^node3: check-corosync/, { status: 3, output: 'parse error' });
 
 /** The cluster has three nodes unless `count` is given, and `shop` runs on the last. `state` prepares it. */
 const REFUSALS = [
@@ -88,7 +87,7 @@ const REFUSALS = [
   [
     'cluster init',
     /^INFO.*\nERROR: node1: cannot start the cluster.*\nERROR: correct the problem/,
-    { count: 0, ...answer(/: read -r conf/) },
+    { count: 0, ...answer(/install-node/) },
   ],
   [DEVICE, /node3 does not answer: No route to host; nothing was changed/, { state: [powerOff] }],
   ['cluster adopt ./missing.deb', /cannot read .\/missing.deb/],
@@ -106,13 +105,13 @@ const REFUSALS = [
   [`${DEVICE} --qdevice-tie-breaker 4`, /one of: lowest, highest, 1, 2, 3/],
   ['cluster init qdevice --qnetd-hostname bob@node2', /node2 is a node of the cluster/],
   [DEVICE, /the cluster does not run/, { state: [stopAll] }],
-  [DEVICE, /node2: cannot use a quorum device/, answer(/^node2: command -v corosync-qdevice/)],
+  [DEVICE, /node2: cannot use a quorum device/, answer(/^node2: check-device-client/)],
   [DEVICE, /1 votes and need 2/, { count: 1 }],
-  [DEVICE, /already serves a cluster/, answer(/qnetd-tool/, { output: 'Cluster "hacluster":' })],
-  [DEVICE, /add --qdevice-port 5555/, answer(/qnetd-tool/, { output: 'QNetd address:\t*:5555' })],
+  [DEVICE, /already serves a cluster/, answer(/start-device-server/, { output: 'Cluster "hacluster":' })],
+  [DEVICE, /add --qdevice-port 5555/, answer(/start-device-server/, { output: 'QNetd address:\t*:5555' })],
   [JOIN, /node1 is this host/],
-  [JOIN, /cannot read the settings of sbd/, { ...NEW, ...answer(/^node4: # observe sbd/) }],
-  ['cluster remove -y node3', /cannot lock corosync.conf/, answer(/stat -c %Y/)],
+  [JOIN, /cannot read the settings of sbd/, { ...NEW, ...answer(/^node4: observe sbd/) }],
+  ['cluster remove -y node3', /cannot lock corosync.conf/, answer(/lock take/)],
   [JOIN, /no cluster runs on node1/, { ...NEW, state: [stopAll] }],
   [JOIN, /2 votes and need 3/, { ...NEW, state: [stopNode('node2')] }],
   [
@@ -221,9 +220,9 @@ test('init -y replaces an empty cluster only if it has another name or other lin
 test('with USER@HOST, the keys are those of the accounts, and all nodes record them', async () => {
   const inputs = [];
   const wrap = next => async command => {
-    if (command.script.includes('ssh-users')) inputs.push(command.input);
+    if (command.operation.kind === 'record-users') inputs.push(command.input);
     const result = await next(command);
-    return command.script.startsWith('echo "$CRM') && command.host === 'bob@node2'
+    return command.operation.kind === 'read-login' && command.host === 'bob@node2'
       ? { ...result, output: 'bob\n' }
       : result;
   };
@@ -291,13 +290,10 @@ test('a host or a quorum device behind a firewall is taken out again', async () 
 
 test('a reload or a stop that succeeds without an effect is a failure', async () => {
   assert.match(
-    await fail(new ModelCluster(3), 'corosync link remove 1', answer(/cfgtool -R/, {})),
+    await fail(new ModelCluster(3), 'corosync link remove 1', answer(/reload-corosync/, {})),
     /has not loaded/,
   );
-  assert.match(
-    await fail(new ModelCluster(3), 'cluster stop', answer(/systemctl stop/, {})),
-    /no lasting effect/,
-  );
+  assert.match(await fail(new ModelCluster(3), 'cluster stop', answer(/unit stop/, {})), /no lasting effect/);
 });
 
 test('remove deletes a running node, a fenced one, this host, and the last node', async () => {
@@ -355,11 +351,7 @@ for (const verb of ['start', 'stop', 'restart', 'enable', 'disable']) {
 }
 
 test('a local stop that loses its peers prints the command that deletes its mark', async () => {
-  const text = await succeed(
-    new ModelCluster(3),
-    'cluster stop',
-    answer(/cibadmin --delete/, { status: 255 }),
-  );
+  const text = await succeed(new ModelCluster(3), 'cluster stop', answer(/mark delete/, { status: 255 }));
   assert.match(text, /WARNING: .* cibadmin --delete --xpath .*crm_cluster_stop_node1/);
   assert.doesNotMatch(await succeed(new ModelCluster(3), 'cluster stop'), /WARNING/);
 });
@@ -373,7 +365,7 @@ function loseAnswer(pattern, position = 0) {
 test('remove does not leave the cluster enabled on a host that has missed one answer', async () => {
   const cluster = new ModelCluster(3);
   stopNode('node3')(cluster);
-  await succeed(cluster, 'cluster remove -y node3', loseAnswer(/^node3: # observe/));
+  await succeed(cluster, 'cluster remove -y node3', loseAnswer(/^node3: observe/));
   assert.deepEqual([...cluster.host('node3').enabled], []);
 });
 
@@ -382,7 +374,7 @@ test('with a fenced host, stop --all succeeds although one query is lost', async
     const cluster = new ModelCluster(3);
     powerOff(cluster);
     cluster.passTime();
-    const text = await succeed(cluster, 'cluster stop --all', loseAnswer(/cibadmin --query/, position));
+    const text = await succeed(cluster, 'cluster stop --all', loseAnswer(/read-cib/, position));
     assert.match(text, /It has left the cluster before/);
   }
 });
@@ -416,7 +408,7 @@ const lockIn = (folder, on) => ({
   on,
   onWait: setImmediate,
   wrap: next => async command => {
-    if (!command.script.startsWith('# lock')) return next(command);
+    if (command.operation.kind !== 'lock') return next(command);
     const { status, stdout, stderr } = spawnSync('sh', [
       '-c',
       command.script.replace('/run/', `${folder}/${command.host}-`),
@@ -460,7 +452,7 @@ test('the lock of a killed join expires, and a failed join releases its lock', (
 test('a restart fails if the node does not find its cluster again', async () => {
   const cluster = new ModelCluster(3);
   const wrap = next => command => {
-    cluster.host('node1').isBlocked ||= command.script.includes('systemctl start');
+    cluster.host('node1').isBlocked ||= command.operation.kind === 'start-cluster';
     return next(command);
   };
   assert.match(await fail(cluster, 'cluster restart', { wrap }), /not online after 180 s: node1/);
@@ -469,7 +461,7 @@ test('a restart fails if the node does not find its cluster again', async () => 
 test('after a failed restart, the nodes run again, and the last lines wait for them', async () => {
   const cluster = new ModelCluster(3);
   const wrap = next => command => {
-    if (command.script !== 'systemctl stop corosync') return next(command);
+    if (!formatCall(command).endsWith('unit stop corosync')) return next(command);
     cluster.host(command.host).isBlocked = true;
     return { status: 1, output: '', errors: 'busy' };
   };
@@ -478,7 +470,7 @@ test('after a failed restart, the nodes run again, and the last lines wait for t
   const lone = { status: 0, output: '<cib><configuration/><status/></cib>', errors: '' };
   const answerAlone = next =>
     wrap(command =>
-      command.script === 'cibadmin --query' && cluster.members.length === 0 ? lone : next(command),
+      command.operation.kind === 'read-cib' && cluster.members.length === 0 ? lone : next(command),
     );
   assert.doesNotMatch(await fail(cluster, 'cluster restart --all', { wrap: answerAlone, onWait }), /shop/);
   assert.deepEqual(cluster.shopHosts, ['node3']);

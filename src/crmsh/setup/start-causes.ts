@@ -1,14 +1,13 @@
 /** Why nodes do not come online after their start. */
+
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { findNodeByName } from '../../core/model/names.ts';
+import { type Facts, hasQuorum } from '../../planning/procedures/setup/facts.ts';
 import { findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { type Cause, findSeparationCauses } from '../requirements/separation.ts';
 import type { Session } from '../shell/session.ts';
-import { type Facts, hasQuorum } from './observation.ts';
-
-export const AWAIT_ONLINE = 'the nodes to be online';
 
 const MIN_PATIENCE_MS = 15_000;
 

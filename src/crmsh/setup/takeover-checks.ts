@@ -7,12 +7,13 @@ import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
-import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, childrenNamed, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
+import { listRemoteResets } from '../../planning/procedures/setup/facts.ts';
+import { listInterventions } from '../../planning/procedures/setup/takeover-record.ts';
 import { hostTime } from '../../system/clock.ts';
 import { SchemaValidator } from '../../system/schema/schema-validator.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
@@ -25,7 +26,6 @@ import { observeHosts } from '../hosts/observe.ts';
 import { selectProbes } from '../hosts/probes.ts';
 import type { Session } from '../shell/session.ts';
 import { parseClusterState } from './cluster-state.ts';
-import { listInterventions } from './takeover-record.ts';
 
 /** The installed package needs about half of it. */
 const MIN_FREE_MEGABYTES = 300;
@@ -97,14 +97,6 @@ export function checkCluster(
     ...(isSetTwice ? ['the CIB sets maintenance-mode in several places; keep at most one'] : []),
   ];
 }
-
-export const listRemoteResets = (status: ClusterStatus): readonly string[] =>
-  status.nodes
-    .filter(({ kind, online, name }) => kind === 'remote' && online && isFencedByWatchdog(status, name))
-    .map(
-      ({ name }) =>
-        `sbd would reset the remote node ${name} without its connection; put it in standby, and stop pacemaker_remote there first`,
-    );
 
 /** The clones that are anonymous in the running Pacemaker 2, and would become unique. */
 function listAmbiguousClones({

@@ -9,7 +9,8 @@ import { readXml } from '../../planning/planner.ts';
 import { REMOTE_EXAMPLE, startOnPaper } from '../../testing/paper-cluster.ts';
 import { runToolOnCib } from '../../testing/run-tool-on-cib.ts';
 import { tool as cibadmin } from '../../tools/cibadmin.ts';
-import { formatHold, hasHolds, RELEASE_HOLDS, type Stage } from './takeover-remotes.ts';
+import { CIB_SCRIPTS } from '../hosts/scripts/cib.ts';
+import { formatHold, hasHolds } from './takeover-remotes.ts';
 
 const now = instant(Date.UTC(2030, 0, 1));
 
@@ -45,7 +46,8 @@ test('while the services are held, the cluster starts only the connections', asy
 
 test('the release restores the configuration', async () => {
   const held = await hold('hosts');
-  const args = RELEASE_HOLDS.replaceAll('"', '').split(' ').slice(1);
+  const { script } = CIB_SCRIPTS['edit-cib']({ edits: [{ kind: 'release-holds' }] });
+  const args = script.split('cibadmin ')[1].replaceAll('"', '').split(' ');
   const { cib } = await runToolOnCib(cibadmin, held, ...args);
   assert.equal(hasHolds(readXml(held)), true);
   assert.equal(hasHolds(readXml(cib)), false);

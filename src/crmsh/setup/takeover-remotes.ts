@@ -2,34 +2,28 @@
  * The end of the cluster manager closes the connections to remote and guest nodes, and in maintenance mode the new one does
  * not open them. So that mode ends for a moment, while each service is held in maintenance by an attribute of its own.
  */
+
 import { isRemoteAgent } from '../../core/cib/remote-nodes.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { quoteForShell } from '../../system/ssh/host-command.ts';
-
-const HOLD_PREFIX = 'takeover-hold-';
-
-/** Succeeds also without a match. */
-export const RELEASE_HOLDS = `cibadmin --delete-all --force --xpath "//meta_attributes[starts-with(@id,'${HOLD_PREFIX}')]"`;
+import { HOLD_PREFIX } from '../hosts/scripts/cib.ts';
 
 export const hasHolds = (cib: XmlElement): boolean =>
   [...walk(sectionOf(cib, 'resources') ?? cib)].some(part => idOf(part)?.startsWith(HOLD_PREFIX));
 
 /** A container can run on a remote node, which must be connected before the state of the container is known. */
-export const STAGES = ['hosts', 'bundles'] as const;
-export type Stage = (typeof STAGES)[number];
+export const CONNECTION_KINDS = ['hosts', 'bundles'] as const;
+export type ConnectionKind = (typeof CONNECTION_KINDS)[number];
 
-export const HOLD = 'cibadmin --modify --allow-create --scope resources --xml-pipe';
-
-/** The input of `HOLD` that puts all resources in maintenance, except those that the connections of the stage need. */
-export function formatHold(cib: XmlElement, stage: Stage): string {
+/** The input of `hold-resources` that puts all resources in maintenance, except those that the connections of this kind need. */
+export function formatHold(cib: XmlElement, kind: ConnectionKind): string {
   const hold = (resource: XmlElement): readonly XmlElement[] => {
     const { name, children } = resource;
     if (!['primitive', 'group', 'clone', 'master', 'bundle'].includes(name) || isRemoteAgent(resource))
       return [];
     const id = `${HOLD_PREFIX}${idOf(resource)}`;
-    const isHeld = name === 'primitive' || (name === 'bundle' && stage === 'hosts');
+    const isHeld = name === 'primitive' || (name === 'bundle' && kind === 'hosts');
     const set = element('meta_attributes', { id, score: 'INFINITY' }, [
       element('nvpair', { id: `${id}-maintenance`, name: 'maintenance', value: 'true' }),
     ]);
@@ -45,7 +39,3 @@ export const listConnectedNodes = (report: XmlElement): readonly string[] =>
     .flatMap(nodes => childrenNamed(nodes, 'node'))
     .filter(node => attribute(node, 'type') === 'remote' && attribute(node, 'online') === 'true')
     .map(node => attribute(node, 'name') ?? '');
-
-/** `attrd_updater` of Pacemaker treats each name as that of a cluster node. */
-export const formatRemoteAttribute = (pair: Readonly<Record<'node' | 'name' | 'value', string>>): string =>
-  `crm_attribute --lifetime reboot --node ${quoteForShell(pair.node)} --name ${quoteForShell(pair.name)} --update ${quoteForShell(pair.value)}`;

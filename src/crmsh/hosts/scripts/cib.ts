@@ -1,6 +1,55 @@
 /** The cluster manager on a host. These scripts use only commands that Pacemaker has, too. */
 
+import { unreachable } from '../../../core/base/assert.ts';
+import type { CibEdit } from '../../../planning/procedures/setup/operations.ts';
 import { quoteForShell } from '../../../system/ssh/host-command.ts';
+
+export const HOLD_PREFIX = 'takeover-hold-';
+
+const IDLE_TIMEOUT_SECONDS = 300;
+
+const SIMULATE = `file=$(mktemp) && cibadmin --query >"$file" &&
+CIB_file=$file crm_attribute --type crm_config --name maintenance-mode --update false >&2 && crm_simulate --xml-file "$file" --simulate --output-as=xml
+status=$?; rm -f "$file"; exit $status`;
+
+const quoteIfNeeded = (word: string): string => (/^[\w.-]+$/.test(word) ? word : quoteForShell(word));
+
+function formatEdit(edit: CibEdit): string {
+  switch (edit.kind) {
+    case 'property':
+      return `crm_attribute --type crm_config --name ${edit.name} ${edit.value === undefined ? '--delete' : `--update ${quoteIfNeeded(edit.value)}`}`;
+    case 'parameter': {
+      const { id, name, value } = edit;
+      const change =
+        value === undefined
+          ? `--delete-parameter ${name}`
+          : `--set-parameter ${name} --parameter-value ${quoteForShell(value)}`;
+      return `crm_resource --resource ${quoteForShell(id)} ${change}`;
+    }
+    case 'attribute':
+    case 'remote-attribute': {
+      // `attrd_updater` of Pacemaker treats each name as that of a cluster node.
+      const program = edit.kind === 'attribute' ? 'attrd_updater' : 'crm_attribute --lifetime reboot';
+      const [node, name, value] = [edit.node, edit.name, edit.value].map(quoteForShell);
+      return `${program} --node ${node} --name ${name} --update ${value}`;
+    }
+    case 'tickets':
+      return `cibadmin --modify --allow-create --scope status --xml-text ${quoteForShell(edit.xml)}`;
+    case 'create-disk-device':
+      return `cibadmin --create --scope resources --xml-text '<primitive id="${edit.id}" class="stonith" type="fence_sbd"/>'`;
+    case 'delete-resource':
+      return `crm --force configure delete ${quoteIfNeeded(edit.id)}`;
+    case 'delete-record':
+      return `rm -f ${edit.path}`;
+    case 'release-holds':
+      // Succeeds also without a match.
+      return `cibadmin --delete-all --force --xpath "//meta_attributes[starts-with(@id,'${HOLD_PREFIX}')]"`;
+    case 'settle':
+      return `crm_resource --wait --timeout=${IDLE_TIMEOUT_SECONDS}`;
+    default:
+      return unreachable(edit);
+  }
+}
 
 export const CIB_SCRIPTS = {
   'read-cib': () => ({ script: 'cibadmin --query' }),
@@ -26,4 +75,17 @@ export const CIB_SCRIPTS = {
     );
     return { script: commands.join(' && '), timeoutSeconds: 60 };
   },
+  'read-status': () => ({ script: 'crm_mon -1 --output-as=xml' }),
+  /** Prints the report of `crm_simulate` on the end of the maintenance mode. */
+  'simulate-end': () => ({ script: SIMULATE }),
+  /** Ends at the first edit that fails. */
+  'edit-cib': ({ edits }: { edits: readonly CibEdit[] }) => ({
+    script: ['set -e', ...edits.map(formatEdit)].join('\n'),
+    timeoutSeconds: IDLE_TIMEOUT_SECONDS + 10,
+  }),
+  'hold-resources': ({ xml }: { xml: string }) => ({
+    script: 'cibadmin --modify --allow-create --scope resources --xml-pipe',
+    input: xml,
+    timeoutSeconds: IDLE_TIMEOUT_SECONDS + 10,
+  }),
 };

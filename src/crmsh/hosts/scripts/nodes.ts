@@ -64,6 +64,9 @@ export const NODE_SCRIPTS = {
   unit: ({ verb, unit }: Fields<'unit'>) =>
     allowLongRun(`systemctl ${verb === 'enable' || verb === 'disable' ? '--quiet ' : ''}${verb} ${unit}`),
   'start-cluster': () => allowLongRun(START_SCRIPT),
+  /** The executor is a unit of its own in some packages. */
+  'stop-manager': () =>
+    allowLongRun('systemctl stop pacemaker && { systemctl stop pacemaker-execd 2>/dev/null || :; }'),
   'install-node': ({ files, enabledUnits = ['corosync', 'pacemaker'] }: Fields<'install-node'>) => ({
     ...allowLongRun(INSTALL_SCRIPT),
     input: `${Buffer.from(files.configuration).toString('base64')}\n${files.authkey}\n${enabledUnits.join(' ')}\n`,

@@ -32,6 +32,10 @@ export interface ClusterFiles {
 export type NodeOperation =
   | { readonly kind: 'unit'; readonly verb: 'stop' | 'restart' | 'enable' | 'disable'; readonly unit: Unit }
   | { readonly kind: 'start-cluster' }
+  /** Stops the executor, too. Corosync continues. */
+  | { readonly kind: 'stop-manager' }
+  /** Does not start the cluster manager. */
+  | { readonly kind: 'install-packages'; readonly packages: readonly string[] }
   /** Replaces the files of an earlier cluster, and starts the node. */
   | {
       readonly kind: 'install-node';
@@ -59,6 +63,10 @@ export function describeOperation(operation: NodeOperation): string {
     case 'start-cluster':
     case 'install-node':
       return 'start the cluster';
+    case 'stop-manager':
+      return 'stop Pacemaker';
+    case 'install-packages':
+      return 'install the packages (see /var/log/crm-install.log there)';
     case 'uninstall-node':
       return 'leave the cluster';
     case 'write-corosync':
@@ -75,3 +83,28 @@ export function describeOperation(operation: NodeOperation): string {
       return unreachable(operation);
   }
 }
+
+/** One command of a script that changes the CIB. Without a value, a property or a parameter is deleted. */
+export type CibEdit =
+  | { readonly kind: 'property'; readonly name: string; readonly value?: string | undefined }
+  | {
+      readonly kind: 'parameter';
+      readonly id: string;
+      readonly name: string;
+      readonly value?: string | undefined;
+    }
+  | {
+      readonly kind: 'attribute' | 'remote-attribute';
+      readonly node: string;
+      readonly name: string;
+      readonly value: string;
+    }
+  | { readonly kind: 'tickets'; readonly xml: string }
+  | { readonly kind: 'create-disk-device' | 'delete-resource'; readonly id: string }
+  /** That of a restart, which is out of date after the edits before this one. */
+  | { readonly kind: 'delete-record'; readonly path: string }
+  | { readonly kind: 'release-holds' }
+  /** Waits until the cluster is idle. */
+  | { readonly kind: 'settle' };
+
+export const setProperty = (name: string, value?: string): CibEdit => ({ kind: 'property', name, value });

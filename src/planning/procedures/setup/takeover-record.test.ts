@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseXml } from '../../core/xml/parse.ts';
+import { parseXml } from '../../../core/xml/parse.ts';
 import {
   compareActiveResources,
   findMaintenanceMode,

@@ -1,8 +1,8 @@
 /** Whether a change would cost the quorum. See votequorum(5). */
 
-import { findSections, findValue, type Section } from '../../core/corosync/document.ts';
-import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
-import { sumVotes, type Votes } from '../../core/corosync/votes.ts';
+import { findSections, findValue, type Section } from '../../../core/corosync/document.ts';
+import { hasQuorumDevice } from '../../../core/corosync/quorum-device.ts';
+import { sumVotes, type Votes } from '../../../core/corosync/votes.ts';
 
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, number) => total + number, 0);
 

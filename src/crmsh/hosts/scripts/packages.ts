@@ -1,6 +1,8 @@
 /** The commands of apt, dnf and zypper for `crm cluster adopt`, and the output of their trial runs. */
-import { ALIAS_FOLDER, ALIAS_VERSIONS } from '../../core/model/package-aliases.ts';
-import { quoteForShell } from '../../system/ssh/host-command.ts';
+
+import { ALIAS_FOLDER, ALIAS_VERSIONS } from '../../../core/model/package-aliases.ts';
+import { quoteForShell } from '../../../system/ssh/host-command.ts';
+import { allowLongRun } from './nodes.ts';
 
 /** Names of packages. */
 export interface PackageChanges {
@@ -123,3 +125,21 @@ export function readChanges(output: string): PackageChanges | undefined {
     output,
   );
 }
+
+export const PACKAGE_SCRIPTS = {
+  'simulate-packages': ({ packages }: { packages: readonly string[] }) =>
+    allowLongRun(formatSimulation(packages)),
+  'install-packages': ({ packages }: { packages: readonly string[] }) => {
+    // The packages of some distributions start their services at once, but the nodes have to start together. Their scripts also
+    // enable or disable the unit.
+    const script = `export DEBIAN_FRONTEND=noninteractive
+at_boot=$(systemctl is-enabled pacemaker 2>/dev/null)
+systemctl --quiet --runtime mask pacemaker
+${formatInstallation(packages)} >/var/log/crm-install.log 2>&1 || { status=$?; tail -n 3 /var/log/crm-install.log >&2; }
+systemctl --quiet --runtime unmask pacemaker
+systemctl daemon-reload
+case $at_boot in enabled | disabled) systemctl --quiet "\${at_boot%d}" pacemaker ;; esac
+exit $status`;
+    return allowLongRun(script);
+  },
+};

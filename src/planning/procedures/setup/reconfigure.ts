@@ -1,17 +1,15 @@
 /** The steps that change corosync.conf on all nodes while the cluster runs. */
-import { isDeepStrictEqual } from 'node:util';
-import { readNodes } from '../../core/corosync/configuration.ts';
+
+import { readNodes } from '../../../core/corosync/configuration.ts';
 import {
   findValue,
   findValues,
   formatDocument,
   parseDocument,
   type Section,
-} from '../../core/corosync/document.ts';
-import { findNodeByName } from '../../core/model/names.ts';
-import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
-import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import type { Session } from '../shell/session.ts';
+} from '../../../core/corosync/document.ts';
+import { findNodeByName } from '../../../core/model/names.ts';
+import { isFencedByWatchdog } from '../../../core/scheduler/fence-coverage.ts';
 import {
   type Facts,
   type HostState,
@@ -20,7 +18,8 @@ import {
   listNames,
   listServices,
   selectStates,
-} from './observation.ts';
+} from './facts.ts';
+import type { ClusterHost } from './operations.ts';
 import { type Next, performOnce, pursue, refuseIf, type Situation, waitOrStop } from './steps.ts';
 import { findLossByChange } from './votes.ts';
 
@@ -107,10 +106,8 @@ function writeFiles(
 function hasLoadedFile({ configuration, loadedAddresses }: HostState): boolean {
   const { document } = parseDocument(configuration);
   const nodes = readNodes(document).flatMap(({ addresses }) => [...addresses.values()]);
-  return isDeepStrictEqual(
-    new Set([...nodes, ...findValues(document, 'quorum.device.net.host')]),
-    new Set(loadedAddresses),
-  );
+  const addresses = new Set([...nodes, ...findValues(document, 'quorum.device.net.host')]);
+  return addresses.symmetricDifference(new Set(loadedAddresses)).size === 0;
 }
 
 /** One running Corosync informs all others. The facts have no options of links, so it reloads even if the addresses are right. */
@@ -133,7 +130,7 @@ export function deleteFromCib(now: Situation, { name }: ClusterHost): Next {
   });
 }
 
-export function warnOfTwoVotes(session: Session, facts: Facts, { document }: Change): void {
-  if (usesWatchdog(facts) && findValue(document, 'quorum.two_node') === '1')
-    session.warn('without a disk or a third vote, sbd resets each of two nodes when the other one is lost');
-}
+export const listVoteWarnings = (facts: Facts, { document }: Change): readonly string[] =>
+  usesWatchdog(facts) && findValue(document, 'quorum.two_node') === '1'
+    ? ['without a disk or a third vote, sbd resets each of two nodes when the other one is lost']
+    : [];

@@ -1,10 +1,8 @@
 /** The steps that start and stop the units of nodes. */
 
-import { parseDocument } from '../../core/corosync/document.ts';
-import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
-import { stop, waitAtMost } from '../../planning/procedures/decision.ts';
-import type { Unit } from '../../planning/procedures/setup/operations.ts';
-import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { parseDocument } from '../../../core/corosync/document.ts';
+import { hasQuorumDevice } from '../../../core/corosync/quorum-device.ts';
+import { stop, waitAtMost } from '../decision.ts';
 import {
   type Facts,
   type HostState,
@@ -14,8 +12,8 @@ import {
   isStopped,
   listNames,
   selectStates,
-} from './observation.ts';
-import { AWAIT_ONLINE } from './start-causes.ts';
+} from './facts.ts';
+import type { ClusterHost, Unit } from './operations.ts';
 import { hasTried, type Next, pursue, type Situation } from './steps.ts';
 
 export const START = { kind: 'start-cluster' } as const;
@@ -83,3 +81,5 @@ export function restoreNodes(now: Situation, first: Facts, places: readonly Clus
   );
   return startNodes(now, hosts) ?? (hasQuorum(first) ? awaitOnline(now, hosts) : undefined);
 }
+
+export const AWAIT_ONLINE = 'the nodes to be online';

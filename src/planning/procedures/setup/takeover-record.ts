@@ -1,10 +1,17 @@
 /** A record of the active services, made before the cluster manager is replaced and compared afterwards. */
 
-import { type Failure, failWith } from '../../core/base/failure.ts';
-import { list, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
-import { sectionOf } from '../../core/cib/sections.ts';
-import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../core/xml/element.ts';
-import { formatXml } from '../../core/xml/format.ts';
+import { type Failure, failWith } from '../../../core/base/failure.ts';
+import { list, optional, record, TEXT, type TypeOf } from '../../../core/base/shape.ts';
+import { sectionOf } from '../../../core/cib/sections.ts';
+import {
+  attribute,
+  child,
+  childrenNamed,
+  element,
+  walk,
+  type XmlElement,
+} from '../../../core/xml/element.ts';
+import { formatXml } from '../../../core/xml/format.ts';
 
 const NODE_ATTRIBUTE = record({ node: TEXT, name: TEXT, value: TEXT });
 type NodeAttribute = TypeOf<typeof NODE_ATTRIBUTE>;

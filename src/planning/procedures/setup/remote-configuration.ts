@@ -1,21 +1,21 @@
 /** The changes of the configuration that add and remove a remote or guest node. */
 
-import { failWith } from '../../core/base/failure.ts';
-import { addNodeEntries, listRemoteNodeNames } from '../../core/cib/node-entries.ts';
-import { isRemoteAgent } from '../../core/cib/remote-nodes.ts';
-import { Draft } from '../../core/crm-language/draft.ts';
-import { listIds } from '../../core/crm-language/edit/assign-ids.ts';
-import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
-import { removeObjects } from '../../core/crm-language/edit/remove-objects.ts';
+import { failWith } from '../../../core/base/failure.ts';
+import { addNodeEntries, listRemoteNodeNames } from '../../../core/cib/node-entries.ts';
+import { isRemoteAgent } from '../../../core/cib/remote-nodes.ts';
+import { Draft } from '../../../core/crm-language/draft.ts';
+import { listIds } from '../../../core/crm-language/edit/assign-ids.ts';
+import { getAttributeValue, setAttributeValue } from '../../../core/crm-language/edit/attribute-values.ts';
+import { removeObjects } from '../../../core/crm-language/edit/remove-objects.ts';
 import {
   type ChangeResult,
   type CrmObject,
   getMemberIds,
   listObjects,
-} from '../../core/crm-language/objects.ts';
-import { quote } from '../../core/crm-language/words.ts';
-import { isSameNodeName } from '../../core/model/names.ts';
-import { attribute, type XmlElement } from '../../core/xml/element.ts';
+} from '../../../core/crm-language/objects.ts';
+import { quote } from '../../../core/crm-language/words.ts';
+import { isSameNodeName } from '../../../core/model/names.ts';
+import { attribute, type XmlElement } from '../../../core/xml/element.ts';
 
 export interface RemoteNode {
   readonly name: string;

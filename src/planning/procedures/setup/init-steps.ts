@@ -1,0 +1,56 @@
+/** The decisions of `crm cluster init`. */
+
+import type { Past } from '../decision.ts';
+import type { Action } from './actions.ts';
+import { type Facts, findErasureProblem, listIds, listServices } from './facts.ts';
+import type { ClusterFiles } from './operations.ts';
+import { hasTried, type Next, performOnce, refuseIf, type Situation, waitOrStop } from './steps.ts';
+import { awaitOnline, restoreNodes, stopUnit } from './units.ts';
+
+const INSTALL = { kind: 'install-node' } as const;
+
+const START_SECONDS = 60;
+
+interface InitGoal {
+  /** Absent if an earlier run has created this cluster. */
+  readonly files: ClusterFiles | undefined;
+  readonly isForced: boolean;
+}
+
+export const decideInit = (now: Situation, goal: InitGoal): Next =>
+  installAll(now, goal) ?? awaitOnline(now, now.hosts, START_SECONDS) ?? setDefaults(now);
+
+export const giveInitBack = (now: Situation, taken: Past<Action>, first: Facts): Next =>
+  hasTried(taken, INSTALL) ? undefined : restoreNodes(now, first, first.hosts);
+
+/** The nodes of an old cluster all stop their services before one leaves Corosync. */
+function installAll(now: Situation, { files, isForced }: InitGoal): Next {
+  if (files === undefined || hasTried(now, INSTALL)) return undefined;
+  return (
+    refuseIf(!isForced && findErasureProblem(now.hosts)) ??
+    stopUnit(now, now.hosts, 'pacemaker') ??
+    performOnce(now, { ...INSTALL, files, hosts: now.hosts })
+  );
+}
+
+/** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
+const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true', 'self-heal': 'true' };
+
+function setDefaults(now: Situation): Next {
+  if (now.status?.resourceDefaults !== undefined) return undefined;
+  return performOnce(now, {
+    kind: 'set-resource-defaults',
+    values: RESOURCE_DEFAULTS,
+    hosts: now.hosts.slice(0, 1),
+  });
+}
+
+export function decideAdminAddress(now: Situation, address: string): Next {
+  // No service starts without fencing.
+  const isAwaited = now.status?.options.haveFencing && !listIds(listServices(now)).includes('admin-ip');
+  const problem = 'admin-ip has not started; see "crm_resource --why -r admin-ip"';
+  return (
+    performOnce(now, { kind: 'create-admin-address', address }) ??
+    (isAwaited ? waitOrStop(now, 'admin-ip', START_SECONDS, problem) : undefined)
+  );
+}

@@ -1,0 +1,140 @@
+/** The decisions of `crm cluster start`, `stop`, `restart`, `enable` and `disable`. */
+
+import { parseDocument } from '../../../core/corosync/document.ts';
+import { readCorosyncTimes } from '../../../core/corosync/times.ts';
+import { findNodeByName } from '../../../core/model/names.ts';
+import { waitAtMost } from '../decision.ts';
+import {
+  describeSilence,
+  type Facts,
+  hasQuorum,
+  isActive,
+  isOnline,
+  isStopped,
+  listNames,
+  listUnmanaged,
+  selectStates,
+} from './facts.ts';
+import type { ClusterHost } from './operations.ts';
+import { hasTried, type Next, pursue, refuseIf, type Situation } from './steps.ts';
+import {
+  awaitOnline,
+  awaitVotes,
+  describeUnvoted,
+  listUnits,
+  listUnvoted,
+  START,
+  startNodes,
+  stopUnit,
+} from './units.ts';
+import { findLossByStop } from './votes.ts';
+
+export interface Peers {
+  /** The hosts that answer, and run a node with quorum. */
+  readonly quorate: readonly ClusterHost[];
+  /** Whether a host runs a node, or does not answer. */
+  readonly mayRun: boolean;
+}
+
+const QUORUM_MS = 20_000;
+
+export type Verb = 'start' | 'stop' | 'restart' | 'enable' | 'disable';
+
+export interface ServiceGoal {
+  readonly verb: Verb;
+  readonly all: readonly ClusterHost[];
+  readonly selected: readonly ClusterHost[];
+  readonly first: Facts;
+}
+
+export function decideServices(now: Situation, goal: ServiceGoal, peers: Peers): Next {
+  const { verb } = goal;
+  if (verb === 'enable' || verb === 'disable') return decideBoot(now, verb, goal);
+  if (verb === 'stop') return decideStop(now, goal);
+  return (
+    (verb === 'start' || hasTried(now, START) ? undefined : decideStop(now, goal)) ??
+    decideStart(now, goal, peers)
+  );
+}
+
+/** The client of the quorum device would start Corosync, too. */
+function decideBoot(now: Situation, verb: 'enable' | 'disable', { selected }: ServiceGoal): Next {
+  const steps = (['corosync', 'pacemaker', 'corosync-qdevice'] as const).map(unit => {
+    const hosts = selectStates(now, selected).filter(host =>
+      host.enabledUnits.includes(unit)
+        ? verb === 'disable'
+        : verb === 'enable' && listUnits(host).includes(unit),
+    );
+    return pursue(now, { kind: 'unit', verb, unit, hosts });
+  });
+  return steps.find(step => step !== undefined);
+}
+
+/** All nodes stop their services before the first one leaves Corosync. Otherwise the last nodes would lose the quorum. */
+function decideStop(now: Situation, goal: ServiceGoal): Next {
+  const next = stopUnit(now, goal.selected, 'pacemaker') ?? stopUnit(now, goal.selected, 'corosync');
+  const isConfirmed = findDanger(goal.first, goal) !== undefined;
+  return (
+    next && (refuseIf(findStopObstacle(now, goal)) ?? refuseIf(!isConfirmed && findDanger(now, goal)) ?? next)
+  );
+}
+
+/** The first nodes of a cluster have started even though they have no quorum yet. */
+function decideStart(now: Situation, goal: ServiceGoal, peers: Peers): Next {
+  const { all, selected, first, verb } = goal;
+  const hosts = selectStates(now, selected);
+  const rejoins = verb === 'restart' && hasQuorum(first) && findDanger(first, goal) === undefined;
+  const expectsQuorum = hasQuorum(now) || rejoins || peers.quorate.length > 0 || hosts.length === all.length;
+  const broken = listUnvoted(hosts).filter(host => !isActive(host, 'corosync-qdevice'));
+  return (
+    startNodes(now, hosts) ??
+    (expectsQuorum ? awaitOnline(now, hosts) : awaitQuorum(now, goal, peers)) ??
+    refuseIf(broken.length > 0 && describeUnvoted(broken)) ??
+    awaitVotes(now, hosts)
+  );
+}
+
+/** Corosync's links come up after a part of the token time. Until then, a started node is alone beside running ones. */
+function awaitQuorum(now: Situation, { all, selected }: ServiceGoal, { mayRun }: Peers): Next {
+  const hosts = selectStates(now, selected);
+  const { tokenMs, consensusMs } = readCorosyncTimes(parseDocument(hosts[0]?.configuration ?? '').document);
+  const ringMs = tokenMs + consensusMs;
+  if (2 * hosts.length > all.length) return waitAtMost(now, 'the quorum', Math.max(ringMs, QUORUM_MS));
+  return mayRun ? waitAtMost(now, 'the quorum', ringMs) : undefined;
+}
+
+export function findStopObstacle(facts: Facts, { selected, first }: ServiceGoal): string | undefined {
+  const member = first.silentHosts.find(host => findNodeByName(selected, host.name) && isOnline(facts, host));
+  if (member !== undefined)
+    return `${describeSilence(member)}. It is a running member: type the command there, or name the other nodes`;
+  const isHeld = (host: ClusterHost): boolean =>
+    facts.status?.options.maintenanceMode ||
+    listUnmanaged(facts, [host]).some(({ agent }) => agent?.type === 'controld');
+  const held = selectStates(facts, selected).filter(host => host.hasDlm && isHeld(host));
+  return held.length === 0
+    ? undefined
+    : `DLM would continue on ${listNames(held)} without Corosync, which ends in a fencing: end the maintenance first`;
+}
+
+/** A loss of all services that the administrator may not expect. */
+export function findDanger(facts: Facts, goal: ServiceGoal): string | undefined {
+  const { verb, all, selected } = goal;
+  const hosts = selectStates(facts, selected);
+  const loss =
+    selected.length < all.length && !stopsLastNodes(facts, goal) ? findLossByStop(hosts) : undefined;
+  if (loss !== undefined || verb === 'stop' || !hasQuorum(facts)) return loss;
+  // A restart of all running nodes deletes the record that the others have left cleanly.
+  const absent = all.filter(({ name }) => findNodeByName(hosts, name) === undefined);
+  return areAllMembers(facts, selected) && absent.length > 0
+    ? `after the restart, no service would start until ${listNames(absent)} has joined or is fenced`
+    : undefined;
+}
+
+const areAllMembers = (facts: Facts, hosts: readonly ClusterHost[]): boolean =>
+  selectStates(facts, hosts).filter(hasQuorum).length === facts.votes?.members.size;
+
+/** Then no other node loses the quorum. If the others have left since the begin, the caller may still count on them. */
+function stopsLastNodes(facts: Facts, { selected, first }: ServiceGoal): boolean {
+  const haveStopped = selectStates(facts, selected).every(host => isStopped(host, 'pacemaker'));
+  return areAllMembers(facts, selected) && (areAllMembers(first, selected) || haveStopped);
+}
