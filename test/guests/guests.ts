@@ -24,6 +24,9 @@ const SEARCH_PATH = ['/usr/sbin', '/usr/bin', '/sbin'];
 const START_MS = 600_000;
 const DATA_BYTES = 400 * 1024 * 1024;
 
+/** On a busy machine, a guest gets a small part of a processor. */
+const PATIENT_SYSTEMD = 'systemd.default_timeout_start_sec=600 systemd.service_watchdogs=0';
+
 const ROUTER = '10.77.0.254';
 const MONITOR_PORT = 7000;
 
@@ -119,7 +122,7 @@ export class Guests {
       // With random addresses, the emulator would translate each program again for each process.
       [
         '-append',
-        `root=/dev/vda rw console=ttyS0 norandmaps nokaslr mitigations=off quiet systemd.hostname=${name} ${kernelOptions}`,
+        `root=/dev/vda rw console=ttyS0 norandmaps nokaslr mitigations=off quiet ${PATIENT_SYSTEMD} systemd.hostname=${name} ${kernelOptions}`,
       ],
       ['-serial', `file:${join(this.#folder, `${name}.console`)}`],
       ['-monitor', `unix:${this.#monitorOf(name)},server,nowait`],

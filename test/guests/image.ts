@@ -45,8 +45,12 @@ export const PACKAGE_PATH = '/root/pacemaker-ts.deb';
 export const runInRoot = (root: string, command: string): string =>
   execFileSync('chroot', [root, 'sh', '-ec', command], { stdio: 'pipe', encoding: 'utf8' });
 
+/** With a policy of SELinux, the installation would compile that. */
 export const installPackage: Preparation = root =>
-  void runInRoot(root, `dpkg --force-unsafe-io -i ${PACKAGE_PATH}; systemctl disable pacemaker`);
+  void runInRoot(
+    root,
+    `rm -r /var/lib/selinux; dpkg --force-unsafe-io -i ${PACKAGE_PATH}; systemctl disable pacemaker`,
+  );
 
 interface Contents {
   readonly packageFile: string;
