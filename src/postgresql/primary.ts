@@ -1,5 +1,6 @@
 /** Promotes a server, and keeps its synchronous standby in the record. */
 import { uptime } from 'node:os';
+import { join } from 'node:path';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { COMMITS_WAIT, formatState } from '../core/postgresql/attributes.ts';
 import { planPromotion, planReplication, type Report, type Step } from '../core/postgresql/decision.ts';
@@ -194,6 +195,8 @@ export async function tendPrimary(context: Context, successor?: string): Promise
     )
       await setAwaited(context, awaited);
     createReplicationRole(context);
+    // An earlier checkpoint would delay the entry of the standby.
+    if (reading.record?.standby !== undefined) hastenCheckpoint(context);
     const copying = reading.peers.filter(
       ({ node, state }) => state !== 'stopped' && findFlushed(facts, node) < 0,
     );
@@ -207,6 +210,16 @@ export async function tendPrimary(context: Context, successor?: string): Promise
       state: formatState('primary', reading.record?.standby === undefined ? alone : undefined),
     });
   }
+}
+
+/**
+ * pg_rewind of PostgreSQL 15 fails on data that have no checkpoint on their timeline, and the first one takes minutes.
+ * The timeout ends only the wait for the checkpoint.
+ */
+function hastenCheckpoint({ instance, run }: Context): void {
+  if (run.state?.hasCheckpoint || readText(join(instance.data, 'PG_VERSION'))?.trim() !== '15') return;
+  query(instance, '\\unset ON_ERROR_STOP\nSET statement_timeout = 1000;\nCHECKPOINT;');
+  run.update({ hasCheckpoint: true });
 }
 
 /** Once after each promotion. Beside the replication, the role has the permissions for `pg_rewind`. */

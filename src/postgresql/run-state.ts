@@ -13,6 +13,7 @@ interface RunState {
   /** Of the write with which the agent has promoted this server. */
   readonly generation?: number;
   readonly hasReplicationRole?: boolean;
+  readonly hasCheckpoint?: boolean;
   /** Standbys that are about to stop. */
   readonly leaving?: { readonly nodes: readonly string[]; readonly until: number } | undefined;
   readonly silentSince?: number | undefined;

@@ -85,9 +85,10 @@ export async function startServer(context: Context, { limits, isShutDown }: Cont
   createSocketFolder(instance);
   mkdirSync(instance.side, { recursive: true, mode: 0o700 });
   await stopServer(instance, 0);
-  // After a boot, another process of the account can have that pid.
+  // After a boot, another process of the account can have that pid. After a power cut, the file can be empty.
   const oldPid = Number.parseInt(readText(join(instance.data, 'postmaster.pid')) ?? '', 10);
-  if (readProcess(oldPid) !== undefined) rmSync(join(instance.data, 'postmaster.pid'));
+  if (Number.isNaN(oldPid) || readProcess(oldPid) !== undefined)
+    rmSync(join(instance.data, 'postmaster.pid'), { force: true });
   const options = ['-D', instance.configuration, `--config_file=${join(run.path, 'postgresql.conf')}`];
   const raised = Object.entries(limits)
     .filter(([name, value]) => Number(runProgram(instance, ['postgres', '-C', name, ...options])) < value)

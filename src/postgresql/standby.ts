@@ -149,8 +149,8 @@ function judge(
   if (isExpectedFailure(promotion) && findPrimary(view) === undefined)
     return { score, state: formatState('waiting', promotion.message) };
   if (facts === undefined) return { score, state: formatState('starting') };
-  if (course.kind === 'wait') return { score, state: formatState('standby') };
   const condition = record?.standby === local.node ? 'synchronous standby' : 'standby';
+  if (course.kind === 'wait') return { score, state: formatState(condition) };
   if (!facts.isStreaming)
     return { score, state: formatState(condition, `not connected to ${course.primary.node}`) };
   const { lsn, timeline } = course.primary.position;
