@@ -162,7 +162,19 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   playground: ['core/*', 'client', 'planning', 'page', 'sim'],
   demo: ['core/*', 'system', 'client', 'host'],
   programs: ['core/*', 'system', 'client', 'planning', 'host', 'tools', 'web'],
-  testing: ['core/*', 'system', 'client', 'planning', 'host', 'sim', 'tools', 'crmsh', 'web', 'playground'],
+  testing: [
+    'core/*',
+    'system',
+    'client',
+    'planning',
+    'host',
+    'sim',
+    'postgresql',
+    'tools',
+    'crmsh',
+    'web',
+    'playground',
+  ],
 };
 
 /** Packages that a room may import; tests may import more. */

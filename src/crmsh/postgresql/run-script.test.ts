@@ -27,8 +27,21 @@ const FACTS = {
 };
 
 /** Returns the output, and the changes of the record and of the data. */
-async function runScript(line: string, { text = DATABASE, b = {}, force = false }) {
+async function runScript(
+  line: string,
+  { text = DATABASE, b = {}, force = false, isLost = false, provisional = '' },
+) {
   let { cib } = startOnPaper(text, instant(0));
+  if (isLost) {
+    const input = element('node_state', { id: 2, in_ccm: false, crmd: 'offline', expected: 'member' });
+    const outcome = performCall(
+      cib,
+      { operation: 'modify', section: 'status', input },
+      { validate: () => [] },
+    );
+    assert.ok(outcome.ok);
+    cib = outcome.cib;
+  }
   let output = '';
   const changes: string[] = [];
   const request = async (call: ClientRequest): Promise<ClientReply> => {
@@ -39,7 +52,7 @@ async function runScript(line: string, { text = DATABASE, b = {}, force = false 
     const outcome = performCall(cib, call, { validate: () => [] });
     if (outcome.ok) cib = outcome.cib;
     if (call.operation !== 'query') changes.push(/generation=[^"]*/.exec(formatXml(cib))?.[0] ?? '');
-    return outcome;
+    return provisional && call.operation !== 'query' ? { ok: true, provisional } : outcome;
   };
   const runCommand = async ({ script, input, host = 'a' }: HostCommand) => {
     if (input === undefined)
@@ -92,6 +105,13 @@ for (const [line, situation, message, expected] of [
   ['postgresql-takeover primary=a --plan', { force: true }, /is lost/, []],
   ['postgresql-takeover primary=a', NEWER, /promote b, or give them up/, []],
   ['postgresql-takeover primary=a replace=b', NEWER, /b: replace/, ['generation=5 primary=a', 'b data']],
+  ['postgresql-takeover id=postgresql primary=a', { force: true, isLost: true }, /b is not fenced yet/, []],
+  [
+    'postgresql-takeover replace=b primary=a',
+    { ...NEWER, provisional: 'no quorum' },
+    /not confirmed/,
+    ['generation=5 primary=a'],
+  ],
   ['postgresql-takeover primary=b', NEWER, /has held newer commits/, ['generation=5 primary=b', 'b mark']],
 ] as const)
   test(`script run ${line}`, async () => {

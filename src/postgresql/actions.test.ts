@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { OCF } from '../core/model/operation-status.ts';
+import { FakeDatabase, formatControl, onFirstTimeline, SUCCESSOR } from '../testing/fake-postgresql.ts';
+import { ACTIONS } from './actions.ts';
+import { readMark } from './data-folder.ts';
+import { RunFolder } from './run-state.ts';
+import { findPostmaster } from './server.ts';
+
+const { start, stop, monitor, promote, demote, notify } = ACTIONS;
+
+async function startCopy(context: TestContext, options = {}): Promise<FakeDatabase> {
+  const db = new FakeDatabase(context, options);
+  await start(db.context);
+  return db;
+}
+
+const readSetting = (db: FakeDatabase, name: string) =>
+  new RegExp(`^include .*^${name} = '([^\\n]*)'$`, 'ms').exec(db.read('run/postgresql.conf') ?? '')?.[1];
+
+test('a server starts as a standby, and no setting of a person can promote it', async context => {
+  const db = new FakeDatabase(context);
+  db.write(
+    'data/postgresql.auto.conf',
+    "Recovery_Target = 'immediate'\nwork_mem = 7\nsynchronous_standby_names=''",
+  );
+  await start(db.context);
+  assert.deepEqual(db.events, ['start as standby']);
+  assert.equal(db.read('data/postgresql.auto.conf'), 'work_mem = 7');
+  const managed = {
+    restart_after_crash: 'off',
+    wal_log_hints: 'on',
+    restore_command: '',
+    recovery_target_time: '',
+  };
+  for (const [name, value] of Object.entries(managed)) assert.equal(readSetting(db, name), value, name);
+});
+
+test('a start deletes the empty pid file that a power cut has left', async context => {
+  const db = new FakeDatabase(context);
+  db.write('data/postmaster.pid', '');
+  db.setProgram('postgres', '[ $1 = -C ]');
+  await assert.rejects(start(db.context), /has not started/);
+  assert.equal(db.read('data/postmaster.pid'), undefined);
+});
+
+test('another database is not started', async context => {
+  const db = new FakeDatabase(context);
+  db.write('control', formatControl('8'));
+  await assert.rejects(start(db.context), /another database/);
+  assert.equal(db.read('data/standby.signal'), undefined);
+});
+
+for (const sign of ['unusable', 'replace'])
+  test(`data with the sign "${sign}" are neither started nor promoted`, async context => {
+    const db = new FakeDatabase(context);
+    db.write(`side/${sign}`, '');
+    await start(db.context);
+    await assert.rejects(promote(db.context), /no server/);
+    assert.deepEqual(db.events, []);
+  });
+
+test('a promotion writes the record first and stamps its timeline; a demotion restarts the server', async context => {
+  const db = await startCopy(context);
+  db.write('data/pg_wal/00000001.history', '');
+  await promote(db.context);
+  assert.match(db.read('data/pg_wal/00000001.history') ?? '', /^# promotion \w+$/);
+  await demote(db.context);
+  assert.deepEqual(db.events, ['start as standby', 'record a', 'promote', 'start as standby']);
+});
+
+test('the stop of a primary moves its mark, and leaves the data of a standby', async context => {
+  const db = await startCopy(context);
+  await promote(db.context);
+  rmSync(db.locate('side/mark'));
+  await stop(db.context);
+  assert.equal(findPostmaster(db.context.instance), undefined);
+  assert.equal(db.read('data/standby.signal'), '');
+  assert.equal(JSON.parse(db.attributes.get('db-report') ?? '').mark.lsn, 256);
+});
+
+test('a promotion needs the record, quorum, a confirmed write and all marks', async context => {
+  const db = await startCopy(context);
+  const { record, isQuorate, writeReply, peers } = db;
+  for (const [change, reason] of [
+    [{ record: 'system=7 generation=1 primary=b' }, /only b/],
+    [{ isQuorate: false }, /without quorum/],
+    [{ writeReply: { ok: true, provisional: 'b is lost' } }, /not confirmed: b is lost/],
+    [{ writeReply: { ok: false, message: 'timeout' } }, /not confirmed: timeout/],
+    [{ peers: [{ node: 'b', state: 'stopped', mark: onFirstTimeline(257) }] }, /confirmed on b/],
+  ] as const) {
+    Object.assign(db, change);
+    await assert.rejects(promote(db.context), reason);
+    Object.assign(db, { record, isQuorate, writeReply, peers });
+  }
+  for (const mark of [JSON.stringify(onFirstTimeline(257)), '', '{"timeline":{}}']) {
+    db.write('side/mark', mark);
+    await assert.rejects(promote(db.context), /confirmed on a/);
+  }
+  rmSync(db.locate('side/mark'));
+  db.write('side/mark/unreadable', '');
+  await assert.rejects(promote(db.context), /EISDIR/);
+  assert.ok(!db.events.includes('promote'));
+});
+
+test('the data of a cluster are not promoted with a CIB file', async context => {
+  const db = await startCopy(context, { isFile: true });
+  db.write('side/pgpass', '');
+  await assert.rejects(promote(db.context), /belongs to a cluster/);
+});
+
+test('a server that a person has started or promoted is a failure', async context => {
+  const db = await startCopy(context);
+  context.mock.method(process.stderr, 'write', () => true);
+  assert.equal(await monitor(db.context), OCF.ok);
+  const run = new RunFolder(db.locate('other-settings'));
+  run.update({ expectsServer: true });
+  assert.equal(await monitor({ ...db.context, run }), OCF.unknownError);
+  rmSync(db.locate('data/standby.signal'));
+  assert.equal(await monitor(db.context), OCF.failedPromoted);
+  assert.equal(db.attributes.get('master-db'), '-INFINITY');
+});
+
+test('a primary with a full disk fails only if its standby can take over', async context => {
+  const db = await startCopy(context);
+  context.mock.method(process.stderr, 'write', () => true);
+  await promote(db.context);
+  db.freeBytes = 0;
+  db.peers = [{ node: 'b', state: 'standby', hasRoom: true }];
+  assert.equal(await monitor(db.context), OCF.runningPromoted);
+  db.record += ' standby=b';
+  assert.equal(await monitor(db.context), OCF.failedPromoted);
+});
+
+test("a standby takes over the primary's mark, and follows no primary during a promotion", async context => {
+  const db = await startCopy(context);
+  db.record = 'system=7 generation=2 primary=b';
+  db.peers = [{ ...SUCCESSOR, position: onFirstTimeline(300), mark: onFirstTimeline(250) }];
+  await monitor(db.context);
+  assert.equal(readMark(db.context.instance)?.lsn, 250);
+  assert.match(readSetting(db, 'primary_conninfo') ?? '', /127\.0\.0\.1/);
+  db.meta = { notify_type: 'pre', notify_operation: 'promote' };
+  await notify(db.context);
+  assert.equal(readSetting(db, 'primary_conninfo'), '');
+});
+
+test('no repair begins in a probe, on an unmanaged copy, or behind the mark', async context => {
+  const db = await startCopy(context);
+  Object.assign(db, { record: 'system=7 generation=2 primary=b', peers: [SUCCESSOR] });
+  await monitor({ ...db.context, readMeta: () => '' });
+  db.isManaged = false;
+  await monitor(db.context);
+  assert.equal(db.attributes.get('db-state'), 'repairing: a rewind is due');
+  db.isManaged = true;
+  db.write('side/mark', JSON.stringify(onFirstTimeline(201)));
+  await monitor(db.context);
+  assert.match(db.attributes.get('db-state') ?? '', /^conflict/);
+  assert.equal(db.context.run.state?.repair, undefined);
+  assert.equal(readSetting(db, 'primary_conninfo'), '');
+});

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { rmSync, symlinkSync } from 'node:fs';
+import { test } from 'node:test';
+import type { Repair } from '../core/postgresql/decision.ts';
+import { FakeDatabase, formatControl, SUCCESSOR } from '../testing/fake-postgresql.ts';
+import { listFolder } from './files.ts';
+import { performRepair } from './repair.ts';
+
+const repair = ({ context: { instance, run } }: FakeDatabase, kind: Repair['kind']) =>
+  performRepair({
+    instance,
+    node: 'a',
+    runFolder: run.path,
+    repair: { kind, primary: SUCCESSOR, fork: 200 },
+  });
+const list = (db: FakeDatabase, path: string) => listFolder(db.locate(path));
+
+function assertRepaired(db: FakeDatabase): void {
+  assert.equal(db.read('data/rows'), 'new');
+  assert.equal(db.read('data/postgresql.conf'), 'old');
+  assert.equal(db.read('data/standby.signal'), '');
+}
+
+test('before a rewind, the WAL from the fork on is kept, and the data are marked as unusable', async context => {
+  const db = new FakeDatabase(context);
+  const nameSegment = (i: number) => `00000001000000000000000${i}`;
+  // The last file is a recycled one.
+  for (const [i, address] of [0n, 128n, 256n, 0n].entries())
+    db.write(`data/pg_wal/${nameSegment(i)}`, new Uint8Array(BigUint64Array.of(0n, address).buffer));
+  await repair(db, 'rewind');
+  assert.deepEqual(db.events, ['rewind beside kept-00001-wal own-files unusable']);
+  assert.deepEqual(list(db, 'side/kept-00001-wal'), [1, 2].map(nameSegment));
+  assert.deepEqual(list(db, 'side'), ['kept-00001-wal', 'rewound']);
+  assertRepaired(db);
+});
+
+for (const [title, script] of [
+  ['fails', 'touch data/backup_label; exit 1'],
+  ['finds no difference', 'exit 0'],
+] as const)
+  test(`a copy follows a rewind that ${title}`, async context => {
+    const db = new FakeDatabase(context);
+    db.setProgram('pg_rewind', script);
+    await repair(db, 'rewind');
+    assert.deepEqual(list(db, 'side'), ['kept-00001-wal', 'kept-00002-data']);
+    assertRepaired(db);
+  });
+
+test('a copy keeps the old data, the mark, and the data that a person has given up earlier', async context => {
+  const db = new FakeDatabase(context);
+  for (const path of ['mark', 'kept-00001-replaced/rows', 'kept-00002-data/rows'])
+    db.write(`side/${path}`, '');
+  await repair(db, 'copy');
+  assert.deepEqual(list(db, 'side'), ['kept-00001-replaced', 'kept-00002-data', 'mark']);
+  assert.equal(db.read('side/kept-00002-data/rows'), 'old');
+  assertRepaired(db);
+});
+
+test('after a power cut between its two renames, a copy deletes neither the old data nor the settings', async context => {
+  const db = new FakeDatabase(context);
+  rmSync(db.locate('data'), { recursive: true });
+  for (const path of ['kept-00001-data/rows', 'own-files/postgresql.conf']) db.write(`side/${path}`, 'old');
+  await repair(db, 'copy');
+  assert.equal(db.read('side/kept-00001-data/rows'), 'old');
+  assertRepaired(db);
+});
+
+test('the permission to replace another database counts once', async context => {
+  const db = new FakeDatabase(context);
+  db.write('control', formatControl('8'));
+  for (const name of ['mark', 'replace']) db.write(`side/${name}`, '');
+  await repair(db, 'copy');
+  assert.deepEqual(list(db, 'side'), ['kept-00001-replaced']);
+});
+
+function linkWal(db: FakeDatabase): void {
+  rmSync(db.locate('data/pg_wal'), { recursive: true });
+  symlinkSync(db.folder, db.locate('data/pg_wal'));
+}
+
+const REFUSALS: readonly (readonly [Repair['kind'], string, (db: FakeDatabase) => void, RegExp])[] = [
+  ['rewind', 'the source is a standby', db => db.write('source', 't\n7|2|'), /no longer the primary/],
+  [
+    'rewind',
+    'the source has a later timeline',
+    db => db.write('source', 'f\n7|21|'),
+    /no longer the primary/,
+  ],
+  ['rewind', 'the WAL cannot be kept', db => db.write('side/new-wal', ''), /EEXIST/],
+  ['copy', 'the source has another database', db => db.write('source', 'f\n8|2|'), /no longer the primary/],
+  [
+    'copy',
+    'the folder has another database',
+    db => db.write('control', formatControl('8')),
+    /another database/,
+  ],
+  [
+    'copy',
+    'the control file is damaged',
+    db => db.write('control', `WARNING\n${formatControl('7')}`),
+    /damaged/,
+  ],
+  ['copy', 'there is a tablespace', db => db.write('data/pg_tblspc/1', ''), /by hand/],
+  ['copy', 'pg_wal is a link', linkWal, /by hand/],
+  [
+    'copy',
+    'it fails',
+    db => db.setProgram('pg_basebackup', 'mkdir side/new-data; echo lost >&2; exit 1'),
+    /lost/,
+  ],
+  [
+    'copy',
+    'it does not fit',
+    db => db.setProgram('pg_basebackup', 'echo "0/2000000 kB (0%)" >&2'),
+    /no room/,
+  ],
+];
+for (const [kind, title, prepare, reason] of REFUSALS)
+  test(`a ${kind} changes no data if ${title}`, async context => {
+    const db = new FakeDatabase(context);
+    prepare(db);
+    await repair(db, kind);
+    assert.match(db.read('run/progress') ?? '', reason);
+    assert.equal(db.read('data/rows'), 'old');
+  });
