@@ -5,22 +5,23 @@ import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage } from './lab-test.ts';
 import { readParts } from './manual.ts';
-import { DatabaseClient, SLOW_MS } from './postgresql.ts';
+import { type Computers, DATA, DatabaseClient, SLOW_MS } from './postgresql.ts';
 
 export const AS_POSTGRES =
   'cd / && PATH=/usr/lib/postgresql/15/bin:$PATH setpriv --reuid postgres --regid postgres --init-groups';
 
 export class DatabaseSite {
-  readonly hosts: Hosts;
+  readonly hosts: Computers;
   readonly nodes: readonly string[];
-  readonly cluster: Cluster;
   readonly client: DatabaseClient;
+  /** The pause between two looks at a host. */
+  readonly pauseMs: number;
 
-  constructor(hosts: Hosts) {
+  constructor(hosts: Computers, pauseMs = 1000) {
     this.hosts = hosts;
     this.nodes = hosts.names.slice(0, -1);
-    this.cluster = new Cluster(hosts, this.nodes.length);
-    this.client = new DatabaseClient(hosts, hosts.names.at(-1) ?? '');
+    this.client = new DatabaseClient(hosts, hosts.names.at(-1) ?? '', pauseMs / 1000);
+    this.pauseMs = pauseMs;
   }
 
   async run(host: string, command: string, status = 0): Promise<string> {
@@ -33,14 +34,13 @@ export class DatabaseSite {
     return stdout;
   }
 
-  async createCluster(): Promise<void> {
-    const servers = this.hosts.selectFirst(this.nodes.length);
-    await servers.allowSsh();
-    await servers.executeOnAll(`dpkg -i ${buildPresentPackage(this.hosts)}`);
-    await this.run('node1', `crm cluster init -y -N ${this.nodes.join(' -N ')}`);
-    await this.cluster.enableFencing();
-    // The load average is that of all hosts together.
-    await this.run('node1', 'crm_attribute -n load-threshold -v 10000%');
+  /** The status would lack a failure that has healed. */
+  async expectNoFailure(): Promise<void> {
+    for (const node of this.nodes)
+      assert.doesNotMatch(
+        await this.hosts.execute(node, 'grep -a failed /var/log/pacemaker/pacemaker.log; [ $? != 2 ]'),
+        / of postgresql\S* on \S+ failed/,
+      );
   }
 
   /** Types the commands of a page up to the part with these words. Returns the other commands. */
@@ -67,7 +67,7 @@ export class DatabaseSite {
       states = Object.fromEntries(
         [...text.matchAll(/host="(\w+)" value="(.*)"/g)].map(([, node, state]) => [node, state]),
       );
-      return condition(states) || wait(1000, false);
+      return condition(states) || wait(this.pauseMs, false);
     };
     await waitUntil('the states are reached', isReached, 2 * SLOW_MS).catch(() =>
       assert.fail(JSON.stringify(states)),
@@ -88,4 +88,19 @@ export class DatabaseSite {
     const find = (state: string): string => this.nodes.find(node => states[node] === state) ?? '';
     return [find('primary'), find('synchronous standby')];
   }
+}
+
+/** A cluster with fencing, and without a database. */
+export async function createSite(hosts: Hosts): Promise<DatabaseSite> {
+  const site = new DatabaseSite(hosts);
+  const servers = hosts.selectFirst(site.nodes.length);
+  await servers.allowSsh();
+  await servers.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
+  // An overlay cannot rename a folder of the machine.
+  await servers.executeOnAll(`cp -a ${DATA} ${DATA}.new && rm -r ${DATA} && mv ${DATA}.new ${DATA}`);
+  await site.run('node1', `crm cluster init -y -N ${site.nodes.join(' -N ')}`);
+  await new Cluster(hosts, site.nodes.length).enableFencing();
+  // The load average is that of all hosts together.
+  await site.run('node1', 'crm_attribute -n load-threshold -v 10000%');
+  return site;
 }

@@ -1,24 +1,30 @@
-/** Runs `docs/operating/replicated-database.md` while a client writes. `SWITCHOVERS` and `OVERLOAD_SECONDS` shorten it. */
+/** Runs `docs/operating/replicated-database.md` while a client writes. docs/internals/postgresql.md lists the variables. */
 import assert from 'node:assert/strict';
+import { setTimeout as wait } from 'node:timers/promises';
 import { testOnHosts } from './lab-test.ts';
 import { AGENT, CREATE_RUN_FOLDER, DATA } from './postgresql.ts';
-import { AS_POSTGRES, DatabaseSite } from './postgresql-site.ts';
+import { listSteps, PowerCuts } from './postgresql-power-cuts.ts';
+import { AS_POSTGRES, createSite } from './postgresql-site.ts';
 
-const { SWITCHOVERS = 20, OVERLOAD_SECONDS = 600 } = process.env;
+const {
+  SWITCHOVERS = 20,
+  OVERLOAD_SECONDS = 600,
+  PGBENCH_SCALE = 70,
+  POSTGRESQL_BINDIR = '/usr/lib/postgresql/15/bin',
+} = process.env;
 
 testOnHosts(
   'daily work on three nodes causes no failure of PostgreSQL',
   4,
   async (hosts, context) => {
-    const site = new DatabaseSite(hosts);
+    const site = await createSite(hosts);
     let [primary, standby] = ['node1', 'node2'];
-    const work = async (command: string, host = 'node1', status = 0): Promise<void> => {
-      await site.run(host, command, status);
-      if (command.includes('drain') || status !== 0) return;
+    const work = async (command: string, host = 'node1'): Promise<void> => {
+      await site.run(host, command);
+      if (command.includes('drain')) return;
       [primary, standby] = await site.expectWhole();
-      assert.doesNotMatch(await site.cluster.readStatus(), /<failure /);
+      await site.expectNoFailure();
     };
-    await site.createCluster();
     // Lab hosts share one installation. Real ones have different system identifiers.
     await site.run('node2', 'pg_dropcluster 15 main && pg_createcluster 15 main');
     assert.match(
@@ -41,25 +47,58 @@ testOnHosts(
         await work(`crm resource switchover postgresql ${target}`);
         assert.equal(primary, target);
       }
-      assert.doesNotMatch(await site.cluster.readStatus(), /kept-\d+-(?:wal|data)/);
+      assert.doesNotMatch(await site.run('node1', 'crm_mon -1A'), /kept-\d+-(?:wal|data)/);
     });
-    await context.test('pg_basebackup, ALTER SYSTEM, and overload with all connections in use', async () => {
+    await context.test('pg_basebackup and ALTER SYSTEM', async () => {
       await work(`${AS_POSTGRES} pg_basebackup -c fast -R -D /var/lib/postgresql/backup`, primary);
       await work(
         `${AS_POSTGRES} psql -c 'ALTER SYSTEM RESET ALL' -c "ALTER SYSTEM SET work_mem = '8MB'" -c 'SELECT pg_reload_conf()'`,
         primary,
       );
-      // The client has the last connection.
-      const load = `${AS_POSTGRES} sh -c 'pgbench -iq && pgbench -n -c 99 -T ${Number(OVERLOAD_SECONDS) / 2}'`;
-      await work(load, primary);
-      await work(load, primary);
-    });
-    await context.test('a roll with reboots', async () => {
-      await work('crm cluster roll --reboot true', 'node2', 3);
-      await work('crm cluster roll --wait');
     });
     assert.deepEqual(hosts.readFencedHosts(), []);
-    await context.test('a drill', () => work(`crm cluster drill fence ${primary} -y`, standby));
+  },
+  [DATA],
+);
+
+testOnHosts(
+  'overload and a roll cause no failure, and a drill passes',
+  4,
+  async (hosts, context) => {
+    const site = await createSite(hosts);
+    await site.follow('operating/replicated-database.md', 'crm_mon');
+    await context.test('overload with all connections in use', async () => {
+      await site.run(
+        'node1',
+        `${AS_POSTGRES} pgbench -iq -s 3 && systemd-run -u load --uid postgres pgbench -n -c 100 -T ${OVERLOAD_SECONDS}`,
+      );
+      await wait(500 * Number(OVERLOAD_SECONDS));
+      assert.match(
+        await site.run('node1', `cat /proc/loadavg; ${AS_POSTGRES} psql -l`, 2),
+        /too many clients/,
+      );
+      const report = await site.run(
+        'node1',
+        'while systemctl -q is-active load; do sleep 5; done; journalctl -o cat -u load',
+      );
+      assert.match(report, /failed transactions: 0/);
+      assert.doesNotMatch(report, /aborted/);
+      await site.expectNoFailure();
+    });
+    await site.client.start();
+    await context.test('a roll with reboots', async () => {
+      assert.equal((await site.expectWhole())[0], 'node1');
+      // node3 is the first to reboot, and continues the roll.
+      await site.run('node2', 'crm cluster roll --reboot true', 3);
+      await site.run('node3', 'crm cluster roll --wait');
+      await site.expectNoFailure();
+    });
+    assert.deepEqual(hosts.readFencedHosts(), []);
+    await context.test('a drill', async () => {
+      const [primary, standby] = await site.expectWhole();
+      await site.run(standby, `crm cluster drill fence ${primary} -y`);
+      assert.equal((await site.expectWhole())[0], standby);
+    });
   },
   [DATA],
 );
@@ -68,9 +107,8 @@ testOnHosts(
   'two nodes change over from pgsqlms, are restored, and wait for a person',
   3,
   async (hosts, context) => {
-    const site = new DatabaseSite(hosts);
+    const site = await createSite(hosts);
     await hosts.executeOnAll(CREATE_RUN_FOLDER);
-    await site.createCluster();
     await site.follow('operating/pgsqlms.md', 'switchover');
     await site.client.start();
     await site.run(
@@ -82,7 +120,7 @@ testOnHosts(
       'crm script run postgresql ip=10.77.0.100 primary=node1 && crm cluster enable --all',
     );
     assert.deepEqual(await site.expectWhole(), ['node1', 'node2']);
-    assert.doesNotMatch(await site.cluster.readStatus(), /<failure |kept-/);
+    assert.doesNotMatch(await site.run('node1', 'crm_mon -1Af'), /Failed|kept-/);
 
     await context.test('a restore from nothing finds the newest data', async () => {
       await site.run(
@@ -131,4 +169,75 @@ testOnHosts(
     assert.deepEqual(hosts.readFencedHosts(), []);
   },
   [AGENT, DATA],
+);
+
+testOnHosts(
+  'in the upstream layout, an old CIB and a restored disk destroy no commit',
+  3,
+  async (hosts, context) => {
+    const site = await createSite(hosts);
+    const home = '/var/lib/pgsql';
+    for (const node of site.nodes)
+      await site.run(node, `pg_dropcluster 15 main && install -d -o postgres -g postgres ${home}`);
+    await site.run(
+      'node1',
+      `set -e; ${AS_POSTGRES} ${POSTGRESQL_BINDIR}/initdb --auth-local=peer --auth-host=reject -D ${home}/data >/dev/null
+      echo "unix_socket_directories = '/tmp'" >>${home}/data/postgresql.conf
+      echo 'host all all 10.77.0.0/24 scram-sha-256' >>${home}/data/pg_hba.conf
+      crm script run postgresql ip=10.77.0.100 primary=node1 bindir=${POSTGRESQL_BINDIR}
+      ${AS_POSTGRES} psql -h /tmp -c "CREATE ROLE shop LOGIN PASSWORD 'secret'" -c 'CREATE DATABASE shop OWNER shop' -c 'SHOW server_version'`,
+    );
+    await site.client.start();
+    await site.expectWhole();
+    const loadOldCib = 'cibadmin --replace -o crm_config -x /root/old.xml';
+    await site.run('node1', 'cibadmin -Q -o crm_config >/root/old.xml');
+
+    await context.test('a running primary replaces an old record', async () => {
+      await site.run('node1', `crm resource switchover postgresql node2 && ${loadOldCib}`);
+      assert.deepEqual(await site.expectWhole(), ['node2', 'node1']);
+      await site.expectNoFailure();
+    });
+    await context.test('the outdated primary of an old record is not promoted', async () => {
+      await site.run(
+        'node1',
+        `crm -w node standby node1 && sleep 5 && crm -w resource stop postgresql && ${loadOldCib} &&
+        crm node online node1 && crm resource start postgresql`,
+      );
+      assert.deepEqual(await site.expectWhole(), ['node2', 'node1']);
+    });
+    await context.test('a primary that returns from a snapshot follows its standby', async () => {
+      const whileStopped = (command: string) =>
+        site.run('node2', `crm -w resource stop postgresql && ${command} && crm resource start postgresql`);
+      await whileStopped(`cp -a ${home} /root/snapshot`);
+      assert.deepEqual(await site.expectWhole(), ['node2', 'node1']);
+      await whileStopped(`rm -r ${home} && mv /root/snapshot ${home}`);
+      assert.deepEqual(await site.expectWhole(), ['node1', 'node2']);
+    });
+    assert.deepEqual(hosts.readFencedHosts(), []);
+    await context.test('a power cut of the primary', async () => {
+      await hosts.control('kill', 'node1');
+      assert.deepEqual(await site.expectWhole(), ['node2', 'node1']);
+    });
+  },
+  [DATA],
+);
+
+testOnHosts(
+  'two nodes heal from a power cut in each step of a promotion, a rewind and a copy',
+  3,
+  async hosts => {
+    const site = await createSite(hosts);
+    const cuts = new PowerCuts(site, host => hosts.control('kill', host));
+    await cuts.installLibrary();
+    await site.follow('operating/replicated-database.md', 'crm_mon');
+    await cuts.startLoad({ scale: Number(PGBENCH_SCALE), rate: 20 });
+    const needsCopy = 'rewind: the files are half changed';
+    await cuts.failOver({
+      promotion: listSteps('promotion'),
+      repair: listSteps('rewind').filter(step => step !== needsCopy),
+    });
+    await cuts.failOver({ repair: [needsCopy, ...listSteps('copy')] });
+    await cuts.expectConsistentCopies();
+  },
+  [DATA],
 );

@@ -1,5 +1,5 @@
 /** The PostgreSQL of the manual on lab hosts, and a client that writes to it. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Cluster } from './cluster.ts';
@@ -9,13 +9,13 @@ export const AGENT = '/usr/lib/ocf/resource.d/heartbeat/pgsqlms';
 export const DATA = '/var/lib/postgresql/15/main';
 export const SLOW_MS = 300_000;
 
-const CONNECTION =
-  'host=10.77.0.100 user=shop connect_timeout=2 tcp_user_timeout=1000 keepalives_idle=1 keepalives_interval=1';
-const PSQL = `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/psql -qAt '${CONNECTION}'`;
-/** Prints the id and the time of each confirmed write, and connects again after an error. */
-const WRITER = `while sleep 0.25; do
-  echo 'INSERT INTO orders VALUES (gen_random_uuid()) RETURNING id \\watch 0.1' | ${PSQL} 2>/dev/null
-done | while read -r id; do echo "$id $EPOCHREALTIME"; done`;
+/** Lab hosts or guests. Only the client's host has to see the shared folder. */
+export type Computers = Pick<Hosts, 'names' | 'execute' | 'sharedFolder'>;
+
+/** The command of a client that leaves a server after so many seconds of silence. */
+export const formatClient = (program: string, seconds: number): string =>
+  `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/${program} 'host=10.77.0.100 user=shop sslmode=disable connect_timeout=${2 * seconds} tcp_user_timeout=${1000 * seconds} keepalives_idle=1 keepalives_interval=1'`;
+
 /** On a lab host, the service that does this at boot sometimes fails. */
 export const CREATE_RUN_FOLDER =
   'systemctl show -P Version && systemd-tmpfiles --create postgresql-common.conf';
@@ -31,28 +31,42 @@ interface Write {
 }
 
 export class DatabaseClient {
-  readonly #hosts: Hosts;
+  readonly #hosts: Computers;
   readonly #host: string;
   readonly #file: string;
+  readonly #psql: string;
 
-  constructor(hosts: Hosts, host: string) {
+  constructor(hosts: Computers, host: string, patienceSeconds = 1) {
     this.#hosts = hosts;
     this.#host = host;
     this.#file = join(hosts.sharedFolder, 'writes');
+    this.#psql = formatClient('psql -qAt', patienceSeconds);
   }
 
+  query(sql: string): Promise<string> {
+    return this.#hosts.execute(this.#host, `${formatClient('psql -qAt', 30)} -c "${sql}"`);
+  }
+
+  /** Repeats a command in the background, until the shared folder is deleted. */
+  async repeat(name: string, command: string): Promise<void> {
+    const script = join(this.#hosts.sharedFolder, name);
+    writeFileSync(script, `while [ -e $0 ]; do ${command}; sleep 0.25; done`);
+    await this.#hosts.execute(this.#host, `setsid -f bash ${script} </dev/null >/dev/null 2>&1`);
+  }
+
+  /** Records the id and the time of each confirmed write, and connects again after an error. */
   async start(): Promise<void> {
     const createTable = () =>
-      this.#hosts.succeeds(this.#host, `${PSQL} -c 'CREATE TABLE IF NOT EXISTS orders (id uuid)'`);
-    await waitUntil(
-      'the database accepts writes',
-      async () => (await createTable()) || wait(1000, false),
-      SLOW_MS,
-    );
-    await this.#hosts.writeFile('/root/writer', WRITER);
-    await this.#hosts.execute(
-      this.#host,
-      `touch ${this.#file}; systemd-run -p StandardOutput=append:${this.#file} bash /root/writer`,
+      this.query('CREATE TABLE IF NOT EXISTS orders (id uuid)').then(
+        () => true,
+        () => wait(1000, false),
+      );
+    await waitUntil('the database accepts writes', createTable, SLOW_MS);
+    writeFileSync(this.#file, '');
+    await this.repeat(
+      'writer',
+      `echo 'INSERT INTO orders VALUES (gen_random_uuid()) RETURNING id \\watch 0.1' | ${this.#psql} |
+        while read -r id; do echo "$id $EPOCHREALTIME"; done >>${this.#file}`,
     );
   }
 
@@ -68,9 +82,7 @@ export class DatabaseClient {
 
   async listLostWrites(): Promise<readonly Write[]> {
     const confirmed = this.readWrites();
-    const stored = new Set(
-      (await this.#hosts.execute(this.#host, `${PSQL} -c 'SELECT id FROM orders'`)).split('\n'),
-    );
+    const stored = new Set((await this.query('SELECT id FROM orders')).split('\n'));
     return confirmed.filter(({ id }) => !stored.has(id));
   }
 }
