@@ -3,8 +3,10 @@ import { rmSync, symlinkSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Repair } from '../core/postgresql/decision.ts';
 import { FakeDatabase, formatControl, SUCCESSOR } from '../testing/fake-postgresql.ts';
+import { ACTIONS } from './actions.ts';
 import { listFolder } from './files.ts';
 import { performRepair } from './repair.ts';
+import { findPostmaster } from './server.ts';
 
 const repair = ({ context: { instance, run } }: FakeDatabase, kind: Repair['kind']) =>
   performRepair({
@@ -71,6 +73,25 @@ test('the permission to replace another database counts once', async context => 
   for (const name of ['mark', 'replace']) db.write(`side/${name}`, '');
   await repair(db, 'copy');
   assert.deepEqual(list(db, 'side'), ['kept-00001-replaced']);
+});
+
+test('a repair stops the server, and keeps the newest WAL even above its share of the disk', async context => {
+  const db = new FakeDatabase(context);
+  await ACTIONS.start(db.context);
+  db.diskBytes = 1;
+  for (const folder of ['side/kept-00001-wal', 'data/pg_wal']) db.write(`${folder}/00000001.history`, '#');
+  await repair(db, 'rewind');
+  assert.equal(findPostmaster(db.context.instance), undefined);
+  assert.deepEqual(list(db, 'side'), ['kept-00002-wal', 'rewound']);
+});
+
+test('after an interrupted rewind, the copy gets the settings from before that rewind', async context => {
+  const db = new FakeDatabase(context);
+  db.write('side/unusable', '');
+  db.write('side/own-files/postgresql.conf', 'old');
+  db.write('data/postgresql.conf', 'new');
+  await repair(db, 'copy');
+  assertRepaired(db);
 });
 
 function linkWal(db: FakeDatabase): void {

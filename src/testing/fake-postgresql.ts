@@ -71,6 +71,7 @@ export class FakeDatabase {
   isQuorate = true;
   isManaged = true;
   freeBytes = 2 ** 30;
+  diskBytes = 2 ** 30;
 
   constructor(test: TestContext, { isFile = false } = {}) {
     const { username: name, uid, gid } = userInfo();
@@ -109,7 +110,7 @@ export class FakeDatabase {
     );
     const measure = test.mock.method(fs, 'statfsSync', () => ({
       bavail: this.freeBytes,
-      blocks: 2 ** 30,
+      blocks: this.diskBytes,
       bsize: 1,
     }));
     syncBuiltinESMExports();
