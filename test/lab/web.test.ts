@@ -39,4 +39,11 @@ test('a login on one server is valid on another, whose certificate has the same 
   );
   assert.match(await call('https://node1:7630/api/v1/agents/ocf:pacemaker:Dummy'), /"name":"state"/);
   assert.match(await call('https://node1:7630/playground.html', '-I'), /200 OK/);
+
+  // These start threads and other programs, within the restrictions of the unit.
+  assert.match(await call('https://node1:7630/api/v1/sweep', '-i'), /200 OK/);
+  await call('https://node1:7630/api/v1/report', '-o /tmp/report');
+  assert.match(await hosts.execute('node1', 'tar -tf /tmp/report'), /cib\.xml/);
+  // Fails with an exposure above 4.0.
+  await hosts.execute('node1', 'systemd-analyze security --threshold=40 pacemaker-web.service');
 });
