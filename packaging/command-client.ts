@@ -1,5 +1,5 @@
 /** Compiles the C programs of this folder. */
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +7,8 @@ import { REPETITION_VARIABLE, UNKNOWN_OUTCOME } from '../src/core/messages/repea
 import { FORMAT_VERSIONS } from '../src/core/model/formats.ts';
 
 export const COMMAND_CLIENT = 'run-in-pacemakerd';
+
+const COMPILER = process.env.CC ?? 'cc';
 
 /** A static program starts faster, and runs on systems with an older C library. */
 const OPTIONS = [
@@ -36,6 +38,12 @@ export const MEMORY_PROBE = 'may-execute-memory';
 export const compileMemoryProbe = (paths: Readonly<Record<string, string>> = {}): Uint8Array =>
   compileProgram(MEMORY_PROBE, paths);
 
+/** The version of the GNU C Library that the programs contain. */
+export function findStaticLibcVersion(): string {
+  const input = '#include <features.h>\n__GLIBC__ __GLIBC_MINOR__\n';
+  return execFileSync(COMPILER, ['-E', '-P', '-'], { input, encoding: 'utf8' }).trim().replace(/\s+/, '.');
+}
+
 function compileProgram(name: string, macros: Readonly<Record<string, string | number>>): Uint8Array {
   const folder = mkdtempSync(join(tmpdir(), 'command-client-'));
   try {
@@ -47,7 +55,7 @@ function compileProgram(name: string, macros: Readonly<Record<string, string | n
       program,
       source,
     ];
-    const { status } = spawnSync(process.env.CC ?? 'cc', words, { stdio: 'inherit' });
+    const { status } = spawnSync(COMPILER, words, { stdio: 'inherit' });
     if (status !== 0)
       throw new Error(
         `cannot compile ${source}. Install gcc and libc6-dev (Debian), or gcc and glibc-static`,

@@ -1,7 +1,7 @@
 /** Builds the package for Debian and its relatives. */
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { ALIAS_VERSIONS } from '../src/core/model/package-aliases.ts';
@@ -113,7 +113,7 @@ export async function buildDeb(options: PackageOptions): Promise<string> {
     daemons: ['/usr/lib/pacemaker'],
     pamRules: ['@include common-auth', '@include common-account'],
   };
-  const files = [...(await listFiles(role, hostFolders)), ...listDebianFiles(options)];
+  const files = [...(await listFiles(options, hostFolders)), ...listDebianFiles(options)];
   stageFiles(files, root);
   writeControlFiles(root, files, options);
   const path = join(outputFolder, `${ROLES[role].name}_${version}_${processor.deb}.deb`);
@@ -138,5 +138,10 @@ function writeControlFiles(root: string, files: readonly PackageFile[], options:
   if (targets.some(isConfiguration)) writeLines('conffiles', targets.filter(isConfiguration));
   writeLines('md5sums', targets.filter(target => !isConfiguration(target)).map(formatSum));
   const scripts = join(import.meta.dirname, SOURCES[options.role].scripts);
-  for (const name of readdirSync(scripts)) cpSync(join(scripts, name), join(folder, name));
+  const copies = readdirSync(scripts).map(name => ({
+    source: join(scripts, name),
+    target: name,
+    mode: name === 'triggers' ? 0o644 : 0o755,
+  }));
+  stageFiles(copies, folder);
 }

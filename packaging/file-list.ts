@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathsOf } from '../src/core/model/node-paths.ts';
 import { COMMANDS_IN_PACEMAKERD } from '../src/programs/run-tool.ts';
+import { formatSbom } from './bundled-software.ts';
 import {
   COMMAND_CLIENT,
   compileCommandClient,
@@ -28,6 +29,12 @@ export type PackageFile = { readonly target: string; readonly mode?: number } & 
   | { readonly content: string | Uint8Array }
   | { readonly link: string }
 );
+
+export interface Release {
+  readonly role: Role;
+  readonly version: string;
+  readonly date: Date;
+}
 
 /** Folders that differ between distributions. */
 export interface HostFolders {
@@ -56,7 +63,8 @@ const UNUSED_PACKAGE_FILES =
   /\.(?:map|md|d\.[cm]?ts|cc|hh|inc|S|asm|def)$|^node_modules\/(?:koffi\/(?:doc|lib|vendor)|@koromix\/[^/]+\/musl_[^/]+|fast-xml-parser\/src\/(?:cli|v6))\/|\/(?:cnoke|trampolines)\.cjs$/;
 
 /** All files, sorted by target. Requires the bundles of `npm run build`. */
-export async function listFiles(role: Role, folders: HostFolders): Promise<readonly PackageFile[]> {
+export async function listFiles(release: Release, folders: HostFolders): Promise<readonly PackageFile[]> {
+  const { role } = release;
   const commands = listCommands(role);
   const files = [
     ...listPrograms(role, commands, folders.daemons),
@@ -76,7 +84,7 @@ export async function listFiles(role: Role, folders: HostFolders): Promise<reado
     copyFile('packaging/needrestart.conf', `/etc/needrestart/conf.d/pacemaker-${role}.conf`),
     copyFile('packaging/selinux/pacemaker-ts.cil', `${PROGRAM_FOLDER}/selinux/pacemaker-ts.cil`),
     copyFile('packaging/selinux/selinux-module', `${PROGRAM_FOLDER}/scripts/selinux-module`),
-    ...listDocuments(role),
+    ...listDocuments(release),
   ];
   return files.sort((left, right) => (left.target < right.target ? -1 : 1));
 }
@@ -95,14 +103,11 @@ function copyFolder(folder: string): readonly CopiedFile[] {
     .map(path => copyFile(path));
 }
 
-/** The manual, in the layout of the project so that its links work, and the licences. */
-function listDocuments(role: Role): readonly PackageFile[] {
+/** The manual, in the layout of the project so that its links work, the licences and the SBOM. */
+function listDocuments({ role, version, date }: Release): readonly PackageFile[] {
   const folder = documentFolderOf(role);
   const manual = copyFolder('docs').map(({ source }) => relative(ROOT, source));
-  const bundled = JSON.parse(
-    readFileSync(join(ROOT, 'dist/bundled-packages.json'), 'utf8'),
-  ) as readonly string[];
-  const loaded = [...findPackages(RUNTIME_PACKAGES)].map(name => `node_modules/${name}`);
+  const libraries = listLibraries(role);
   return [
     ...['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'LICENSE', ...manual].map(path =>
       copyFile(path, `${folder}/${path}`),
@@ -110,9 +115,26 @@ function listDocuments(role: Role): readonly PackageFile[] {
     { target: `${folder}/copyright`, content: COPYRIGHT },
     {
       target: `${folder}/third-party-licenses`,
-      content: formatOtherLicences([...bundled, ...loaded]),
+      content: formatOtherLicences(libraries),
+    },
+    // Not among the documents, which minimal systems do not install.
+    {
+      target: `${PROGRAM_FOLDER}/sbom.cdx.json`,
+      content: formatSbom({ name: ROLES[role].name, version, date }, libraries),
     },
   ];
+}
+
+/** The folders of the npm packages that the programs of a role contain or load. */
+export function listLibraries(role: Role): readonly string[] {
+  const byProgram = JSON.parse(readFileSync(join(ROOT, 'dist/bundled-packages.json'), 'utf8')) as Readonly<
+    Record<string, readonly string[]>
+  >;
+  const bundled = Object.entries(byProgram).flatMap(([name, folders]) =>
+    belongsTo(role, name) ? folders : [],
+  );
+  const loaded = [...findPackages(RUNTIME_PACKAGES)].map(name => `node_modules/${name}`);
+  return [...new Set([...bundled, ...loaded])].sort();
 }
 
 /** `name` is a command, or another part of `dist`. Both packages have the tools and the shell. */
@@ -148,6 +170,7 @@ function listPrograms(
     copyFile('scripts/node-options'),
     copyFile('scripts/daemon-options'),
     copyFile('scripts/daemon-signals.cjs'),
+    copyFile('scripts/ignore-hangup.cjs'),
     copyFile('packaging/link-shell', `${PROGRAM_FOLDER}/scripts/link-shell`),
     {
       target: `${PROGRAM_FOLDER}/bin/${COMMAND_CLIENT}`,

@@ -1,6 +1,7 @@
 /** The licences of the project and of the other programs that a package contains. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NODE_PACKAGE } from './bundled-software.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const LICENCE_FILE = /^(?:licen[cs]e|copying|notice)/i;
@@ -17,16 +18,14 @@ The package also contains Node.js, libraries from npm and the font Inter. Their
 copyright notices and licences are in the file third-party-licenses in this
 folder.
 
-The program run-in-pacemakerd is linked statically with the GNU C Library,
+The helper programs in C are linked statically with the GNU C Library,
 Copyright Free Software Foundation, Inc., under the GNU Lesser General Public
 License, version 2.1 or later: see /usr/share/common-licenses/LGPL-2.1.
 `;
 
 /** `folders`: those of npm packages, relative to the project. Node.js is added. */
 export function formatOtherLicences(folders: readonly string[]): string {
-  const node = `node_modules/node-linux-${process.arch}`;
-  const nodeFolder = existsSync(join(ROOT, node)) ? node : `node_modules/node/${node}`;
-  return [nodeFolder, ...[...new Set(folders)].sort()].map(formatLicence).join('\n');
+  return [NODE_PACKAGE, ...folders].map(formatLicence).join('\n');
 }
 
 interface Manifest {

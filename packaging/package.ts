@@ -1,8 +1,9 @@
 /**
  * Builds packages for servers into `packages/`. Options: `--format deb|rpm|tar` (several; default: deb), `--role remote` for
  * remote nodes, `--fast` compresses less, `--output FOLDER`, and `--version VERSION` in place of the version in package.json. `DEBFULLNAME` and
- * `DEBEMAIL` name the maintainer.
+ * `DEBEMAIL` name the maintainer, and `SOURCE_DATE_EPOCH` the time of all files (default: that of the commit).
  */
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,6 +21,19 @@ const BUILDERS = [
   { format: 'tar', run: buildTarball },
 ];
 const MEBIBYTE = 1024 * 1024;
+
+/** In seconds. Outside a clone, it is the present time. */
+function findSourceTime(): number {
+  const text =
+    process.env.SOURCE_DATE_EPOCH ||
+    spawnSync('git', ['log', '-1', '--no-show-signature', '--format=%ct'], {
+      cwd: ROOT,
+      encoding: 'utf8',
+    }).stdout?.trim();
+  if (!text) return Math.floor(Date.now() / 1000);
+  if (!/^\d{1,10}$/.test(text)) throw new Error(`SOURCE_DATE_EPOCH=${text}: expected seconds since 1970`);
+  return Number(text);
+}
 
 async function main(): Promise<void> {
   const { values } = parseArgs({
@@ -43,13 +57,16 @@ async function main(): Promise<void> {
   const { DEBFULLNAME = 'pacemaker-ts contributors', DEBEMAIL = 'pacemaker-ts@localhost' } = process.env;
   // The folders of the package get their permissions from it.
   process.umask(0o022);
+  // Two builds of one commit get the same times, also from dpkg-deb and rpmbuild.
+  const seconds = findSourceTime();
+  Object.assign(process.env, { SOURCE_DATE_EPOCH: String(seconds), TZ: 'UTC' });
   const stagingFolder = mkdtempSync(join(tmpdir(), 'package-'));
   const options: PackageOptions = {
     role,
     version: values.version ?? version,
     processor,
     maintainer: `${DEBFULLNAME} <${DEBEMAIL}>`,
-    date: new Date(),
+    date: new Date(seconds * 1000),
     outputFolder: values.output ?? join(ROOT, 'packages'),
     stagingFolder,
     compression: values.fast === true ? 'fast' : 'small',

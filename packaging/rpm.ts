@@ -5,7 +5,8 @@ import { dirname, join } from 'node:path';
 import { ALIAS_VERSIONS } from '../src/core/model/package-aliases.ts';
 import { PACEMAKER_VERSION } from '../src/core/model/version.ts';
 import { buildRpmAliases, listAliases, listRivals } from './aliases.ts';
-import { documentFolderOf, listFiles, PROGRAM_FOLDER } from './file-list.ts';
+import { listBundledProvides } from './bundled-software.ts';
+import { documentFolderOf, listFiles, listLibraries, PROGRAM_FOLDER } from './file-list.ts';
 import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION, REMOTE_LIBRARIES } from './platforms.ts';
 import { ROLES, type Role } from './roles.ts';
 import { type PackageOptions, stageFiles } from './staging.ts';
@@ -158,6 +159,7 @@ AutoReqProv: no
 %global debug_package %{nil}
 %global _build_id_links none
 ${RELATIONS[role]}
+Provides: ${listBundledProvides(listLibraries(role)).join(', ')}
 Requires(pre): /usr/sbin/groupadd, /usr/sbin/useradd, coreutils
 Conflicts: ${CONFLICTS}
 
@@ -210,7 +212,7 @@ export async function buildRpm(options: PackageOptions): Promise<string> {
     pamRules: ['auth include password-auth', 'account include password-auth'],
   };
   const files = [
-    ...(await listFiles(role, hostFolders)),
+    ...(await listFiles(options, hostFolders)),
     ...buildRpmAliases(role, specification => runRpmbuild(specification, stagingFolder, options)),
   ];
   stageFiles(files, root);
@@ -230,6 +232,9 @@ function runRpmbuild(
   const settings = {
     _topdir: buildFolder,
     _rpmdir: folder,
+    _buildhost: 'localhost',
+    use_source_date_epoch_as_buildtime: 1,
+    clamp_mtime_to_source_date_epoch: 1,
     _build_name_fmt: '%%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm',
     _binary_payload: compression === 'fast' ? 'w1.zstdio' : 'w6.xzdio',
   };

@@ -1,17 +1,13 @@
 /** Copies the files of a package into a folder with the layout of the host. */
 import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { PackageFile } from './file-list.ts';
+import type { PackageFile, Release } from './file-list.ts';
 import type { Processor } from './platforms.ts';
-import type { Role } from './roles.ts';
 
-export interface PackageOptions {
-  readonly role: Role;
-  readonly version: string;
+export interface PackageOptions extends Release {
   readonly processor: Processor;
   /** Name and mail address. */
   readonly maintainer: string;
-  readonly date: Date;
   readonly outputFolder: string;
   /** Folder for temporary files. */
   readonly stagingFolder: string;

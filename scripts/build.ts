@@ -5,7 +5,7 @@
  * - `dist/NAME.cjs`: the starter, which loads the program with its compiled code
  * - `dist/program/NAME.cjs`: the program
  * - `dist/program/NAME.cjs.code`: the compiled code
- * - `dist/bundled-packages.json`: the folders of the npm packages in the bundles, for their licences
+ * - `dist/bundled-packages.json`: the folders of the npm packages in each bundle, for their licences and the SBOM
  * - `dist/bin/NAME`: a script in the place of the link `bin/NAME`, for the package of npm
  * - `dist/output/NAME.ARGUMENT`: the output of a call that always prints the same
  */
@@ -123,10 +123,13 @@ async function bundle({ name, source }: Program): Promise<readonly string[]> {
 rmSync(DIST, { recursive: true, force: true });
 mkdirSync(join(DIST, 'program'), { recursive: true });
 const inputs = await Promise.all([...PROGRAMS.map(bundle), buildPage(join(DIST, 'page'))]);
-const packages = inputs
-  .flat()
-  .flatMap(path => /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(path)?.[0].slice(0, -1) ?? []);
-writeFileSync(join(DIST, 'bundled-packages.json'), JSON.stringify([...new Set(packages)]));
+const findPackage = (path: string): string | readonly string[] =>
+  /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(path)?.[0].slice(0, -1) ?? [];
+const packages = inputs.map((paths, i) => [
+  PROGRAMS[i]?.name ?? 'page',
+  [...new Set(paths.flatMap(findPackage))].sort(),
+]);
+writeFileSync(join(DIST, 'bundled-packages.json'), JSON.stringify(Object.fromEntries(packages)));
 
 /** Arguments for a typical run of each tool, on an example CIB. Default: `--version`. */
 const TYPICAL_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {

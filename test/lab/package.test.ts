@@ -58,6 +58,19 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
       assert.match(await hosts.execute('node1', `${command} | head -n 200`), /web/, command);
   });
 
+  await step('the tools work in a unit without executable memory', async () => {
+    const runConfined = (command: string): Promise<string> =>
+      hosts.execute(
+        'node1',
+        `systemd-run --quiet --pipe -p MemoryDenyWriteExecute=yes ${command} 2>&1 </dev/null || true`,
+      );
+    assert.match(await runConfined('crm_mon -1'), /Current DC/);
+    assert.match(
+      await runConfined(`crm_verify -V -X '<cib validate-with="pacemaker-3.9"/>'`),
+      /Relax-NG validity error/,
+    );
+  });
+
   await step('an upgrade of all nodes does not interrupt a service', async () => {
     const stopClient = await startWebClient(cluster);
     for (const host of hosts.names) {

@@ -6,7 +6,7 @@ import { readHostOption } from '../../core/model/options/registry.ts';
 type Environment = Readonly<Record<string, string>>;
 
 export interface EnvironmentSettings {
-  /** Environment of the executor. Agents inherit it, except for variables of Node.js, npm and another resource. */
+  /** Environment of the executor. Agents inherit it, except for variables of its own runtime, npm and another resource. */
   readonly inherited: Readonly<Record<string, string | undefined>>;
   readonly ocfRoot: string;
   /** Folder with the command-line tools: `HA_SBIN_DIR`, and the first folder in PATH. */
@@ -20,7 +20,10 @@ export interface EnvironmentSettings {
 /** `PCMK_service` on a remote node. Its agents must not expect Corosync. */
 export const REMOTE_SERVICE = 'pacemaker-remoted';
 
-const EXCLUDED_VARIABLES = /^(?:NODE_|UV_THREADPOOL_SIZE$|npm_|INIT_CWD$|OCF_RES|OCF_CHECK_LEVEL$)/;
+const EXCLUDED_VARIABLES =
+  /^(?:NODE_INITIAL_|npm_|OCF_RES|(?:NODE_OPTIONS|UV_THREADPOOL_SIZE|MALLOC_ARENA_MAX|INIT_CWD|OCF_CHECK_LEVEL)$)/;
+/** `bin/launch` hides the administrator's settings for Node.js under this prefix. Services may need them. */
+const HIDDEN_PREFIX = 'NODE_INITIAL_VALUE_';
 
 /** Variables for agents of all standards. */
 export function commonEnvironment({
@@ -31,7 +34,9 @@ export function commonEnvironment({
 }: EnvironmentSettings): Environment {
   const environment: Record<string, string> = {};
   for (const [name, value] of Object.entries(inherited)) {
-    if (value !== undefined && !EXCLUDED_VARIABLES.test(name)) environment[name] = value;
+    if (value === undefined) continue;
+    if (name.startsWith(HIDDEN_PREFIX)) environment[name.slice(HIDDEN_PREFIX.length)] = value;
+    else if (!EXCLUDED_VARIABLES.test(name)) environment[name] = value;
   }
   const path = environment.PATH ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
   const isRemote = inherited.PCMK_service === REMOTE_SERVICE;

@@ -65,7 +65,10 @@ export function selectOurs(packages: string | undefined, folder: string, version
     }
     const { listFiles } = await import('../../../packaging/file-list.ts');
     const { stageFiles } = await import('../../../packaging/staging.ts');
-    const files = await listFiles(role, { daemons: ['/usr/lib/pacemaker'], pamRules: [] });
+    const files = await listFiles(
+      { role, version: '0.0.1', date: new Date() },
+      { daemons: ['/usr/lib/pacemaker'], pamRules: [] },
+    );
     stageFiles(
       files.filter(({ target }) => !target.startsWith('/usr/share/')),
       join(folder, role),

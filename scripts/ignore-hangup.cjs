@@ -1,0 +1,2 @@
+/** For a tool that `nohup` has started: see `bin/launch`. */
+process.on('SIGHUP', () => {});
