@@ -7,6 +7,7 @@
  *    work to another process, so that the service appears after a probe has found nothing.
  */
 
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { describeInterruption } from '../../operation-history/interruption.ts';
@@ -64,15 +65,13 @@ const ACTIVE_STATUSES: ReadonlySet<number> = new Set([OCF.ok, OCF.runningPromote
 
 function deleteActiveResource(turn: Turn, resource: string): void {
   if (!turn.state.activeResources.has(resource)) return;
-  const activeResources = new Map(turn.state.activeResources);
-  activeResources.delete(resource);
-  turn.state = { ...turn.state, activeResources };
+  turn.state = { ...turn.state, activeResources: withoutEntry(turn.state.activeResources, resource) };
   turn.effects.push({ kind: 'save-active-resource', resource });
 }
 
 function saveActiveResource(turn: Turn, action: ExecutorAction): void {
   const { resource } = action;
-  turn.state = { ...turn.state, activeResources: new Map(turn.state.activeResources).set(resource, action) };
+  turn.state = { ...turn.state, activeResources: withEntry(turn.state.activeResources, resource, action) };
   // A connection ends with this executor.
   if (!isConnectionAction(action)) turn.effects.push({ kind: 'save-active-resource', resource, action });
 }

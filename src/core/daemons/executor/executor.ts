@@ -15,6 +15,7 @@
  * 9. The options of a resource only run its agent earlier or once more, or end its processes at a stop; see
  *    `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`.
  */
+
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, type StepTime, seconds } from '../../base/time.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
@@ -27,7 +28,14 @@ import { handleHint, updateAllWatches } from './early-monitor.ts';
 import { listNode } from './listing.ts';
 import { finishMetadataRun, handleMetadataExit, handleMetadataRequest } from './metadata.ts';
 import { createSpawnFailure } from './outcome.ts';
-import { cancelRecurring, clearResource, enqueueDueActions, startNextAction, submitAction } from './queue.ts';
+import {
+  cancelRecurring,
+  clearResource,
+  enqueueDueActions,
+  startNextActions,
+  submitAction,
+} from './queue.ts';
+import { findFirstDueTime } from './queue-index.ts';
 import {
   continueConnections,
   findRequestedNode,
@@ -63,7 +71,7 @@ export function step(
 ): readonly [State, readonly Effect[]] {
   const turn: Turn = { state, effects: [], env: { now, isReading, clockOffset, remotePort } };
   handleEvent(turn, event);
-  for (const name of turn.state.queues.keys()) startNextAction(turn, name);
+  startNextActions(turn);
   continueConnections(turn, state.runs);
   startAlerts(turn);
   exitWhenDone(turn);
@@ -73,7 +81,7 @@ export function step(
 /** Time of the next `tick`. */
 export function deadline({
   runs,
-  queues,
+  queueIndex,
   remoteNodes,
   exitDeadline,
   pingDeadline,
@@ -81,11 +89,7 @@ export function deadline({
   let first = earliest(exitDeadline, pingDeadline);
   for (const node of remoteNodes.values()) first = earliest(first, node.deadline);
   for (const run of runs.values()) first = earliest(first, run.deadline);
-  for (const { recurring, delayed } of queues.values()) {
-    for (const { nextAt } of recurring.values()) first = earliest(first, nextAt);
-    for (const { startAt } of delayed) first = earliest(first, startAt);
-  }
-  return first;
+  return earliest(first, findFirstDueTime(queueIndex));
 }
 
 function handleEvent(turn: Turn, event: Event): void {

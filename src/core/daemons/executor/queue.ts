@@ -1,9 +1,11 @@
 /** The queue of each resource: requested actions, recurring operations that are due, and cancellations. */
+
 import { addDuration } from '../../base/time.ts';
 import type { ExecutorAction, ExecutorRequest } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { clearFailures, endWatch } from './early-monitor.ts';
 import { CANCELLED } from './outcome.ts';
+import { listDueQueues, listReadyQueues } from './queue-index.ts';
 import { reportResult } from './result.ts';
 import { endRunEarly, startRun } from './run.ts';
 import {
@@ -87,7 +89,11 @@ function delayAction(turn: Turn, name: string, action: ExecutorAction): void {
   });
 }
 
-/** Starts the next action of the queue, unless one is running. */
+/** Starts the next action of each queue in which none is running. */
+export function startNextActions(turn: Turn): void {
+  for (const name of listReadyQueues(turn.state.queueIndex)) startNextAction(turn, name);
+}
+
 export function startNextAction(turn: Turn, name: string): void {
   for (;;) {
     const queue = getQueue(turn.state, name);
@@ -132,7 +138,8 @@ function answerForFenceDevice(turn: Turn, name: string, action: ExecutorAction):
 }
 
 export function enqueueDueActions(turn: Turn, { withoutRecurring = false } = {}): void {
-  for (const [name, { recurring, delayed }] of turn.state.queues) {
+  for (const name of listDueQueues(turn.state.queueIndex, turn.env.now)) {
+    const { recurring, delayed } = getQueue(turn.state, name);
     for (const [key, operation] of recurring) {
       if (withoutRecurring || operation.nextAt === undefined || operation.nextAt > turn.env.now) continue;
       setRecurring(turn, name, key, clearNextRun(operation));

@@ -1,12 +1,13 @@
 /** State of the executor; see `executor.ts` for its invariants. */
 
-import { withEntry } from '../../base/map-edits.ts';
-import type { Duration, Instant, StepTime } from '../../base/time.ts';
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
+import { type Duration, earliest, type Instant, type StepTime } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
 import { isConnectionAgent } from '../../messages/executor-remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { AgentReference, EffectId, ExecutorEffect, FlightRecord } from '../contract.ts';
+import { EMPTY_INDEX, type QueueIndex, type QueueWork, updateIndex } from './queue-index.ts';
 import type { ConnectionState } from './remote/connection-state.ts';
 
 export interface ExecutorState {
@@ -25,6 +26,8 @@ export interface ExecutorState {
   readonly nextResult: number;
   /** By queue name, see `getQueueName`. */
   readonly queues: ReadonlyMap<string, Queue>;
+  /** Only `setQueue` changes it, together with `queues`. */
+  readonly queueIndex: QueueIndex;
   readonly runs: ReadonlyMap<EffectId, Run>;
   readonly unacknowledged: readonly ExecutorResult[];
   /** An action for each resource that the controller has used; see the reply `listed`. */
@@ -50,7 +53,13 @@ export interface ExecutorState {
 /** The part of the state that exists once more for each remote node. */
 export type NodeWork = Pick<
   ExecutorState,
-  'queues' | 'runs' | 'resourceActions' | 'activeResources' | 'metadataRequests' | 'failingUntil'
+  | 'queues'
+  | 'queueIndex'
+  | 'runs'
+  | 'resourceActions'
+  | 'activeResources'
+  | 'metadataRequests'
+  | 'failingUntil'
 >;
 
 export interface RemoteNode extends ConnectionState {
@@ -137,6 +146,7 @@ export interface Ending {
 
 export const NO_WORK: NodeWork = {
   queues: new Map(),
+  queueIndex: EMPTY_INDEX,
   runs: new Map(),
   resourceActions: new Map(),
   activeResources: new Map(),
@@ -191,10 +201,21 @@ export function findActiveRun(state: ExecutorState, name: string): ActionRun | u
 }
 
 export function setQueue(turn: Turn, name: string, queue: Queue): void {
-  const queues = new Map(turn.state.queues);
-  if (isIdle(queue)) queues.delete(name);
-  else queues.set(name, queue);
-  turn.state = { ...turn.state, queues };
+  const { queues, queueIndex } = turn.state;
+  const previous = queues.get(name);
+  const after = isIdle(queue) ? undefined : findWork(queue);
+  turn.state = {
+    ...turn.state,
+    queues: after === undefined ? withoutEntry(queues, name) : withEntry(queues, name, queue),
+    queueIndex: updateIndex(queueIndex, name, { before: previous && findWork(previous), after }),
+  };
+}
+
+function findWork({ running, waiting, recurring, delayed }: Queue): QueueWork {
+  let dueAt: Instant | undefined;
+  for (const { nextAt } of recurring.values()) dueAt = earliest(dueAt, nextAt);
+  for (const { startAt } of delayed) dueAt = earliest(dueAt, startAt);
+  return { isReady: running === undefined && waiting.length > 0, dueAt };
 }
 
 const isIdle = (queue: Queue): boolean =>
@@ -220,9 +241,7 @@ export function recordResourceAction(turn: Turn, action: ExecutorAction): void {
 }
 
 export function deleteResourceAction(turn: Turn, resource: string): void {
-  const resourceActions = new Map(turn.state.resourceActions);
-  resourceActions.delete(resource);
-  turn.state = { ...turn.state, resourceActions: resourceActions };
+  turn.state = { ...turn.state, resourceActions: withoutEntry(turn.state.resourceActions, resource) };
 }
 
 export function setRun(turn: Turn, run: Run): void {

@@ -2,6 +2,7 @@
  * Runs the actions of a remote node through its daemon. The daemon enforces the timeouts, and runs one action of a resource
  * at a time, also behind an action of an earlier holder. So a late result alone is no failure: first the daemon is poked.
  */
+
 import {
   addDuration,
   type Duration,
@@ -19,7 +20,8 @@ import type { EffectId } from '../../contract.ts';
 import { finishMetadataRun } from '../metadata.ts';
 import { getOptions } from '../options.ts';
 import { createTimeout, type Outcome } from '../outcome.ts';
-import { enqueueDueActions, startNextAction } from '../queue.ts';
+import { enqueueDueActions, startNextActions } from '../queue.ts';
+import { findFirstDueTime } from '../queue-index.ts';
 import { reportResult } from '../result.ts';
 import { endRun } from '../run.ts';
 import {
@@ -84,7 +86,7 @@ export function continueCalls(turn: Turn, connection: Connection): void {
   changeWork(turn, connection, inner => {
     // The next holder may be connected already.
     enqueueDueActions(inner, { withoutRecurring: connection.phase === 'leaving' });
-    for (const name of inner.state.queues.keys()) startNextAction(inner, name);
+    startNextActions(inner);
   });
   for (const effect of connection.work.runs.keys()) {
     const run = findRun(connection, effect);
@@ -224,8 +226,8 @@ export function findCallDeadline(connection: Connection): Instant | undefined {
   if (!isRegistered(connection)) return first;
   for (const { sendAt, checkAt } of calls.values())
     first = earliest(first, sendAt, silenceDeadline === undefined ? checkAt : undefined);
-  for (const { recurring, delayed } of work.queues.values()) {
-    if (phase !== 'leaving') for (const { nextAt } of recurring.values()) first = earliest(first, nextAt);
+  if (phase !== 'leaving') return earliest(first, findFirstDueTime(work.queueIndex));
+  for (const { delayed } of work.queues.values()) {
     for (const { startAt } of delayed) first = earliest(first, startAt);
   }
   return first;

@@ -44,9 +44,18 @@ export function log({ effects }: Turn, { node }: Connection, level: LogLevel, te
 export function changeWork(turn: Turn, connection: Connection, change: (turn: Turn) => void): void {
   const inner: Turn = { ...turn, state: { ...turn.state, ...connection.work }, effects: [] };
   change(inner);
-  const { queues, runs, resourceActions, activeResources, metadataRequests, failingUntil } = inner.state;
+  const { queues, queueIndex, runs, resourceActions, activeResources, metadataRequests, failingUntil } =
+    inner.state;
   const { nextEffect, nextResult, unacknowledged } = inner.state;
-  connection.work = { queues, runs, resourceActions, activeResources, metadataRequests, failingUntil };
+  connection.work = {
+    queues,
+    queueIndex,
+    runs,
+    resourceActions,
+    activeResources,
+    metadataRequests,
+    failingUntil,
+  };
   turn.state = { ...turn.state, nextEffect, nextResult, unacknowledged };
   for (const effect of inner.effects) passEffect(turn, connection, effect);
 }
