@@ -1,5 +1,5 @@
 /** A simulated cluster with many simple resources, and the work that its start, a failover and a rejoin take. */
-import { assert } from '../core/base/assert.ts';
+import { assert, expectDefined } from '../core/base/assert.ts';
 import type { PeerMessage } from '../core/messages/peer.ts';
 import { formatPeerMessage } from '../core/messages/peer-codec.ts';
 import type { NodeName } from '../core/model/names.ts';
@@ -27,6 +27,8 @@ export interface LargeClusterOptions {
   /** Cluster options. By default, the load of the simulated hosts limits no actions. */
   readonly properties?: Readonly<Record<string, string | number>>;
   readonly seed?: number;
+  /** Pads the names of nodes and resources. */
+  readonly nameLength?: number;
 }
 
 const TIME_LIMIT_MS = 3_600_000;
@@ -55,11 +57,14 @@ class Meter extends Checker {
 
 export class LargeCluster extends SteeredCluster {
   readonly #meter = new Meter();
+  readonly #nameLength: number;
   #resources: readonly string[] = [];
 
   /** Returns when the nodes have joined. The cluster has only its fence device. */
-  constructor({ nodes, properties = {}, seed = 1 }: LargeClusterOptions) {
-    super(seed, createCib(nodes, { 'load-threshold': '0%', 'stonith-action': 'off', ...properties }));
+  constructor({ nodes, properties = {}, seed = 1, nameLength = 0 }: LargeClusterOptions) {
+    const names = Array.from({ length: nodes }, (_, i) => nodeNameAt(i + 1).padEnd(nameLength, 'x'));
+    super(seed, createCib(names, { 'load-threshold': '0%', 'stonith-action': 'off', ...properties }));
+    this.#nameLength = nameLength;
     this.world.addChecker(this.#meter);
     this.runUntilIdle(() => this.world.isComplete);
   }
@@ -74,7 +79,7 @@ export class LargeCluster extends SteeredCluster {
 
   /** Adds the resources `r1` and so on, and does not wait for them. */
   addResources(count: number): void {
-    this.#resources = Array.from({ length: count }, (_, i) => `r${i + 1}`);
+    this.#resources = Array.from({ length: count }, (_, i) => `r${i + 1}`.padEnd(this.#nameLength, 'x'));
     const input = element('resources', {}, this.#resources.map(createPrimitive));
     const request = { kind: 'cib', operation: 'create', section: 'resources', input } as const;
     assert(this.request(this.dc ?? this.world.node(0), request).ok, 'the resources are accepted');
@@ -82,6 +87,24 @@ export class LargeCluster extends SteeredCluster {
 
   measureStart(count: number): Work {
     return this.#measure(() => this.addResources(count));
+  }
+
+  /** Puts the DC in standby. */
+  measureStandby(): Work {
+    const dc = expectDefined(this.dc, 'DC');
+    const { id, name } = dc.member;
+    const input = element('node', { id }, [
+      createPairs('instance_attributes', `nodes-${id}`, { standby: 'on' }),
+    ]);
+    return this.#measure(() => {
+      assert(
+        this.request(dc, { kind: 'cib', operation: 'modify', section: 'nodes', input }).ok,
+        'the standby is accepted',
+      );
+      this.runUntilIdle(() =>
+        this.#resources.every(resource => !this.world.truth.activeOn(resource).has(name)),
+      );
+    });
   }
 
   /** A node that is not the DC loses its power, and stays off. */
@@ -154,8 +177,10 @@ const createPrimitive = (id: string): XmlElement =>
     element('operations', {}, [element('op', { id: `${id}-monitor`, name: 'monitor', interval: '6h' })]),
   ]);
 
-function createCib(count: number, properties: Readonly<Record<string, string | number>>): XmlElement {
-  const names = Array.from({ length: count }, (_, i) => nodeNameAt(i + 1));
+function createCib(
+  names: readonly string[],
+  properties: Readonly<Record<string, string | number>>,
+): XmlElement {
   const nodes = names.map((uname, i) => element('node', { id: i + 1, uname }));
   const device = element('primitive', { id: 'power', class: 'stonith', type: 'fence_apc' }, [
     createPairs('instance_attributes', 'power-parameters', { pcmk_host_list: names.join(' ') }),

@@ -222,3 +222,12 @@ test('--element reads and sets an XML attribute of the resource', async () => {
   const { cib } = await runCrmResource('-r', 'b', '--element', '-p', 'description', '-v', 'shop');
   assert.match(cib, /<primitive id="b"[^>]* description="shop"/);
 });
+
+test('a ban that exceeds the limit of the CIB names that limit', async () => {
+  const full = CIB.replace(
+    'validate-with="pacemaker-3.9"',
+    `validate-with="none" filling="${'x'.repeat(2 ** 25)}"`,
+  );
+  const { err } = await runToolOnCib(tool, full, '--ban', '-r', 'a', '-N', 'n1');
+  assert.match(err, /The CIB would have \d+ characters; the limit is 33554432/);
+});

@@ -122,6 +122,9 @@ export const tool: Tool<Options> = {
 
 /** The last line of an error is the description of the exit status, as in Pacemaker. */
 function withExitMessage(error: unknown): unknown {
+  // A request beyond a limit has this status too, and its description, "Internal software bug", would hide the reason.
+  if (error instanceof OperationError && error.exit === 'software' && error.message.includes('the limit is'))
+    return error;
   if (error instanceof OperationError) return operationError(error.exit, undefined, error.details);
   if (!(error instanceof ConnectionError)) return error;
   return new ToolError(error.exit, `${error.message}\n${operationError(error.exit).message}`);

@@ -4,7 +4,9 @@ import { PAGES, readFile } from './pages.ts';
 
 /** The file in `src` and the constant for each row of the table. */
 const CONSTANTS = {
-  'characters of the CIB, with the status': 'core/cib/limits.ts MAX_CIB_LENGTH',
+  'characters of the CIB, without the operation histories': 'core/cib/limits.ts MAX_CIB_LENGTH',
+  'characters of the operation histories': 'core/cib/limits.ts MAX_HISTORY_LENGTH',
+  'bytes of a message to a remote node, such as the CIB': 'core/messages/remote-frame.ts MAX_FRAME_BYTES',
   'characters of one request': 'core/messages/client.ts MAX_REQUEST_LENGTH',
   'bytes of an input file, also after decompression': 'core/base/encoding.ts MAX_INPUT_BYTES',
   'characters of a file for `crm apply`': 'planning/apply/file-size.ts MAX_FILE_LENGTH',

@@ -1,20 +1,45 @@
-/** The limits of a CIB, in a cluster and in a file. A CIB that exceeds one already can still be changed, if it gets no worse. */
+/**
+ * The limits for the writes of clients, in a cluster and in a file. A CIB that exceeds one already can still be changed, if it
+ * gets no worse.
+ */
+
 import { MAX_NAME_LENGTH } from '../base/shape.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import { estimateLength } from '../xml/length.ts';
 import { findDepthProblem } from '../xml/printable.ts';
+import { SAVED_HISTORY } from './remote-states.ts';
 import { sectionOf } from './sections.ts';
 
-/** Each node needs some seconds to process a CIB of this length: to validate, send, save and schedule it. */
+/** Without the operation histories. Each node needs some seconds to validate, send, save and schedule so much. */
 const MAX_CIB_LENGTH = 32 * 1024 * 1024;
+/** The daemons write the operation histories, so their length limits only a client that adds to them. */
+const MAX_HISTORY_LENGTH = 64 * 1024 * 1024;
 
 export const findExceededLimit = (before: XmlElement, after: XmlElement): string | undefined =>
   findDepthProblem(before, after) ?? findLengthProblem(before, after) ?? findNameProblem(before, after);
 
+const measureHistories = (cib: XmlElement): number =>
+  (sectionOf(cib, 'status')?.children ?? [])
+    .flatMap(({ name, children }) => (name === 'node_state' ? children : []))
+    .filter(({ name }) => name === 'lrm' || name === SAVED_HISTORY)
+    .reduce((length, history) => length + estimateLength(history), 0);
+
+const LENGTH_LIMITS = [
+  {
+    subject: 'The CIB',
+    limit: MAX_CIB_LENGTH,
+    measure: (cib: XmlElement) => estimateLength(cib) - measureHistories(cib),
+  },
+  { subject: 'The operation histories', limit: MAX_HISTORY_LENGTH, measure: measureHistories },
+] as const;
+
 function findLengthProblem(before: XmlElement, after: XmlElement): string | undefined {
-  const length = estimateLength(after);
-  if (length <= MAX_CIB_LENGTH || length <= estimateLength(before)) return undefined;
-  return `The CIB would have ${length} characters; the limit is ${MAX_CIB_LENGTH}`;
+  for (const { subject, limit, measure } of LENGTH_LIMITS) {
+    const length = measure(after);
+    if (length > limit && length > measure(before))
+      return `${subject} would have ${length} characters; the limit is ${limit}`;
+  }
+  return undefined;
 }
 
 const listLongNames = (cib: XmlElement): readonly string[] =>

@@ -13,8 +13,8 @@ const VERSION = 1;
 const HEADER_SIZE = 40;
 const OFFSET = { version: 4, counter: 8, size: 24, text: 28, compressedSize: 32, textSize: 36 } as const;
 
-/** The protocol has no limit. The largest message is a CIB. */
-export const MAX_FRAME_BYTES = 32 * 1024 * 1024;
+/** The protocol has no limit. The largest message is a CIB: up to 60 MB with its escapes, at the supported size. */
+export const MAX_FRAME_BYTES = 128 * 1024 * 1024;
 
 /** The two parts must be sent as separate TLS records: Pacemaker reads one record for each event of its socket. */
 export function encodeFrame(text: string, counter: number): readonly [header: Uint8Array, body: Uint8Array] {

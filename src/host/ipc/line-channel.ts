@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 
 const MEBIBYTE = 1024 * 1024;
 /** Maximum length of a line. A line can contain a whole CIB. */
-const MAX_LINE_BYTES = 64 * MEBIBYTE;
+const MAX_LINE_BYTES = 128 * MEBIBYTE;
 /** Maximum amount of unsent data, for a peer that does not read. */
 const MAX_BACKLOG_BYTES = 256 * MEBIBYTE;
 

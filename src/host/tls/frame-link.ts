@@ -11,7 +11,7 @@ import { formatAuthenticationAdvice, type TlsSettings } from './tls-settings.ts'
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** A peer that has lost its power never confirms the end. */
 const CLOSE_TIMEOUT_MS = 1000;
-const MAX_UNSENT_BYTES = 4 * MAX_FRAME_BYTES;
+const MAX_UNSENT_BYTES = 2 * MAX_FRAME_BYTES;
 
 /** No handler is called from the constructor, from `send` or `close`, or after `close` or `abort`. */
 export interface FrameHandlers {

@@ -9,14 +9,18 @@ import type { XmlElement } from '../../../xml/element.ts';
 type CheckedWrite = { readonly ok: true; readonly outcome: CibOutcome } | CibFailure;
 
 /** A refusal of the change itself does not count here: earlier writes that are pending may change the result. */
-export function checkWrite(before: XmlElement, perform: () => CibOutcome): CheckedWrite {
+export function checkWrite(
+  before: XmlElement,
+  perform: () => CibOutcome,
+  { hasLimits = true } = {},
+): CheckedWrite {
   let outcome: CibOutcome;
   try {
     outcome = perform();
   } catch (error) {
     return { ok: false, refusal: 'failed', message: `The change was not made: ${describeError(error)}` };
   }
-  if (!outcome.ok || outcome.cib === before) return { ok: true, outcome };
+  if (!hasLimits || !outcome.ok || outcome.cib === before) return { ok: true, outcome };
   const message = findExceededLimit(before, outcome.cib);
   return message === undefined ? { ok: true, outcome } : { ok: false, refusal: 'invalid', message };
 }

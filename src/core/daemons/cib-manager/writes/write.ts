@@ -152,7 +152,9 @@ function addCheckedWrite(
   const unchecked = createWrite(turn, request);
   const write = { ...unchecked, validAt: formatPlace(turn, writes.length) };
   const perform = () => computeOutcome(turn, before, { from: turn.env.node.name, write });
-  const check = refuseUnsavableChange(turn, request) ?? checkWrite(before, perform);
+  const check =
+    refuseUnsavableChange(turn, request) ??
+    checkWrite(before, perform, { hasLimits: requester.kind === 'client' });
   if (!check.ok && requester.kind === 'client') {
     sendReply(turn, requester, check);
     return before;
