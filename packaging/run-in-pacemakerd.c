@@ -4,6 +4,7 @@
  * folder starts Node.js for it. src/host/ipc/command-listener.ts describes the protocol. command-client.ts compiles
  * this file, and defines SOCKET_PATH, PROTOCOL_VERSION, UNKNOWN_OUTCOME and REPETITION_VARIABLE.
  */
+#define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -13,12 +14,17 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/auxv.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
+#include <time.h>
 #include <unistd.h>
 
 enum { EXIT_NOT_INSTALLED = 72, EXIT_DISCONNECTED = 102, EXIT_TIMEOUT = 124 };
 enum { TIMEOUT_SECONDS = 600 };
+/* The longest file that is sent to pacemakerd, and the longest that a tool reads. */
+enum { MAX_SENT_BYTES = 2 << 20, MAX_INPUT_BYTES = 128 << 20 };
 
 /* Each of them selects another CIB, user or schema than that of this host's pacemakerd. */
 static const char *const CIB_VARIABLES[] = {
@@ -50,9 +56,33 @@ static void handle_timeout(int signal_number) {
 
 static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
-static bool uses_other_cib(void) {
+static bool is_command(const char *name) { return strcmp(command, name) == 0; }
+
+/* Returns the descriptor of a pipe in CIB_file, as the agents galera and redis pass it to crm_mon, or -1. */
+static int find_piped_cib(void) {
+  const char *path = getenv("CIB_file");
+  int file;
+  char rest;
+  struct stat status;
+  if (!is_command("crm_mon") || !path || sscanf(path, "/dev/fd/%4d%c", &file, &rest) != 1) return -1;
+  return file > STDERR_FILENO && fstat(file, &status) == 0 && S_ISFIFO(status.st_mode) ? file : -1;
+}
+
+/* Other calls of crm_mon must not wait for pacemakerd: they read a file, print the help, or show its absence. */
+static bool is_xml_status_query(char **arguments) {
+  bool is_xml = false;
+  for (char **word = arguments; *word; word++) {
+    if (strcmp(*word, "--as-xml") == 0 || strcmp(*word, "--output-as=xml") == 0) is_xml = true;
+    else if (**word == '-' && strspn(*word + 1, "1rX") == strlen(*word + 1)) is_xml = is_xml || strchr(*word, 'X');
+    else if (strcmp(*word, "--one-shot") != 0 && strcmp(*word, "--inactive") != 0) return false;
+  }
+  return is_xml;
+}
+
+static bool uses_other_cib(int piped_cib) {
   for (const char *const *name = CIB_VARIABLES; *name; name++) {
     const char *value = getenv(*name);
+    if (piped_cib >= 0 && strcmp(*name, "CIB_file") == 0) continue;
     if (value && *value) return true;
   }
   return false;
@@ -60,7 +90,7 @@ static bool uses_other_cib(void) {
 
 /* A pacemakerd that hangs or restarts cannot keep the caller's --timeout. A false match only costs the start of Node.js. */
 static bool may_have_timeout(char **arguments) {
-  char letter = strcmp(command, "cibadmin") == 0 ? 't' : strcmp(command, "crm_resource") == 0 ? 'T' : 0;
+  char letter = is_command("cibadmin") ? 't' : is_command("crm_resource") ? 'T' : 0;
   for (char **word = arguments; letter && *word; word++) {
     if (starts_with(*word, "--") ? starts_with(*word, "--t") : starts_with(*word, "-") && strchr(*word, letter)) return true;
   }
@@ -77,7 +107,45 @@ static int connect_to_daemon(void) {
   return connect(connection, (const struct sockaddr *)&address, sizeof address) == 0 ? connection : -1;
 }
 
-static bool send_request(int connection, int count, char **arguments) {
+/* A pipe can be read only once. A copy in memory takes its place, in case that pacemakerd does not run the command. */
+static bool replace_pipe(int file) {
+  int copy = memfd_create("cib", MFD_CLOEXEC);
+  if (copy < 0) return false;
+  char buffer[65536];
+  for (ssize_t count, total = 0; total <= MAX_INPUT_BYTES && (count = read(file, buffer, sizeof buffer)) > 0; total += count)
+    write_all(copy, buffer, count);
+  return dup2(copy, file) == file && close(copy) == 0;
+}
+
+/* Adds the content of a file as a variable, which is empty if the file is missing. Fails if it is too long, or no text. */
+static bool add_file(FILE *text, const char *name, int file) {
+  char buffer[65536];
+  fprintf(text, "%c%s=", 0, name);
+  for (ssize_t count, total = 0; (count = pread(file, buffer, sizeof buffer, total)) > 0; total += count) {
+    if (total + count > MAX_SENT_BYTES || memchr(buffer, 0, count)) return false;
+    fwrite(buffer, 1, count, text);
+  }
+  return true;
+}
+
+static bool add_output_grammar(FILE *text, char **arguments) {
+  bool is_needed = is_command("crm_mon");
+  for (char **word = arguments; *word; word++) is_needed = is_needed || starts_with(*word, "--output-as");
+  if (!is_needed) return true;
+  int file = open("/usr/share/pacemaker/api/api-result.rng", O_RDONLY);
+  bool is_added = add_file(text, "output_grammar", file);
+  close(file);
+  return is_added;
+}
+
+static void add_time_zone(FILE *text) {
+  time_t now = time(NULL);
+  const struct tm *local = localtime(&now);
+  if (local) fprintf(text, "%czone_offset=%ld", 0, local->tm_gmtoff / 60);
+  if (getenv("TZ")) fprintf(text, "%cTZ=%s", 0, getenv("TZ"));
+}
+
+static bool send_request(int connection, int count, char **arguments, int piped_cib) {
   char *request;
   size_t length;
   FILE *text = open_memstream(&request, &length);
@@ -89,7 +157,9 @@ static bool send_request(int connection, int count, char **arguments) {
     if (getenv(*name)) fprintf(text, "%c%s=%s", 0, *name, getenv(*name));
   }
   if (getenv("SUDO_USER")) fprintf(text, "%cSUDO_USER=%s", 0, getenv("SUDO_USER"));
-  if (fclose(text) != 0) return false;
+  if (is_command("crm_mon") || is_command("crm_resource")) add_time_zone(text);
+  if (piped_cib >= 0 && !(replace_pipe(piped_cib) && add_file(text, "piped_cib", piped_cib))) return false;
+  if (!add_output_grammar(text, arguments) || fclose(text) != 0) return false;
   for (ssize_t sent; length > 0; length -= sent, request += sent) {
     sent = send(connection, request, length, MSG_NOSIGNAL);
     if (sent < 0) return false;
@@ -146,8 +216,11 @@ int main(int argc, char **argv) {
   command = slash ? slash + 1 : program;
   signal(SIGALRM, handle_timeout);
   alarm(TIMEOUT_SECONDS);
-  int connection = uses_other_cib() || may_have_timeout(argv + 1) ? -1 : connect_to_daemon();
-  int status = connection >= 0 && send_request(connection, argc - 1, argv + 1) ? print_reply(connection) : -1;
+  int piped_cib = find_piped_cib();
+  bool needs_process =
+      uses_other_cib(piped_cib) || may_have_timeout(argv + 1) || (is_command("crm_mon") && !is_xml_status_query(argv + 1));
+  int connection = needs_process ? -1 : connect_to_daemon();
+  int status = connection >= 0 && send_request(connection, argc - 1, argv + 1, piped_cib) ? print_reply(connection) : -1;
   if (status >= 0) return status;
   alarm(0);
   start_launcher(program, argc - 1, argv + 1);

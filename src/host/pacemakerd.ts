@@ -29,7 +29,7 @@ import { EventStore } from './event-store.ts';
 import { ExecutorConnection } from './executor/executor-connection.ts';
 import { readHostProperties } from './host-properties.ts';
 import { ClientListener, type LocalClient } from './ipc/client-listener.ts';
-import { type Command, CommandListener, type CommandResult } from './ipc/command-listener.ts';
+import { type Command, CommandListener, type CommandRun } from './ipc/command-listener.ts';
 import { openFencerService } from './libqb/fencer-service.ts';
 import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
@@ -51,7 +51,7 @@ export interface PacemakerdOptions {
   readonly isRestart: boolean;
   readonly validate: SupervisorEnv['validate'];
   /** Runs a command-line tool. Returns `undefined` if it has to run in a process of its own. */
-  readonly runCommand: (command: Command, client: LocalClient) => Promise<CommandResult> | undefined;
+  readonly runCommand: (command: Command, client: LocalClient) => CommandRun;
   /** Stops all services of this node at once, without running their agents. Returns only if this is impossible. */
   readonly stopServicesAtOnce: () => void;
   /** Called again and again while no executor can be reached. */
@@ -285,10 +285,7 @@ export class Pacemakerd {
       );
   }
 
-  #runCommand(
-    command: Command,
-    announce: (repetition: Repetition) => void,
-  ): Promise<CommandResult> | undefined {
+  #runCommand(command: Command, announce: (repetition: Repetition) => void): CommandRun {
     const client = this.#clients.connectLocally(command.identity);
     const request: LocalClient['request'] = body => {
       announce(classifyRepetition(body));

@@ -1,7 +1,8 @@
 /** Runs command-line tools inside `pacemakerd`: those that agents and scripts call often. */
+
 import { exitNumber } from '../core/model/exit-code.ts';
 import type { LocalClient } from '../host/ipc/client-listener.ts';
-import type { Command, CommandOutput, CommandResult } from '../host/ipc/command-listener.ts';
+import type { Command, CommandOutput, CommandResult, CommandRun } from '../host/ipc/command-listener.ts';
 import { tool as attrdUpdater } from '../tools/attrd-updater.ts';
 import { tool as cibadmin } from '../tools/cibadmin.ts';
 import { tool as crmAttribute } from '../tools/crm-attribute.ts';
@@ -10,10 +11,12 @@ import { tool as crmMaster } from '../tools/crm-master.ts';
 import { tool as crmNode } from '../tools/crm-node.ts';
 import { tool as crmResource } from '../tools/crm-resource.ts';
 import { tool as crmStandby } from '../tools/crm-standby.ts';
+import { xmlTool } from '../tools/monitor/print-xml.ts';
 import { type OptionDefinitions, parseCommandLine, UsageError } from '../tools/shared/command-line.ts';
-import { type COMMON_OPTIONS, executeTool, type Tool } from '../tools/shared/tool.ts';
+import { type COMMON_OPTIONS, type DaemonServices, executeTool, type Tool } from '../tools/shared/tool.ts';
+import { prepareQuery, sharesTimeZone } from './status-queries.ts';
 
-type Run = (command: Command, client: LocalClient) => Promise<CommandResult> | undefined;
+type Run = (command: Command, client: LocalClient) => CommandRun;
 
 /** Options with which a tool uses files or the standard input of its caller, or connects as another user. */
 const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'xml-pipe', 'user']);
@@ -39,35 +42,71 @@ const isProviderQuery: Condition = ([option = '', ...others], { OCF_ROOT = '/usr
   others.length === 0 &&
   OCF_ROOT === '/usr/lib/ocf';
 
+const PARAMETER_OPTIONS: ReadonlySet<string> = new Set([
+  'get-parameter',
+  'meta',
+  'utilization',
+  'resource',
+  'quiet',
+]);
+
+const isParameterQuery = ({ args }: Command): boolean => {
+  const options = parseOptions(crmResource, args) ?? [];
+  return options.includes('get-parameter') && options.every(option => PARAMETER_OPTIONS.has(option));
+};
+
+/** `packaging/run-in-pacemakerd.c` sends no other calls of `crm_mon`. */
+const isXmlStatusQuery = ({ args }: Command): boolean =>
+  args.every(word => /^(?:-[1rX]+|--(?:one-shot|inactive|as-xml|output-as=xml))$/.test(word)) &&
+  args.some(word => /X|xml/.test(word));
+
+type ToolOptions = typeof COMMON_OPTIONS & OptionDefinitions;
+
 const createRun =
-  <Options extends typeof COMMON_OPTIONS & OptionDefinitions>(
-    tool: Tool<Options>,
-    accepts: Condition = () => true,
-  ): Run =>
-  ({ args, environment }, client) => {
-    const options = parseOptions(tool, args);
-    if (
-      options === undefined ||
-      options.some(option => CALLER_OPTIONS.has(option)) ||
-      !accepts(options, environment)
-    )
-      return undefined;
-    const output: CommandOutput[] = [];
-    const invocation = {
-      args,
-      environment,
-      connection: { ...client, onNotification: () => undefined, onClose: () => undefined },
-      writeOutput: (text: string) => void output.push({ stream: 'output', text }),
-      writeError: (text: string) => void output.push({ stream: 'error', text }),
-    };
-    return executeTool(tool, invocation).then(
-      exit => ({ output, exitStatus: exitNumber(exit) }),
-      (error: unknown) => {
-        const text = error instanceof Error ? error.stack : String(error);
-        return { output: [{ stream: 'error', text: `${text}\n` }], exitStatus: exitNumber('software') };
-      },
-    );
+  <Options extends ToolOptions>(tool: Tool<Options>, accepts: Condition = () => true): Run =>
+  (command, client) => {
+    const options = parseOptions(tool, command.args);
+    if (options === undefined || options.some(option => CALLER_OPTIONS.has(option))) return undefined;
+    return accepts(options, command.environment) ? execute(tool, command, client) : undefined;
   };
+
+function runQuery<Options extends ToolOptions>(
+  tool: Tool<Options>,
+  command: Command,
+  client: LocalClient,
+): CommandRun {
+  if (!sharesTimeZone(command.environment)) return undefined;
+  return prepareQuery(command, client).then(daemon => daemon && execute(tool, command, client, daemon));
+}
+
+function execute<Options extends ToolOptions>(
+  tool: Tool<Options>,
+  { args, environment }: Command,
+  client: LocalClient,
+  daemon?: DaemonServices,
+): Promise<CommandResult> {
+  const output: CommandOutput[] = [];
+  const invocation = {
+    args,
+    environment,
+    ...(daemon && { daemon }),
+    connection: {
+      request: client.request,
+      close: () => undefined,
+      onNotification: () => undefined,
+      onClose: () => undefined,
+    },
+    writeOutput: (text: string) => void output.push({ stream: 'output', text }),
+    writeError: (text: string) => void output.push({ stream: 'error', text }),
+  };
+  return executeTool(tool, invocation).then(
+    exit => ({ output, exitStatus: exitNumber(exit) }),
+    (error: unknown) => {
+      const text = error instanceof Error ? error.stack : String(error);
+      return { output: [{ stream: 'error', text: `${text}\n` }], exitStatus: exitNumber('software') };
+    },
+  );
+}
 
 /** Returns `undefined` for an invalid command line. */
 function parseOptions<Options extends OptionDefinitions>(
@@ -82,16 +121,28 @@ function parseOptions<Options extends OptionDefinitions>(
   }
 }
 
-const RUNS: ReadonlyMap<string, Run> = new Map([
+const runResourceCommand = createRun(
+  crmResource,
+  (...call) => isShortResourceCommand(...call) || isProviderQuery(...call),
+);
+
+const RUNS: ReadonlyMap<string, Run> = new Map<string, Run>([
   ['attrd_updater', createRun(attrdUpdater)],
   ['cibadmin', createRun(cibadmin)],
   ['crm_attribute', createRun(crmAttribute)],
   ['crm_failcount', createRun(crmFailcount)],
   ['crm_master', createRun(crmMaster)],
+  [
+    'crm_mon',
+    (command, client) => (isXmlStatusQuery(command) ? runQuery(xmlTool, command, client) : undefined),
+  ],
   ['crm_node', createRun(crmNode)],
   [
     'crm_resource',
-    createRun(crmResource, (...call) => isShortResourceCommand(...call) || isProviderQuery(...call)),
+    (command, client) =>
+      isParameterQuery(command)
+        ? runQuery(crmResource, command, client)
+        : runResourceCommand(command, client),
   ],
   ['crm_standby', createRun(crmStandby)],
 ]);

@@ -5,25 +5,23 @@ import { createOverview } from '../core/health/overview.ts';
 import { selectWarnings } from '../core/health/problems.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { parseInterval } from '../core/model/interval.ts';
-import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import type { PageOptions } from '../core/report/outline-html.ts';
-import { restrictToSchema } from '../core/report/schema-versions.ts';
 import { simpleStatus } from '../core/report/status/simple-status.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
-import { attribute, element } from '../core/xml/element.ts';
-import { formatXml } from '../core/xml/format.ts';
+import { attribute } from '../core/xml/element.ts';
 import { hostTime } from '../system/clock.ts';
 import { openOutputFile } from '../system/private-file.ts';
 import { definition } from './monitor/definition.ts';
 import { runDisplay } from './monitor/display.ts';
 import { ExternalAgent } from './monitor/external-agent.ts';
 import { applyKey, formatKeyHelp } from './monitor/keys.ts';
+import { getStatusOptions, xmlTool } from './monitor/print-xml.ts';
 import { createFileScreen, createPlainScreen, openTerminalScreen, type Screen } from './monitor/screen.ts';
 import { addSections } from './monitor/sections.ts';
 import { getSettings, type Settings } from './monitor/settings.ts';
-import { openSnapshotSource, readSnapshot, type Snapshot } from './monitor/snapshot.ts';
-import { formatStatusPage, formatStatusText, type StatusOptions, statusElements } from './monitor/status.ts';
+import { openSnapshotSource, readSnapshot } from './monitor/snapshot.ts';
+import { formatStatusPage, formatStatusText } from './monitor/status.ts';
 import type { OptionValues } from './shared/command-line.ts';
 import { type Invocation, main, type Report, type Tool, ToolError } from './shared/tool.ts';
 
@@ -54,7 +52,9 @@ export const tool: Tool<typeof definition.options> = {
       return showDisplay({ settings, interval, pageOptions, screen, agent }, invocation);
     }
     if (values['simple-status']) return printSimpleStatus(values['xml-file'], report, invocation);
-    if (isXml || pageOptions !== undefined || values['one-shot'] || values['xml-file'] !== undefined) {
+    if (values['as-xml'] || (isXml && pageOptions === undefined))
+      return xmlTool.perform(commandLine, report, invocation);
+    if (pageOptions !== undefined || values['one-shot'] || values['xml-file'] !== undefined) {
       return printStatus({ values, settings, pageOptions }, report, invocation);
     }
     const isTerminal = report.format === 'console' && process.stdout.isTTY;
@@ -179,31 +179,14 @@ async function printStatus(
       ? await loadJudge(invocation, values['xml-file'])
       : undefined,
   };
-  if (values['as-xml']) {
-    const document = element('crm_mon', { version: PACEMAKER_VERSION }, statusElements(options));
-    report.raw(formatXml(restrictToSchema(document, report.hostSchema ?? Infinity), { pretty: true }));
-  } else if (pageOptions !== undefined) {
+  if (pageOptions !== undefined) {
     const text = formatStatusPage(options, pageOptions);
     if (values['as-html'] !== undefined) createFileScreen(values['as-html']).draw(text);
     else report.raw(`${values['html-cgi'] ? 'Content-Type: text/html\n\n' : ''}${text}`);
   } else {
     report.text(formatStatusText(options));
-    report.xml(...statusElements(options));
   }
   return 'ok';
-}
-
-function getStatusOptions({ cib, fencing, daemonState }: Snapshot, settings: Settings): StatusOptions {
-  const time = hostTime();
-  return {
-    status: readClusterStatus({ cib, ...time }),
-    view: settings.view,
-    sections: settings.sections,
-    now: time.now,
-    isFullFencingHistory: settings.isFullFencingHistory,
-    fencing,
-    daemonState,
-  };
 }
 
 const CONTROL_C = '\u0003';

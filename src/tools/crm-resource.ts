@@ -147,7 +147,7 @@ const performCommand: Tool<Options>['perform'] = ({ values, givenOptions, operan
   const limited = withDeadline(invocation, values.timeout);
   return withCib('crm_resource', limited, async session => {
     const cib = await session.queryCib();
-    const status = readClusterStatus({ cib, ...hostTime() });
+    const status = (invocation.daemon?.readStatus ?? readClusterStatus)({ cib, ...hostTime() });
     const context = { ...hostContext, invocation: limited, session, cib, status };
     // A misspelled node must not look like a node without resources. An invalid resource is reported first.
     if (!CHECKS_RESOURCE_FIRST.has(option)) getSelectedNode(context);

@@ -5,6 +5,9 @@
  * then `exit STATUS`. If `pacemakerd` does not run the command, it closes the connection without a reply. It does so for a
  * client whose variable `version` is newer; the command then uses the client socket.
  *
+ * Three variables carry what only the client can read: `zone_offset` (minutes east of UTC), `output_grammar` (the host's schema for
+ * XML output) and `piped_cib` (the content of a pipe in `CIB_file`).
+ *
  * If `pacemakerd` ends before `exit`, the empty parts after `started` show how far the command had come:
  *
  * - `repeat 0`, or no reply at all: it has only queried. The client runs it again.
@@ -49,12 +52,14 @@ export interface CommandResult {
   readonly exitStatus: number;
 }
 
-/** Returns `undefined` for a command that has to run in a process of its own. */
+/** `undefined` for a command that has to run in a process of its own. It has not written anything. */
+export type CommandRun = Promise<CommandResult | undefined> | undefined;
+
 export type RunCommand = (
   command: Command,
   /** Called before each request of the command. */
   announce: (repetition: Repetition) => void,
-) => Promise<CommandResult> | undefined;
+) => CommandRun;
 
 export class CommandListener {
   readonly #run: RunCommand;
@@ -121,7 +126,9 @@ export class CommandListener {
       socket.end();
       return;
     }
-    void result.then(({ output, exitStatus }) => {
+    void result.then(end => {
+      if (end === undefined) return void socket.end();
+      const { output, exitStatus } = end;
       const texts = output.map(({ stream, text }) => `${stream} ${Buffer.byteLength(text)}\n${text}`);
       const head = announced === 'query' ? `started\n${MARKS.query}` : '';
       socket.end(`${head}${texts.join('')}exit ${exitStatus}\n`);

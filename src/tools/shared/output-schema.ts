@@ -5,10 +5,14 @@ import type { Environment } from '../../client/open.ts';
 const SCHEMA_FOLDER = '/usr/share/pacemaker';
 
 /** The N of the host's output schema 2.N, if the host has one. */
-export function findOutputSchema({ PCMK_schema_directory: folder }: Environment): number | undefined {
+export function findOutputSchema({
+  PCMK_schema_directory: folder,
+  output_grammar: sent,
+}: Environment): number | undefined {
   let grammar: string;
   try {
-    grammar = readFileSync(`${folder || SCHEMA_FOLDER}/api/api-result.rng`, 'utf8');
+    // The caller of a tool inside `pacemakerd` has read the file, so that the daemon needs no disk.
+    grammar = sent ?? readFileSync(`${folder || SCHEMA_FOLDER}/api/api-result.rng`, 'utf8');
   } catch {
     return undefined;
   }

@@ -7,6 +7,7 @@ import { FAILED_REPETITION, REPETITION_VARIABLE } from '../../core/messages/repe
 import { type ExitCode, exitMessage, exitNumber } from '../../core/model/exit-code.ts';
 import { formatVersion } from '../../core/model/version.ts';
 import { formatResult } from '../../core/report/result.ts';
+import type { ClusterStatus, ClusterStatusInput } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { checkArgumentBytes } from '../../system/input-file.ts';
 import { writeOutputFile, writePrivateFile } from '../../system/private-file.ts';
@@ -27,12 +28,23 @@ export interface Invocation {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Connection to the cluster, if the tool runs inside `pacemakerd`. */
   readonly connection?: Connection;
+  /** For a query inside `pacemakerd`. */
+  readonly daemon?: DaemonServices;
   /** The end of `--timeout`, by `performance.now`: see `withDeadline`. */
   readonly deadline?: number;
   readonly writeOutput: (text: string) => void;
   readonly writeError: (text: string) => void;
   /** The width of the terminal, if the standard error is one. */
   readonly findErrorColumns?: () => number | undefined;
+}
+
+export interface DaemonServices {
+  /** Reads only the operation histories that have changed since the last query. */
+  readonly readStatus: (input: ClusterStatusInput) => ClusterStatus;
+  /** Lets the daemon handle its other events. */
+  readonly pause: () => Promise<void>;
+  /** The content of the caller's `CIB_file`. */
+  readonly cibFile: XmlElement | undefined;
 }
 
 /** `console` is text on a terminal that is updated when the cluster changes. */

@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { performCall } from '../core/cib/perform-call.ts';
+import type { XmlElement } from '../core/xml/element.ts';
+import { parseXml } from '../core/xml/parse.ts';
+import { localNow } from '../system/clock.ts';
+import { createLargeCib } from '../testing/large-cib.ts';
+import { runTool } from './run-tool.ts';
+
+const CIB = createLargeCib({ nodes: 2, resources: 2, kind: 'primitives', isRunning: true });
+
+const configure = (xml: string): XmlElement =>
+  performCall(
+    CIB,
+    { operation: 'modify', input: parseXml(`<configuration>${xml}</configuration>`).root },
+    { validate: () => [] },
+  ).cib;
+
+/** `undefined` if the command needs a process. */
+async function query(
+  line: string,
+  { cib = CIB, user = 'root', ...variables } = {},
+): Promise<string | undefined> {
+  const [name, ...args] = line.split(' ');
+  const environment = {
+    TZ: process.env.TZ,
+    zone_offset: String(localNow().zoneOffset),
+    output_grammar: '',
+    ...variables,
+  };
+  const request = async body =>
+    body.kind === 'cib'
+      ? performCall(cib, body, {}, { user: { name: user, groups: [] }, now: 0 })
+      : { ok: true };
+  return (await runTool({ name, args, environment }, { request }))?.output.map(({ text }) => text).join('');
+}
+
+test('after a query of root, another user still gets only what the ACLs permit', async () => {
+  const cib =
+    configure(`<crm_config><cluster_property_set id="s"><nvpair id="a" name="enable-acl" value="true"/></cluster_property_set></crm_config>
+    <acls><acl_target id="guest"><role id="limited"/></acl_target><acl_role id="limited">
+      <acl_permission id="p1" kind="deny" xpath="//lrm_resource[@id='rsc0']/*|//nvpair[@name='fake']"/>
+      <acl_permission id="p2" kind="read" xpath="/cib"/></acl_role></acls>`);
+  const listStarted = async (user: string) =>
+    (await query('crm_mon -1X', { cib, user })).match(/rsc\d(?=".* role="Started")/g);
+  assert.deepEqual(await listStarted('root'), ['rsc0', 'rsc1']);
+  assert.deepEqual(await listStarted('guest'), ['rsc1']);
+  assert.deepEqual(await listStarted('root'), ['rsc0', 'rsc1']);
+  assert.match(await query('crm_resource -r rsc0 -g fake', { cib, user: 'guest' }), /not found/);
+});
+
+test('a query needs a process after a change of the time zone of the host', async () => {
+  assert.equal(await query('crm_mon -1X', { zone_offset: String(localNow().zoneOffset + 60) }), undefined);
+});
+
+test('the output follows the schema that the caller has sent', async () => {
+  assert.match(
+    await query('crm_mon --output-as=xml', { output_grammar: 'crm_mon-2.13.rng' }),
+    /api-version="2.13"/,
+  );
+});
+
+test('a clone or a bundle with very many instances is left to a process', async () => {
+  for (const resource of [
+    '<bundle id="b"><podman image="i" replicas="300"/></bundle>',
+    '<clone id="c"><meta_attributes id="m"><nvpair id="n" name="clone-max" value="INFINITY"/></meta_attributes></clone>',
+  ])
+    assert.equal(
+      await query('crm_mon -1X', { cib: configure(`<resources>${resource}</resources>`) }),
+      undefined,
+    );
+});
+
+test('other commands of crm_resource cannot hide behind --get-parameter', async () => {
+  assert.equal(await query('crm_resource -r rsc0 -g fake --restart'), undefined);
+});
+
+test('the event loop turns between the three steps of crm_mon, and parallel calls end one after the other', async () => {
+  let turn = 0;
+  const ends: number[] = [];
+  for (let i = 0; i < 3; i += 1) void query('crm_mon -1X').then(() => ends.push(turn));
+  for (; ends.length < 3; turn += 1) await nextTurn();
+  assert.deepEqual(ends, [2, 5, 8]);
+});
