@@ -51,6 +51,10 @@ function textForDigest(element: XmlElement, form: DigestForm, ignoredAttributes 
   return output.join('');
 }
 
+/** For the digest of each stored CIB: most changes leave nearly all objects of these sections as they are. */
+const LARGE_SECTIONS: ReadonlySet<string> = new Set(['resources', 'constraints']);
+const formatStoredObject = memoize((object: XmlElement): string => textForDigest(object, 'pacemaker-2'));
+
 function appendText(
   output: string[],
   element: XmlElement,
@@ -71,7 +75,14 @@ function appendText(
   }
   output.push('>');
   if (element.text !== undefined) output.push(escapeText(element.text));
-  for (const child of element.children) appendText(output, child, escapeText, ignoredAttributes);
+  const isCached =
+    LARGE_SECTIONS.has(element.name) &&
+    escapeText === escapeForPacemaker2 &&
+    ignoredAttributes === NO_ATTRIBUTES;
+  for (const child of element.children) {
+    if (isCached) output.push(formatStoredObject(child));
+    else appendText(output, child, escapeText, ignoredAttributes);
+  }
   output.push('</', element.name, '>');
 }
 

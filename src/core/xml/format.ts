@@ -1,3 +1,4 @@
+import { memoize } from '../base/memoize.ts';
 import { lookUp } from '../base/table.ts';
 import { hasForbiddenCharacter } from '../base/text.ts';
 import { COMMENT, type XmlElement } from './element.ts';
@@ -35,13 +36,32 @@ function appendCompact(before: string, element: XmlElement): string {
   return `${output}</${escapeName(name)}>`;
 }
 
-function appendPretty(before: string, element: XmlElement, indent: string): string {
+type Append = (before: string, element: XmlElement, indent: string) => string;
+
+function appendPretty(
+  before: string,
+  element: XmlElement,
+  indent: string,
+  appendChild: Append = appendPretty,
+): string {
   const { name, children, text } = element;
   // Indentation beside a text would become a part of it.
   if (children.length === 0 || text !== undefined) return `${appendCompact(before + indent, element)}\n`;
   let output = `${appendStart(before + indent, element)}>\n`;
-  for (const child of children) output = appendPretty(output, child, `${indent}  `);
+  for (const child of children) output = appendChild(output, child, `${indent}  `);
   return `${output}${indent}</${escapeName(name)}>\n`;
+}
+
+/** For the versions of one document: prints like `pretty`, and keeps the text of each element at this depth. */
+export function createCachingFormatter(depth: number): (root: XmlElement) => string {
+  const cachedIndent = '  '.repeat(depth);
+  // V8 keeps all pieces of an appended text. `join` makes one string of them.
+  const formatBranch = memoize((branch: XmlElement) =>
+    appendPretty('', branch, cachedIndent).split('\n').join('\n'),
+  );
+  const append: Append = (before, element, indent) =>
+    indent === cachedIndent ? before + formatBranch(element) : appendPretty(before, element, indent, append);
+  return root => append('', root, '');
 }
 
 /** Appends `<`, the name and the attributes. */

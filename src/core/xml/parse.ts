@@ -146,8 +146,26 @@ function readAttributes(state: ParseState, initialShape: AttributeShape): readon
       plainEnd = reader.findPlainEnd();
     }
   }
+  return fillTemplate(state, shape, count);
+}
+
+/** Longer values are rarely repeated, and the cache of the tags would keep them in memory. */
+const MAX_SHARED_LENGTH = 256;
+
+/** Most values of a record are those of the record before it. In a daemon they share their memory. */
+function fillTemplate(
+  { values, detach }: ParseState,
+  shape: AttributeShape,
+  count: number,
+): readonly string[] {
   const attributes = shape.template.slice();
-  for (let i = 0; i < count; i += 1) attributes[i * 2 + 1] = state.detach(values[i] as string);
+  let isShared = detach === copyText;
+  for (let i = 0; i < count; i += 1) {
+    const value = values[i] as string;
+    if (attributes[i * 2 + 1] !== value) attributes[i * 2 + 1] = detach(value);
+    if (value.length > MAX_SHARED_LENGTH) isShared = false;
+  }
+  if (isShared) shape.template = attributes;
   return attributes;
 }
 

@@ -13,8 +13,8 @@ export class AttributeShape {
   #lastMatch: AttributeShape | undefined;
   /** Source text of the last attribute up to its value: ` name="`. */
   readonly opening: string;
-  /** Flat attribute list with empty values, to be copied and filled. */
-  readonly template: readonly string[];
+  /** Flat attribute list, to be copied and filled. Its values are those of an earlier tag, or empty. */
+  template: readonly string[];
 
   constructor(name: string, parent?: AttributeShape) {
     this.name = name;

@@ -1,6 +1,6 @@
 import { isEqualTree } from '../../xml/edit.ts';
 import { child, type XmlElement } from '../../xml/element.ts';
-import { formatXml } from '../../xml/format.ts';
+import { createCachingFormatter } from '../../xml/format.ts';
 import { digestOnDisk } from '../digest.ts';
 import type { Lineage } from '../lineage.ts';
 import { formatTrailer } from './trailer.ts';
@@ -106,9 +106,12 @@ export const planBackup = (file: string, cib: XmlElement, lineage: Lineage): rea
   { kind: 'sync-folder' },
 ];
 
+/** Resources, constraints and the other objects of the sections are at depth 3. */
+const formatFile = createCachingFormatter(3);
+
 const formatCib = (cib: XmlElement): FormattedCib => ({
   cib,
-  text: formatXml(cib, { pretty: true }),
+  text: formatFile(cib),
   digest: digestOnDisk(cib),
 });
 
