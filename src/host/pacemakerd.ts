@@ -39,6 +39,7 @@ import type { RecordFolderOptions } from './record-folder.ts';
 import { SbdLink } from './sbd/sbd-link.ts';
 import { SbdStatus } from './sbd/sbd-status.ts';
 import { SchedulerThread } from './scheduler/scheduler-thread.ts';
+import type { WorkerProgram } from './scheduler/worker-program.ts';
 import { StatusStore } from './status-store.ts';
 import { describeWait, WaitReport } from './wait-report.ts';
 
@@ -47,6 +48,7 @@ export interface PacemakerdOptions {
   readonly cluster: Cluster;
   readonly log: Log;
   readonly disk: CibDisk;
+  readonly schedulerProgram: WorkerProgram;
   /** Whether another `pacemakerd` has served this node until a moment ago. */
   readonly isRestart: boolean;
   readonly validate: SupervisorEnv['validate'];
@@ -139,6 +141,7 @@ export class Pacemakerd {
     this.#clients = new ClientListener(event => this.#loop.post(event));
     this.#commands = new CommandListener((...call) => this.#runCommand(...call), this.#clients.gate);
     this.#scheduler = new SchedulerThread({
+      program: options.schedulerProgram,
       inputFolder: configuration.paths.schedulerInputFolder,
       computed: reply => {
         if (reply.kind === 'transition') this.#loop.post({ ...reply, kind: 'transition-computed' });
@@ -213,6 +216,7 @@ export class Pacemakerd {
     this.#waitTimer = setInterval(() => {
       const { controller } = this.#loop.state;
       report.update(describeWait(controller));
+      if (controller.dc !== undefined && controller.dcState === undefined) this.#scheduler.releaseIfIdle();
       // Such a node has started no service, and no DC can answer its request.
       if (controller.shutdown !== undefined && !this.#hasHadMembership && !this.#options.isRestart)
         this.#exit('stopped', 'this node has not joined the cluster');

@@ -7,6 +7,7 @@ import type { Log } from '../host/log.ts';
 import { startLoopReports } from '../host/loop-report.ts';
 import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { Pacemakerd } from '../host/pacemakerd.ts';
+import { loadWorkerProgram } from '../host/scheduler/worker-program.ts';
 import { startService } from '../host/service/daemon-service.ts';
 import { stopPacemakerd } from '../host/service/stop-pacemakerd.ts';
 import { killNodeProcesses } from '../system/node-processes.ts';
@@ -83,6 +84,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
   const stopServicesAtOnce =
     (await system?.continueAsClusterUser()) ?? (() => killNodeProcesses(configuration.folder as string));
   loadSchemaFiles();
+  const schedulerProgram = loadWorkerProgram();
   const validator = new SchemaValidator();
   const cluster = await findCluster(configuration, log, () => keeper?.request('corosync'));
   if (typeof cluster === 'string') return refuseStart(log, cluster);
@@ -94,6 +96,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
     cluster,
     log,
     isRestart,
+    schedulerProgram,
     disk: new CibFolder(configuration.paths.cibFolder),
     validate: cib => validator.check(cib),
     runCommand: runTool,

@@ -11,6 +11,7 @@ export const AT_START: Declarations = {
   'host/find-cluster.ts': '*',
   'host/log.ts': 'openNodeLog createFolder',
   'host/node-configuration.ts': '*',
+  'host/scheduler/worker-program.ts': 'readShared loadBundle loadWorkerProgram',
   'host/service/daemon-service.ts': '*',
   'host/service/keeper.ts': 'start',
   'host/service/privileges.ts': '*',
@@ -56,6 +57,7 @@ export const NEVER_BLOCKED: Declarations = {
   'host/agents/resolve.ts': 'resolveAgent',
   'system/input-file.ts': 'unpackInBackground',
   'system/ssh/run-command.ts': 'closeConnections',
+  'tools/monitor/print-xml.ts': 'xmlTool',
   'tools/shared/tool.ts': 'executeTool',
 
   // Declarations of native functions.

@@ -116,7 +116,7 @@ test('a large graph arrives whole, also after a change of the CIB, and its large
 test('placements and transitions share one copy of the CIB, and each gets its own version', async () => {
   const createCib = (device: string) =>
     parseXml(`<cib have-quorum="1"><configuration><nodes><node id="1" uname="a"/></nodes><resources>
-      <primitive id="${device}" class="stonith" type="x"/></resources></configuration><status>
+      <primitive id="${device}" class="stonith" type="x" description="${'too long for a quick placement'.repeat(4000)}"/></resources></configuration><status>
       <node_state id="1" uname="a" in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>`)
       .root;
   let reply = Promise.withResolvers();

@@ -1,9 +1,10 @@
 /**
  * Runs the scheduler in a worker thread, because a transition of a large cluster can take seconds and `pacemakerd` must
- * respond meanwhile. Requests are computed one at a time, in order.
+ * respond meanwhile. Requests are computed one at a time, in order. A node that is not the DC releases the thread.
  */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import type { Instant } from '../../core/base/time.ts';
 import type { ComputedTransition, DevicePlacement, EffectId } from '../../core/daemons/contract.ts';
 import type { NodeName } from '../../core/model/names.ts';
@@ -11,7 +12,9 @@ import type { Synapse } from '../../core/transition/graph.ts';
 import { withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { InputSeries } from './input-series.ts';
 import type { InputText } from './input-text.ts';
+import { placeDevicesQuickly } from './quick-placement.ts';
 import { findTreeChanges, type TreeChanges } from './tree-changes.ts';
+import { SOURCE_PROGRAM, type WorkerProgram } from './worker-program.ts';
 
 type SchedulerRequest =
   | {
@@ -57,6 +60,8 @@ interface SchedulerThreadOptions {
   readonly inputSaved: (report: { readonly transition: number; readonly path: string }) => void;
   readonly inputNotSaved: (report: { readonly transition: number; readonly error: string }) => void;
   readonly crashed: (error: string) => void;
+  /** Default: the source. */
+  readonly program?: WorkerProgram;
   /** In milliseconds, for tests. */
   readonly timeout?: number;
 }
@@ -69,8 +74,14 @@ const TIMEOUT_MS = 120_000;
  */
 const MIN_PLACEMENT_INTERVAL_MS = 100;
 
+/** The election after the start of a cluster, and a series of changes, find the thread still running. */
+const MIN_IDLE_MS = 15_000;
+const START_RETRY_MS = 1000;
+
 export class SchedulerThread {
   readonly #options: SchedulerThreadOptions;
+  readonly #program: WorkerProgram;
+  #usedAt = performance.now();
   #timer: NodeJS.Timeout | undefined;
   readonly #pendingRequests = new Map<EffectId, SchedulerRequest>();
   #worker: Worker | undefined;
@@ -83,7 +94,18 @@ export class SchedulerThread {
   constructor(options: SchedulerThreadOptions) {
     this.#options = options;
     this.#inputs = new InputSeries(options.inputFolder);
+    this.#program = options.program ?? SOURCE_PROGRAM;
+    // Also on a node that will not be the DC: the parts of Node.js that a thread needs are locked in memory at their first use.
     this.#worker = this.#start();
+  }
+
+  /** Ends a thread that has had no work for a while. The next request starts another one. */
+  releaseIfIdle(now: number = performance.now()): void {
+    if (!this.#program.isInMemory || this.#pendingRequests.size > 0 || now < this.#usedAt + MIN_IDLE_MS)
+      return;
+    void this.#worker?.terminate();
+    this.#worker = undefined;
+    this.#sentCib = undefined;
   }
 
   compute(request: SchedulerRequest): void {
@@ -95,11 +117,38 @@ export class SchedulerThread {
         return;
       }
       this.#nextPlacementAt = performance.now() + MIN_PLACEMENT_INTERVAL_MS;
+      const placement = placeDevicesQuickly(request);
+      if (placement !== undefined) {
+        this.#placementTimer = setTimeout(() =>
+          this.#options.computed({ kind: request.kind, effect: request.effect, placement }),
+        );
+        return;
+      }
     }
     this.#pendingRequests.set(request.effect, request);
-    if (this.#pendingRequests.size === 1) this.#startTimer();
-    this.#worker ??= this.#start();
-    this.#worker.postMessage(this.#encode(request));
+    if (this.#worker === undefined) this.#startForPendingRequests();
+    else {
+      if (this.#pendingRequests.size === 1) this.#startTimer();
+      this.#worker.postMessage(this.#encode(request));
+    }
+  }
+
+  #startForPendingRequests(): void {
+    try {
+      this.#worker = this.#start();
+    } catch (error) {
+      this.#retryStart(error as Error);
+      return;
+    }
+    this.#startTimer();
+    for (const request of this.#pendingRequests.values()) this.#worker.postMessage(this.#encode(request));
+  }
+
+  /** The host lacks memory, threads or descriptors. With an empty result, the DC would leave a recovery until its next recheck. */
+  #retryStart({ message }: Error): void {
+    this.#options.crashed(`cannot start its thread, and tries again: ${message}`);
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#startForPendingRequests(), START_RETRY_MS);
   }
 
   #encode({ cib, ...request }: SchedulerRequest): WorkerRequest {
@@ -136,6 +185,7 @@ export class SchedulerThread {
 
   #reply({ parts: _, ...reply }: WorkerReply): void {
     if (!this.#pendingRequests.delete(reply.effect)) return;
+    this.#usedAt = performance.now();
     this.#startTimer();
     this.#options.computed(reply);
   }
@@ -157,12 +207,8 @@ export class SchedulerThread {
   }
 
   #start(): Worker {
-    // `npm run build` makes a bundle of the worker, too, with the extension cjs.
-    const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'cjs';
     this.#sentCib = undefined;
-    const worker = new Worker(new URL(`./scheduler-worker.${extension}`, import.meta.url), {
-      resourceLimits: { maxOldGenerationSizeMb: 2048 },
-    });
+    const worker = this.#program.start();
     worker.on('message', (message: WorkerMessage) => this.#handleMessage(message));
     worker.on('error', error => this.#handleCrash(worker, error as Error));
     return worker;
@@ -186,6 +232,10 @@ export class SchedulerThread {
     if (this.#worker !== worker) return;
     clearTimeout(this.#timer);
     this.#worker = undefined;
+    if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_INIT_FAILED') {
+      this.#retryStart(error);
+      return;
+    }
     this.#options.crashed(error.stack ?? error.message);
     const [failedRequest, ...nextRequests] = this.#pendingRequests.values();
     if (failedRequest === undefined) return;

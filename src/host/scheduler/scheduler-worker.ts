@@ -8,14 +8,17 @@ import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { Synapse } from '../../core/transition/graph.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { estimateLength } from '../../core/xml/length.ts';
 import { localTimeZone } from '../../system/clock.ts';
 import { collectGarbageWhenIdle } from '../../system/idle-collection.ts';
+import { InputPace } from './input-pace.ts';
 import { InputFormatter, type SchedulerInput } from './input-text.ts';
 import type { WorkerMessage, WorkerRequest } from './scheduler-thread.ts';
 import { applyTreeChanges, type TreeChanges } from './tree-changes.ts';
 
 const port = expectDefined(parentPort, 'port of the worker thread');
 const formatter = new InputFormatter();
+const pace = new InputPace(() => performance.now());
 collectGarbageWhenIdle();
 
 port.on('message', (request: WorkerRequest) => {
@@ -41,23 +44,13 @@ function updateCib(changes: TreeChanges): XmlElement {
 
 const post = (message: WorkerMessage): void => port.postMessage(message);
 
-/** Delay before the input of a transition without actions is saved, in milliseconds. */
-const IDLE_SAVE_DELAY_MS = 1000;
-
-let idleSave: NodeJS.Timeout | undefined;
-
-/**
- * Replies first, then formats the input, so that the controller does not wait for that. Of successive transitions
- * without actions, only the last input is saved: compressing each of them would take longer than the changes of the CIB
- * that cause them.
- */
+/** Replies first, then formats the input, so that the controller does not wait for that. */
 function computeTransition({
   effect,
   changes,
   now,
   transition,
 }: Extract<WorkerRequest, { readonly kind: 'transition' }>): void {
-  clearTimeout(idleSave);
   const healing = heal({
     cib: updateCib(changes),
     now,
@@ -76,9 +69,7 @@ function computeTransition({
     parts,
   });
   const input = { cib: healing.cib, now, problems, options: status.options.values };
-  const save = () => sendInput(transition, input);
-  if (graph.synapses.length > 0) save();
-  else idleSave = setTimeout(save, IDLE_SAVE_DELAY_MS);
+  pace.add(result, estimateLength(input.cib), () => sendInput(transition, input));
 }
 
 /** The main thread reads so many in about 20 ms. */
