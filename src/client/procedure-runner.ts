@@ -10,6 +10,8 @@ import type { ActionResult, Attempt, Decision, Past } from '../planning/procedur
 
 export interface RunContext {
   readonly sleep: (milliseconds: number) => Promise<void>;
+  /** Like `sleep`, but a change of the CIB or a new event ends it. */
+  readonly waitForChange?: (milliseconds: number) => Promise<void>;
   /** A monotonic clock. */
   readonly elapsedMs: () => number;
   /** Shows a step. */
@@ -51,6 +53,8 @@ export const DEFAULT_TIMEOUT_MS = 1_800_000;
 export const INTERRUPTED: RunResult = { outcome: 'interrupted', lines: ['interrupted'] };
 
 const POLL_INTERVAL_MS = 250;
+/** Changes come in groups, such as a result and the record of the next action. */
+const MIN_PAUSE_MS = 20;
 const MAX_ATTEMPTS = 1000;
 /** A short time limit must not cut off the return of a service. */
 const MIN_GIVE_BACK_MS = 120_000;
@@ -188,6 +192,17 @@ export async function waitFor<Facts>(
   }
 }
 
+/** A change in the cluster shortens the pause, by one interval of the polls at most. */
+export async function pause(
+  { sleep, waitForChange }: RunContext,
+  durationMs: number = POLL_INTERVAL_MS,
+): Promise<void> {
+  if (waitForChange === undefined) return sleep(durationMs);
+  const fixedMs = Math.max(MIN_PAUSE_MS, durationMs - POLL_INTERVAL_MS);
+  await sleep(fixedMs);
+  await waitForChange(durationMs - fixedMs);
+}
+
 /** The waits of a procedure: each is shown once, and all end at a deadline or an interruption. */
 class Waiter {
   readonly waitedMs = new Map<string, number>();
@@ -211,12 +226,12 @@ class Waiter {
 
   /** Returns a result if the procedure must end. */
   async wait(activity: string, limitMs = this.#timeoutMs): Promise<RunResult | undefined> {
-    const { elapsedMs, sleep, isInterrupted } = this.#context;
+    const { elapsedMs, isInterrupted } = this.#context;
     if (elapsedMs() > this.#begunAt + limitMs)
       return fail(`the time limit has passed during the wait for ${activity}`);
     this.show(`  waiting for ${activity}`);
     // The check of a large cluster takes a second, which its transition needs more.
-    await sleep(Math.max(POLL_INTERVAL_MS, 4 * Math.min(elapsedMs() - this.#wokenAt, 1000)));
+    await pause(this.#context, Math.max(POLL_INTERVAL_MS, 4 * Math.min(elapsedMs() - this.#wokenAt, 1000)));
     this.waitedMs.set(activity, (this.waitedMs.get(activity) ?? 0) + elapsedMs() - this.#wokenAt);
     this.#wokenAt = elapsedMs();
     return isInterrupted() ? INTERRUPTED : undefined;

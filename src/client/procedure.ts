@@ -1,9 +1,11 @@
 /** Carries out a switchover or a drain. The caller provides the connection, the clock and the output. */
+
 import { listAbsences } from '../core/events/absences.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { decodeEvents } from '../core/messages/recorder.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
+import { attribute } from '../core/xml/element.ts';
 import { formatProcedure } from '../planning/procedure-run.ts';
 import type { Write } from '../planning/procedures/aftermath.ts';
 import { type ActionResult, type Decision, OK } from '../planning/procedures/decision.ts';
@@ -17,6 +19,7 @@ import type { ProcedureRequest } from '../planning/procedures/stage.ts';
 import { withMark } from './procedure-mark.ts';
 import {
   DEFAULT_TIMEOUT_MS,
+  pause,
   type RunContext,
   type RunResult,
   runSteps,
@@ -102,14 +105,25 @@ export async function queryEvents(
   return reply.ok ? decodeEvents(reply.output) : undefined;
 }
 
-/** The recorder collects results for a moment before it adds them. */
-const RECORDER_DELAY_MS = 1000;
+const MAX_RECORDER_DELAY_MS = 1000;
+
+/** The recorder collects results for a moment before it adds them. Releases up to 0.4.0 do not report whether it has any. */
+async function waitForRecorder(client: ProcedureClient): Promise<void> {
+  for (
+    const end = client.elapsedMs() + MAX_RECORDER_DELAY_MS;
+    client.elapsedMs() < end;
+    await pause(client)
+  ) {
+    const reply = await client.request({ kind: 'events', operation: 'query', from: Number.MAX_SAFE_INTEGER });
+    if (reply.output && attribute(reply.output, 'complete') === 'true') return;
+  }
+}
 
 export async function queryDowntimes(
   client: ProcedureClient,
   lastOrder: number,
 ): Promise<Downtime[] | undefined> {
-  await client.sleep(RECORDER_DELAY_MS);
+  await waitForRecorder(client);
   const events = await queryEvents(client);
   return (
     events &&

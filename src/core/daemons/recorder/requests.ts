@@ -6,6 +6,7 @@ import { canWriteSection } from '../../cib/access/write-access.ts';
 import type { EventOfKind } from '../../events/event.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, EventsRequest } from '../../messages/client.ts';
 import { encodeEvents } from '../../messages/recorder.ts';
+import { withAttribute } from '../../xml/element.ts';
 import { DENIED, userOf } from '../client-access.ts';
 import { hostNow } from '../host-clock.ts';
 import { reportFact, type Turn, toPrintableLine } from './state.ts';
@@ -21,7 +22,7 @@ type Request = Pick<EventOfKind<'request'>, 'text' | 'subjects'> &
  * may configure resources, and can thus run programs as root.
  */
 export function answerRequest(turn: Turn, identity: ClientIdentity, body: EventsRequest): ClientReply {
-  const { cib, record } = turn.state;
+  const { cib, record, outbox } = turn.state;
   if (cib === undefined)
     return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
   const user = userOf(identity);
@@ -37,7 +38,9 @@ export function answerRequest(turn: Turn, identity: ClientIdentity, body: Events
   const events = record.events.filter(
     ({ order, kind }) => order >= from && (hasOutputs || kind !== 'output'),
   );
-  return { ok: true, output: encodeEvents(events) };
+  // The DC adds these two kinds after its work. A client that reports a downtime need not wait for them.
+  const isComplete = (outbox?.events ?? []).every(({ kind }) => kind === 'input' || kind === 'settled');
+  return { ok: true, output: withAttribute(encodeEvents(events), 'complete', String(isComplete)) };
 }
 
 function reportRequest(
