@@ -4,24 +4,36 @@
  *
  *   npm run compare -- [--hosts 3] [--resources 100] [--rounds 1] [--only pacemaker|pacemaker-ts]
  *   npm run compare -- --outages [--rounds 9] [--only pacemaker|pacemaker-ts|early-monitor]
+ *   npm run compare -- --small [--rest 60] [--release 0.4.0]
+ *
+ * The processor time of a start and of small changes, without Pacemaker. `--release` adds a column for that release:
+ *
+ *   npm run compare -- --costs [--hosts 3] [--resources 100] [--rounds 1] [--release 0.4.0]
  *
  * The recoveries of the demo cluster need no root, and Pacemaker has no such cluster:
  *
  *   npm run compare -- --demo [--rounds 9]
  */
+
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { findObstacle, Hosts } from '../test/lab/hosts.ts';
-import { buildPresentPackage } from '../test/lab/lab-test.ts';
+import { buildPresentPackage, sharePackage } from '../test/lab/lab-test.ts';
+import { buildReleasedPackage, RELEASES } from '../test/lab/releases.ts';
 import { measureDemo } from './demo-workload.ts';
 import { type Figures, LabWorkload } from './lab-workload.ts';
 import { median } from './median.ts';
 import { OutageWorkload } from './outage-workload.ts';
+import { measureSmallCluster } from './small-workload.ts';
 
 const { values } = parseArgs({
   options: {
     outages: { type: 'boolean', default: false },
     demo: { type: 'boolean', default: false },
+    small: { type: 'boolean', default: false },
+    costs: { type: 'boolean', default: false },
+    release: { type: 'string' },
+    rest: { type: 'string', default: '60' },
     hosts: { type: 'string', default: '3' },
     resources: { type: 'string', default: '100' },
     rounds: { type: 'string' },
@@ -29,22 +41,26 @@ const { values } = parseArgs({
   },
 });
 
-if (values.demo && values.outages) throw new Error('--demo and --outages exclude each other');
+if ([values.demo, values.outages, values.small, values.costs].filter(Boolean).length > 1)
+  throw new Error('--demo, --outages, --small and --costs exclude each other');
+if (values.release !== undefined && (values.demo || !(values.release in RELEASES)))
+  throw new Error('--release needs a released version, and lab hosts');
 /** The rounds of a fault share one cluster. */
 const repeatsFaults = values.outages || values.demo;
 
-function readCount(name: 'hosts' | 'resources' | 'rounds', minimum: number): number {
+function readCount(name: 'hosts' | 'resources' | 'rounds' | 'rest', minimum: number): number {
   const count = Number(values[name] ?? (repeatsFaults ? 9 : 1));
   if (!Number.isInteger(count) || count < minimum) throw new Error(`--${name} must be at least ${minimum}`);
   return count;
 }
 
-const hostCount = readCount('hosts', 3);
-const resourceCount = readCount('resources', hostCount);
+const hostCount = values.small ? 2 : readCount('hosts', 3);
+const resourceCount = values.small ? 10 : readCount('resources', hostCount);
 const rounds = readCount('rounds', 1);
 /** `early-monitor` is this project with that option. */
 const allManagers = [
-  ...(values.demo ? [] : ['pacemaker']),
+  ...(values.demo || values.costs ? [] : ['pacemaker']),
+  ...(values.release === undefined ? [] : [values.release]),
   'pacemaker-ts',
   ...(values.outages ? ['early-monitor'] : []),
 ];
@@ -54,18 +70,33 @@ const obstacle = values.demo ? undefined : findObstacle();
 if (obstacle !== undefined) throw new Error(obstacle);
 if (values.outages && !existsSync('/usr/sbin/nginx')) throw new Error('nginx is not installed');
 
-async function measure(manager: string): Promise<Figures> {
+async function runWorkload(hosts: Hosts, manager: string): Promise<readonly Figures[]> {
+  if (values.outages)
+    return [await new OutageWorkload(hosts, { rounds, hasEarlyMonitor: manager === 'early-monitor' }).run()];
+  if (values.small)
+    return [
+      await measureSmallCluster(hosts, {
+        hasSwitchover: manager !== 'pacemaker',
+        restSeconds: readCount('rest', 0),
+      }),
+    ];
+  if (!values.costs) return [await new LabWorkload(hosts, resourceCount).run()];
+  const runs: Figures[] = [];
+  while (runs.length < rounds) runs.push(await new LabWorkload(hosts, resourceCount).runCosts());
+  return runs;
+}
+
+async function measure(manager: string): Promise<readonly Figures[]> {
   console.error(`measuring ${manager}, which takes some minutes`);
-  if (values.demo) return measureDemo(rounds);
+  if (values.demo) return [await measureDemo(rounds)];
   const hosts = await Hosts.start(hostCount);
   try {
-    if (manager !== 'pacemaker') await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
+    if (manager === values.release)
+      await hosts.executeOnAll(`dpkg -i ${sharePackage(hosts, buildReleasedPackage(manager))}`);
+    else if (manager !== 'pacemaker') await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
     else if (!(await hosts.succeeds('node1', 'test -x /usr/lib/pacemaker/pacemaker-controld')))
       throw new Error("Debian's package pacemaker is not installed: add --only pacemaker-ts");
-    const workload = values.outages
-      ? new OutageWorkload(hosts, { rounds, hasEarlyMonitor: manager === 'early-monitor' })
-      : new LabWorkload(hosts, resourceCount);
-    return await workload.run();
+    return await runWorkload(hosts, manager);
   } catch (error) {
     console.error(hosts.saveLogs());
     throw error;
@@ -75,8 +106,8 @@ async function measure(manager: string): Promise<Figures> {
 }
 
 const results = new Map(managers.map((name): [string, Figures[]] => [name, []]));
-for (let run = 0; run < (repeatsFaults ? 1 : rounds); run += 1) {
-  for (const [manager, figures] of results) figures.push(await measure(manager));
+for (let run = 0; run < (repeatsFaults || values.costs ? 1 : rounds); run += 1) {
+  for (const [manager, figures] of results) figures.push(...(await measure(manager)));
 }
 
 const printRow = (title: string, cells: readonly string[]): void =>

@@ -19,11 +19,15 @@ const REST_SECONDS = 90;
 const IDLE_SECONDS = 20;
 const SLOW_START_SECONDS = 30;
 const CRASHES = 3;
+const CHANGES = 4;
+const CHANGE_SECONDS = 1.5;
 const WRITES = 80;
 const AGENT = '/usr/lib/ocf/resource.d/lab/Marker';
 /** The units of both cluster managers. Their agents count, too. */
-const MANAGER_UNITS = '/sys/fs/cgroup/system.slice/pacemaker*.service';
+export const MANAGER_UNITS = '/sys/fs/cgroup/system.slice/pacemaker*.service';
 const COROSYNC_UNIT = '/sys/fs/cgroup/system.slice/corosync.service';
+export const READ_PRIVATE_MEMORY = `for pid in $(cat ${MANAGER_UNITS}/cgroup.procs); do cat /proc/$pid/status; done 2>/dev/null |
+  awk '/^RssAnon:/ {n += $2} END {print n / 1024}'`;
 
 /** The file under /run is the service. The shared one names its host. */
 const formatAgent = (folder: string): string => `#!/bin/sh
@@ -45,7 +49,7 @@ const formatPrimitive = (id: string, interval = '1h'): string =>
     <op id="${id}-monitor" name="monitor" interval="${interval}"/></operations></primitive>`;
 
 /** Many Corosyncs with real-time priority would starve the machine. A lost host is noticed after 11 s. */
-const formatCrowdedConfiguration = (hosts: readonly string[]): string =>
+export const formatCrowdedConfiguration = (hosts: readonly string[]): string =>
   `${formatCorosyncConfiguration(hosts)
     .replace('token: 1000', 'token: 5000')
     .replace(/token_coefficient: \d+/, 'token_coefficient: 0')}system {\n  sched_rr: no\n}\n`;
@@ -88,6 +92,28 @@ export class LabWorkload {
     return this.#figures;
   }
 
+  /** The processor time of a start and of small changes. It leaves the hosts without a cluster, for the next round. */
+  async runCosts(): Promise<Figures> {
+    await this.#startCluster();
+    await this.#measureStart();
+    await this.#measureChange('an option', 'crm_attribute -n cluster-delay -v 6');
+    await this.#measureChange('an attribute that moves nothing', 'attrd_updater -n weather -U ');
+    await this.#execute('crm_attribute -n maintenance-mode -v true');
+    await this.#hosts.executeOnAll('systemctl stop pacemaker pacemaker-execd');
+    await this.#hosts.executeOnAll('find /var/lib/pacemaker /run/pacemaker* /run/marker-* -type f -delete');
+    rmSync(this.#activeFolder, { recursive: true });
+    return this.#figures;
+  }
+
+  /** The command gets a number appended. Each change has the time to cause all its work. */
+  async #measureChange(title: string, command: string): Promise<void> {
+    await wait(CHANGE_SECONDS * 1000);
+    const before = await this.#readProcessorSeconds(MANAGER_UNITS);
+    await this.#execute(`for i in $(seq ${CHANGES}); do ${command}$i; sleep ${CHANGE_SECONDS}; done`);
+    const seconds = (await this.#readProcessorSeconds(MANAGER_UNITS)) - before;
+    this.#figures.set(`processor time for ${title}, all hosts [ms]`, (1000 * seconds) / CHANGES);
+  }
+
   #execute(command: string): Promise<string> {
     return this.#hosts.execute('node1', command);
   }
@@ -121,35 +147,42 @@ export class LabWorkload {
     return sum(await this.#readOnAll(`awk '/^usage_usec/ {n += $2} END {print n / 1e6}' ${units}/cpu.stat`));
   }
 
+  /** Of the manager with its agents, of Corosync, and of the children of the executor that have ended. */
+  async #readProcessorTimes(): Promise<readonly number[]> {
+    return [
+      await this.#readProcessorSeconds(MANAGER_UNITS),
+      await this.#readProcessorSeconds(COROSYNC_UNIT),
+      sum(
+        await this.#readOnAll(`awk '{print ($16 + $17) / 100}' /proc/$(pgrep -of 'pacemaker-exec[d]')/stat`),
+      ),
+    ];
+  }
+
   async #measureStart(): Promise<void> {
     const title = 'create, probe and start all resources';
     const file = join(this.#hosts.sharedFolder, 'resources.xml');
     writeFileSync(file, `<resources>${this.#resources.map(id => formatPrimitive(id)).join('')}</resources>`);
-    const manager = await this.#readProcessorSeconds(MANAGER_UNITS);
-    const corosync = await this.#readProcessorSeconds(COROSYNC_UNIT);
+    const before = await this.#readProcessorTimes();
     await this.#time(title, async () => {
       await this.#execute(`cibadmin --modify --allow-create --scope resources --xml-file ${file}`);
       await waitFor(title, () => readdirSync(this.#activeFolder).length === this.#resources.length);
     });
     // Waiting by a tool would add the work of its queries.
     await wait(2000);
-    const figures = this.#figures;
-    figures.set(
-      'processor time of the manager and its agents, all hosts [s]',
-      (await this.#readProcessorSeconds(MANAGER_UNITS)) - manager,
+    const [manager, corosync, agents] = (await this.#readProcessorTimes()).map(
+      (seconds, i) => seconds - before[i],
     );
-    figures.set(
-      'processor time of Corosync, all hosts [s]',
-      (await this.#readProcessorSeconds(COROSYNC_UNIT)) - corosync,
-    );
+    this.#figures
+      .set('processor time of the manager and its agents, all hosts [s]', manager)
+      .set('processor time of Corosync, all hosts [s]', corosync)
+      .set('processor time of the agents alone [s]', agents)
+      .set('all that processor time, against that of the agents [times]', (manager + corosync) / agents);
     await this.#measurePrivateMemory('right after that');
     await this.#settle();
   }
 
   async #measurePrivateMemory(moment: string): Promise<void> {
-    const memory =
-      await this.#readOnAll(`for pid in $(cat ${MANAGER_UNITS}/cgroup.procs); do cat /proc/$pid/status; done 2>/dev/null |
-      awk '/^RssAnon:/ {n += $2} END {print n / 1024}'`);
+    const memory = await this.#readOnAll(READ_PRIVATE_MEMORY);
     this.#figures.set(`private memory of the median host ${moment} [MiB]`, median(memory));
     this.#figures.set(`private memory of the largest host ${moment} [MiB]`, Math.max(...memory));
   }
