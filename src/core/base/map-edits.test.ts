@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findChangedKeys, hasValue, withEntry, withoutEntry } from './map-edits.ts';
+import { findChangedKeys, findLowestValue, hasValue, withEntry, withoutEntry } from './map-edits.ts';
 import { Random } from './random.ts';
 
 const sort = entries => [...entries].sort(([left], [right]) => left - right);
@@ -44,4 +44,12 @@ test('hasValue finds the present values of small and large maps, and no deleted 
       [0, -2],
     );
   }
+});
+
+test('the lowest value of a large map follows its edits', () => {
+  const map = new Map(Array.from({ length: 200 }, (_, i) => [i, 300 - i]));
+  assert.equal(findLowestValue(map), 101);
+  assert.equal(findLowestValue(withEntry(withoutEntry(map, 199), 198, 999)), 103);
+  assert.equal(findLowestValue(withEntry(map, 7, 0)), 0);
+  assert.equal(findLowestValue(new Map()), undefined);
 });

@@ -120,3 +120,14 @@ export function hasValue<Key, Value>(
   for (const [key, value] of map.shared) if (isWanted(value) && !map.changes.has(key)) return true;
   return false;
 }
+
+export function findLowestValue<Value extends number>(map: ReadonlyMap<unknown, Value>): Value | undefined {
+  const { shared, changes } = map instanceof LayeredMap ? map : new LayeredMap(map, new Map(), map.size);
+  let lowest: Value | undefined;
+  const isLower = (value: Value): boolean => lowest === undefined || value < lowest;
+  for (const value of changes.values()) if (value !== DELETED && isLower(value)) lowest = value;
+  shared.forEach((value, key) => {
+    if (isLower(value) && !changes.has(key)) lowest = value;
+  });
+  return lowest;
+}

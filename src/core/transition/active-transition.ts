@@ -14,10 +14,12 @@
  * 7. After a change of a resource's agent, the graph deletes its history and starts it. That start counts as failed from the
  *    start, too: the service of the new agent may be active somewhere, and only the next transition has its probes.
  */
+
 import { assert } from '../base/assert.ts';
 import { memoize } from '../base/memoize.ts';
 import { OCF } from '../model/operation-status.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
+import { assignLanes, NO_LANE } from './lanes.ts';
 import { breakLoops } from './loops.ts';
 
 /** The step after the end of the transition: nothing, waiting for an event, or another run of the scheduler. */
@@ -44,6 +46,9 @@ interface GraphIndex {
     readonly actions: readonly number[];
     readonly inputs: readonly number[];
   }[];
+  /** By the place in `synapses`: the position of the first action, and the lane (`lanes.ts`). */
+  readonly heads: Uint32Array;
+  readonly lanes: Uint32Array;
 }
 
 const PHASE = { waiting: 0, running: 1, confirmed: 2, failed: 3 } as const;
@@ -84,7 +89,15 @@ export function beginTransition(
   }
   for (const { id } of findPrematureMonitors(actions)) phases[positions.get(id) ?? 0] = PHASE.failed;
   for (const id of running) phases[positions.get(id) ?? 0] = PHASE.running;
-  return { graph, index: { positions, actions, synapses }, phases, abortPriority: 0, completion: 'done' };
+  const heads = Uint32Array.from(synapses, ({ actions }) => actions[0] ?? 0);
+  const lanes = assignLanes(synapses.map(({ synapse }) => synapse));
+  return {
+    graph,
+    index: { positions, actions, synapses, heads, lanes },
+    phases,
+    abortPriority: 0,
+    completion: 'done',
+  };
 }
 
 /** A stopped service is more urgent than the recurring monitor of an active one. */
@@ -117,6 +130,8 @@ export interface Limits {
   readonly batch: number;
   /** Whether the action may start now, in addition to the running actions and those selected before it. */
   readonly hasRoom: (action: GraphAction, running: readonly GraphAction[]) => boolean;
+  /** Whether no action of this one's lane has room, until a running action ends. */
+  readonly isLaneFull?: Limits['hasRoom'];
 }
 
 export interface Selection {
@@ -154,34 +169,42 @@ function fireSynapses(
   phases: Uint8Array,
   running: GraphAction[],
   selected: GraphAction[],
-  { batch, hasRoom }: Limits,
+  { batch, hasRoom, isLaneFull }: Limits,
 ): Pass {
   let hasConfirmedPseudo = false;
   let isHeldByLimit = false;
-  let batchSize = running.filter(countsForBatch).length;
-  for (const entry of index.synapses) {
+  let batchSize = batch > 0 ? running.filter(countsForBatch).length : 0;
+  const fullLanes = new Uint8Array(index.lanes.length + 1);
+  for (let place = 0; place < index.lanes.length; place += 1) {
+    const lane = index.lanes[place] as number;
+    if (fullLanes[lane] || phases[index.heads[place] as number] !== PHASE.waiting) continue;
+    const entry = index.synapses[place] as GraphIndex['synapses'][number];
     const { synapse, actions, inputs } = entry;
     const isRegular = synapse.priority >= abortPriority && isDue(index, phases, actions, inputs);
     if (!isRegular && !leadsToNotification(entry, phases, abortPriority)) continue;
     // An event that fires only for the notifications counts as failed, so that no other action follows it.
     const eventPhase = isRegular ? PHASE.confirmed : PHASE.failed;
-    const isLimited = batch > 0 && batchSize >= batch;
-    if (isLimited && synapse.actions.some(countsForBatch)) isHeldByLimit = true;
-    else if (!synapse.actions.every(action => action.kind === 'pseudo_event' || hasRoom(action, running)))
+    const isLimited = batch > 0 && batchSize >= batch && synapse.actions.some(countsForBatch);
+    if (
+      isLimited ||
+      !synapse.actions.every(action => action.kind === 'pseudo_event' || hasRoom(action, running))
+    ) {
       isHeldByLimit = true;
-    else {
-      for (const position of actions) {
-        const action = index.actions[position] as GraphAction;
-        if (action.kind === 'pseudo_event') {
-          phases[position] = eventPhase;
-          hasConfirmedPseudo = true;
-        } else {
-          phases[position] = PHASE.running;
-          running.push(action);
-          selected.push(action);
-          batchSize += Number(countsForBatch(action));
-        }
+      if (lane !== NO_LANE && (isLimited || isLaneFull?.(synapse.actions[0] as GraphAction, running)))
+        fullLanes[lane] = 1;
+      continue;
+    }
+    for (const position of actions) {
+      const action = index.actions[position] as GraphAction;
+      if (action.kind === 'pseudo_event') {
+        phases[position] = eventPhase;
+        hasConfirmedPseudo = true;
+        continue;
       }
+      phases[position] = PHASE.running;
+      running.push(action);
+      selected.push(action);
+      batchSize += Number(countsForBatch(action));
     }
   }
   return { hasConfirmedPseudo, isHeldByLimit };

@@ -3,6 +3,7 @@
  * aborted one repeats most decisions, and each recheck repeats the blocked ones: only the changes are events.
  */
 
+import { withEntry } from '../../base/map-edits.ts';
 import { updateState } from '../../base/turn.ts';
 import type { ClusterEvent, Decision } from '../../events/event.ts';
 import { isPending, readOperationRecords } from '../../operation-history/operation-record.ts';
@@ -173,7 +174,7 @@ function isUnused(
 /** Each node follows the decisions and their results, so that a new DC repeats none. After a failure, the same decision is a new attempt. */
 export function followDecisions(turn: Turn, events: readonly ClusterEvent[]): void {
   const isOfOtherDc = ({ author }: ClusterEvent): boolean => author !== turn.env.node.name;
-  let decided: Map<string, readonly OpenDecision[]> | undefined;
+  let decided: ReadonlyMap<string, readonly OpenDecision[]> | undefined;
   const update = (
     subject: string,
     change: (open: readonly OpenDecision[]) => readonly OpenDecision[],
@@ -181,8 +182,7 @@ export function followDecisions(turn: Turn, events: readonly ClusterEvent[]): vo
     const open = (decided ?? turn.state.decided).get(subject) ?? [];
     const changed = change(open);
     if (changed.length === open.length && changed.every((entry, i) => entry === open[i])) return;
-    decided ??= new Map(turn.state.decided);
-    decided.set(subject, changed);
+    decided = withEntry(decided ?? turn.state.decided, subject, changed);
   };
   for (const event of events) {
     if (event.kind === 'settled' && isOfOtherDc(event)) decided = new Map();

@@ -21,10 +21,11 @@ const isChange = ({ kind, operation }: GraphAction): boolean =>
 export const hasProbes = ({ synapses }: TransitionGraph): boolean => listActions(synapses).some(isProbe);
 
 /** The ids of the running actions that change a resource or fence a node. */
-export const listRunningChanges = (transition: ActiveTransition): readonly number[] =>
+export const listRunningChanges = memoize((transition: ActiveTransition): readonly number[] =>
   getRunningActions(transition)
     .filter(isChange)
-    .map(({ id }) => id);
+    .map(({ id }) => id),
+);
 
 /** Whether all probes have ended with the result that the scheduler has expected. */
 export const isConfirmed = (transition: ActiveTransition): boolean =>

@@ -35,6 +35,7 @@ export function limitsFor(state: ControllerState, transition: ActiveTransition, 
   const hasCapacity = createCapacityCheck(state, transition);
   return {
     batch: findBatchLimit(state, transition),
+    isLaneFull: (action, running) => !ready || !hasCapacity(action, running),
     hasRoom: (action, running) => {
       if (!ready) return false;
       const node = nodeOf(action);

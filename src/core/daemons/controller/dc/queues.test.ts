@@ -101,3 +101,39 @@ test('first starts and monitors rank after probes, and only the input of a chang
     [4],
   );
 });
+
+/** Returns the selected ids, and how many actions were checked. Only `b` has joined. */
+function selectByLanes(actions, changes = {}) {
+  const { state } = dispatch([]);
+  const transition = beginTransition({
+    id: 1,
+    settings: {},
+    synapses: actions.map(action => createSynapse(action)),
+  });
+  const limits = { ...limitsFor(state, transition, true), ...changes };
+  let checks = 0;
+  const hasRoom = (...call) => {
+    checks += 1;
+    return limits.hasRoom(...call);
+  };
+  const selection = selectActions(transition, { ...limits, hasRoom });
+  return { ids: selection.actions.map(({ id }) => id), checks };
+}
+
+test('of the probes that find the queue of their node full, one is checked; a stop behind them is still sent', () => {
+  const probes = Array.from({ length: 5000 }, (_, i) => createAction(i + 1, 'b', 'monitor'));
+  const actions = [...probes, createAction(9000, 'b', 'stop')];
+  const { ids, checks } = selectByLanes(actions);
+  assert.deepEqual(ids, selectByLanes(actions, { isLaneFull: undefined }).ids);
+  assert.equal(ids.at(-1), 9000);
+  assert.equal(checks, ids.length + 1);
+});
+
+test('a waiting migration, or action on a remote node, does not hold back the queue of its node', () => {
+  const remote = create('stop', { node: { name: 'far', uuid: 'far' }, routerNode: 'b' });
+  for (const waiting of [create('migrate_from'), remote])
+    assert.deepEqual(selectByLanes([...waiting, createAction(4, 'b', 'stop')]).ids, [1, 2, 4]);
+});
+
+test('an action that waits for another reason than room does not hold back its lane', () =>
+  assert.deepEqual(selectByLanes(create('stop'), { hasRoom: ({ id }) => id !== 1 }).ids, [2, 3]));

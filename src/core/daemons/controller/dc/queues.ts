@@ -59,7 +59,9 @@ export function createCapacityCheck(state: ControllerState, transition: ActiveTr
       carried.filter(name => name === node).length,
     );
   const countOn = (node: NodeName) => {
-    const count = counts.get(node) ?? { actions: 0, migrations: 0, limit: findLimit(node) };
+    const known = counts.get(node);
+    if (known !== undefined) return known;
+    const count = { actions: 0, migrations: 0, limit: findLimit(node) };
     counts.set(node, count);
     return count;
   };
@@ -67,7 +69,9 @@ export function createCapacityCheck(state: ControllerState, transition: ActiveTr
   return (action, running) => {
     for (; counted < running.length; counted += 1) {
       const other = running[counted] as GraphAction;
-      for (const count of other.kind === 'rsc_op' ? findBusyNodes(other).map(countOn) : []) {
+      if (other.kind !== 'rsc_op') continue;
+      for (const node of findBusyNodes(other)) {
+        const count = countOn(node);
         count.actions += 1;
         count.migrations += Number(isMigration(other));
       }

@@ -6,9 +6,9 @@
  * 2. A transition is not aborted by its own effects: a history that it deletes, or a node that it fences or shuts down.
  */
 
-import { withoutEntry } from '../../../base/map-edits.ts';
+import { findLowestValue, withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
-import { earliest, hasTimedOut, type Instant } from '../../../base/time.ts';
+import { hasTimedOut, type Instant } from '../../../base/time.ts';
 import type { OrderOutcome } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION } from '../../../model/operation-status.ts';
@@ -202,7 +202,7 @@ export function completeNodeShutdowns(turn: Turn, departedPeers: readonly NodeNa
 /** The deadlines of thousands of actions are not searched at each step. */
 export const findFirstDeadline = memoize(
   (deadlines: DcState['actionDeadlines']): { readonly at: Instant | undefined } => ({
-    at: [...deadlines.values()].reduce<Instant | undefined>((first, at) => earliest(first, at), undefined),
+    at: findLowestValue(deadlines),
   }),
 );
 
