@@ -153,6 +153,15 @@ export class Hosts {
       systemctl enable --now ssh`);
   }
 
+  /** The control group of a service on a host, as a folder of this machine. */
+  findUnitGroup(host: string, unit: string): string {
+    return join(
+      readFileSync(join(this.#folder, 'cgroup'), 'utf8').trim(),
+      host,
+      `system/system.slice/${unit}.service`,
+    );
+  }
+
   /** Hosts that were switched off by fencing, in this order. */
   readFencedHosts(): readonly string[] {
     const log = readFileSync(join(this.#folder, 'fence/log'), 'utf8');

@@ -1,4 +1,5 @@
 /** While a part of a host is stalled, no host is fenced, no healthy service stops, crashed ones recover, and no change is lost. */
+
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -6,6 +7,7 @@ import { Cluster } from './cluster.ts';
 import { CIB_FOLDER, type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 import { prepareStalls, type Stall } from './stalls.ts';
+import { limitMemory, MEMORY_GROUPS } from './tight-memory.ts';
 
 const LOG = '/var/log/pacemaker/pacemaker.log';
 const RECOVERY_MS = 20_000;
@@ -173,4 +175,48 @@ testOnHosts(
     });
   },
   ['/usr/sbin/sbd'],
+);
+
+/** Its thread for the scheduler has the name that Node.js gives to each worker. */
+const hasScheduler = (hosts: Hosts, host: string) =>
+  hosts.succeeds(host, 'grep -q ^WorkerThread /proc/$(systemctl show -P MainPID pacemaker)/task/*/comm');
+
+testOnHosts(
+  'the DC is lost while the other host has stalled disks, no program files and tight memory',
+  2,
+  async (hosts, context) => {
+    const { stalls, dc, other } = await startCluster(hosts, context);
+    await waitUntil(
+      'the other host has released its scheduler',
+      async () => !(await hasScheduler(hosts, other)),
+    );
+    assert.ok(await hasScheduler(hosts, dc));
+    const readDaemons = () => hosts.execute(other, 'systemctl show -P MainPID pacemaker pacemaker-execd');
+    const daemons = await readDaemons();
+    // A frozen disk still answers reads. Without the files, a read fails.
+    await hosts.execute(
+      other,
+      'for folder in dist scripts; do mount -t tmpfs none /usr/lib/pacemaker-ts/$folder; done',
+    );
+    await hosts.execute(dc, 'systemctl disable corosync pacemaker');
+    const disks = stalls.slice(0, 2);
+    const endShortage = await limitMemory(hosts, other);
+    try {
+      for (const disk of disks) await disk.begin(other);
+      const start = Date.now();
+      await hosts.control('kill', dc);
+      await waitUntil(
+        'the services of the DC run on the other host',
+        () => hosts.succeeds(other, `test -e /run/healthy-${dc} -a -e /run/crashing-${dc}`),
+        120_000,
+      );
+      context.diagnostic(`the failover took ${Date.now() - start} ms`);
+    } finally {
+      await Promise.all([...disks.map(disk => disk.end(other)), endShortage()]);
+    }
+    assert.deepEqual(hosts.readFencedHosts(), [dc]);
+    assert.equal(await readDaemons(), daemons);
+    assert.equal(await hosts.execute(other, 'cat /run/stops'), '');
+  },
+  [MEMORY_GROUPS],
 );
