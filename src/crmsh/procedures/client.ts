@@ -1,6 +1,7 @@
 /** The parts that all procedures of the shell share: their options, their connection, the interruption and the exit status. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ChangeWatch } from '../../client/change-watch.ts';
 import type { Downtime, ProcedureClient, ProcedureResult } from '../../client/procedure.ts';
 import { withMark } from '../../client/procedure-mark.ts';
 import { DEFAULT_TIMEOUT_MS, ObservationError, type RunContext } from '../../client/procedure-runner.ts';
@@ -94,12 +95,17 @@ export const withClient = (
       if (!reply.ok) throw new ObservationError(reply.message);
       return { cib: reply.output ?? element('cib'), ...clock.hostTime() };
     };
+    const watch = new ChangeWatch(() => session.io.connect(session.environment));
+    // The watch has real timers.
+    const waits = clock === REAL_CLOCK && { waitForChange: watch.waitForChange };
     try {
-      return await run({ ...context, request, readInput });
+      return await run({ ...context, ...waits, request, readInput });
     } catch (error) {
       if (!(error instanceof ObservationError)) throw error;
       const lines = [error.message, ...(hasConnected ? ['repeat the command on a node that runs'] : [])];
       return reportResult(session, { outcome: hasConnected ? 'failed' : 'refused', lines });
+    } finally {
+      watch.close();
     }
   });
 
