@@ -199,3 +199,14 @@ test('the events from the disk are not saved again', () => {
   assert.deepEqual(recorder.step({ input: { kind: 'started', events } }), events);
   assert.deepEqual(recorder.effects, []);
 });
+
+test('a running promotion does not confirm the recovery of its instance', () => {
+  const place = { kind: 'rsc_op', resource: { id: 'db' }, node: { name: 'n1' } };
+  const plan = (...names) => ({ synapses: [{ actions: names.map(operation => ({ ...place, operation })) }] });
+  const recovery = plan('stop', 'start', 'promote');
+  const decision = { action: 'recover', from: 'n1', to: 'n1' };
+  const isProvisionalIn = graph =>
+    createProvisionalTest(recovery, { graph }, { awaitsProbes: false })(decision, 'db');
+  assert.equal(isProvisionalIn(plan('promote')), true);
+  assert.equal(isProvisionalIn(recovery), false);
+});

@@ -57,11 +57,13 @@ export function createProvisionalTest(
         other.node?.name === node?.name &&
         (!awaitsProbes || getActionPhase(transition, other.id) !== 'waiting'),
     );
-  return ({ from, to, isBlocked }, subject) => {
+  return ({ action, from, to, isBlocked }, subject) => {
     if (isBlocked) return awaitsProbes;
     const actions = (groupChanges(graph).get(subject) ?? []).filter(
       ({ node }) => node?.name === from || node?.name === to,
     );
-    return actions.length > 0 && !actions.some(isCertain);
+    // A pending promotion replaces the record of the start, so an old failure seems to need a recovery.
+    const proofs = actions.filter(({ operation }) => action !== 'recover' || operation !== 'promote');
+    return proofs.length > 0 && !proofs.some(isCertain);
   };
 }
