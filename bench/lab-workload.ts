@@ -100,7 +100,7 @@ export class LabWorkload {
     await this.#measureChange('an attribute that moves nothing', 'attrd_updater -n weather -U ');
     await this.#execute('crm_attribute -n maintenance-mode -v true');
     await this.#hosts.executeOnAll('systemctl stop pacemaker pacemaker-execd');
-    await this.#hosts.executeOnAll('find /var/lib/pacemaker /run/pacemaker* /run/marker-* -type f -delete');
+    await this.#hosts.executeOnAll('find /var/lib/pacemaker /run/crm -type f -delete; rm -f /run/marker-*');
     rmSync(this.#activeFolder, { recursive: true });
     return this.#figures;
   }
@@ -153,7 +153,9 @@ export class LabWorkload {
       await this.#readProcessorSeconds(MANAGER_UNITS),
       await this.#readProcessorSeconds(COROSYNC_UNIT),
       sum(
-        await this.#readOnAll(`awk '{print ($16 + $17) / 100}' /proc/$(pgrep -of 'pacemaker-exec[d]')/stat`),
+        await this.#readOnAll(
+          `awk '{print ($16 + $17) / 100}' /proc/$(pgrep -of '^[^ ]*pacemaker-execd')/stat`,
+        ),
       ),
     ];
   }

@@ -43,14 +43,15 @@ async function measureCall(hosts: Hosts, command: string): Promise<number> {
   await hosts.writeFile(
     '/tmp/calls',
     `export OCF_ROOT=/usr/lib/ocf
-    used() { awk '/^usage_usec/ {n += $2} END {printf "%d", n / 1000}' ${MANAGER_UNITS}/cpu.stat /sys/fs/cgroup/system.slice/calls.service/cpu.stat; }
+    mkdir -p /sys/fs/cgroup/calls && echo $$ >/sys/fs/cgroup/calls/cgroup.procs || exit
+    used() { awk '/^usage_usec/ {n += $2} END {printf "%d", n / 1000}' ${MANAGER_UNITS}/cpu.stat /sys/fs/cgroup/calls/cpu.stat; }
     for round in 1 2 3; do
       before=$(used)
       for i in {1..${CALLS}}; do { ${command}; } >/dev/null || exit; done
       echo $(($(used) - before))
     done`,
   );
-  const output = await hosts.execute('node1', 'systemd-run -q --wait --pipe -u calls bash /tmp/calls');
+  const output = await hosts.execute('node1', 'bash /tmp/calls');
   return median(output.trim().split('\n').map(Number)) / CALLS;
 }
 
