@@ -4,6 +4,7 @@
  */
 
 import { hasValue } from '../../../base/map-edits.ts';
+import { memoize } from '../../../base/memoize.ts';
 import { addDuration, type Instant, milliseconds, seconds } from '../../../base/time.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
@@ -71,8 +72,13 @@ function isInCib({ cib, pendingWrites }: ControllerState, nodeId: string, resour
     : undefined;
   if (lastWrite?.kind === 'history') return lastWrite.isDeletion !== true;
   const resources = findHistoryElement(nodeStateOf(cib, nodeId));
-  return resources !== undefined && child(resources, 'lrm_resource', resource) !== undefined;
+  return resources !== undefined && listRecordedIds(resources).has(resource);
 }
+
+/** All results of a burst are looked up in the same version of the node's histories. */
+const listRecordedIds = memoize(
+  (resources: XmlElement) => new Set(childrenNamed(resources, 'lrm_resource').map(idOf)),
+);
 
 /** Merges an `lrm` element into this node's `node_state`. */
 function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite, sendBy?: Instant): void {
