@@ -29,7 +29,7 @@ const START_DATABASE = `cd /tmp; bin=$(echo /usr/lib/postgresql/*/bin); su postg
 /** Of a primary without replicas. */
 const MONITOR = `OCF_RESOURCE_INSTANCE=r0 OCF_RESKEY_bindir=$(echo /usr/lib/postgresql/*/bin) OCF_RESKEY_pgdata=/tmp/data \
   OCF_RESKEY_pgport=5499 OCF_RESKEY_CRM_meta_interval=15000 OCF_RESKEY_CRM_meta_master_max=1 OCF_RESKEY_crm_feature_set=3.16.1 \
-  ${PGSQLMS} monitor; [ $? = 8 ]`;
+  OCF_RESKEY_pghost=/tmp OCF_RESKEY_CRM_meta_timeout=20000 HA_debug=0 ${PGSQLMS} monitor; [ $? = 8 ]`;
 
 const QUERIES = {
   'crm_resource --get-parameter': 'crm_resource --resource r0 --meta --get-parameter notify',
@@ -42,7 +42,7 @@ const QUERIES = {
 async function measureCall(hosts: Hosts, command: string): Promise<number> {
   await hosts.writeFile(
     '/tmp/calls',
-    `export OCF_ROOT=/usr/lib/ocf
+    `export OCF_ROOT=/usr/lib/ocf OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=1
     mkdir -p /sys/fs/cgroup/calls && echo $$ >/sys/fs/cgroup/calls/cgroup.procs || exit
     used() { awk '/^usage_usec/ {n += $2} END {printf "%d", n / 1000}' ${MANAGER_UNITS}/cpu.stat /sys/fs/cgroup/calls/cpu.stat; }
     for round in 1 2 3; do
