@@ -1,5 +1,7 @@
 /** Which ability of a user a change needs. */
+
 import type { Ability } from '../core/api/inventory.ts';
+import { isCommandId } from '../core/model/command-ids.ts';
 import type { Difference } from './statements.ts';
 import { isTicketVerb, type Step } from './steps.ts';
 
@@ -16,5 +18,5 @@ export function getDifferenceAbility({ id, before, after }: Difference): Ability
       .split(/[\s\\]+/)
       .filter(word => !operating.test(word) && !['', 'meta', 'attributes'].includes(word))
       .join(' ');
-  return id.startsWith('cli-') || listOthers(before) === listOthers(after) ? 'operate' : 'configure';
+  return isCommandId(id) || listOthers(before) === listOthers(after) ? 'operate' : 'configure';
 }

@@ -21,6 +21,7 @@ import {
   splitIntoObjects,
 } from '../core/crm-language/objects.ts';
 import { isTrue } from '../core/model/boolean.ts';
+import { formatBanId, isMoveId } from '../core/model/command-ids.ts';
 import { formatDate } from '../core/model/iso8601.ts';
 import { formatOutlook } from '../core/report/status/retries.ts';
 import { findTickets } from '../core/status/tickets.ts';
@@ -108,9 +109,7 @@ export const isPromotable = ({ element }: CrmObject): boolean =>
   isTrue(getAttributeValue(element, 'meta_attributes', 'promotable'));
 
 const isMoveOf = (entry: Entry, resource: string): boolean =>
-  entry.kind === 'location' &&
-  /^cli-(?:ban|prefer)-/.test(entry.id) &&
-  attribute(entry.element, 'rsc') === resource;
+  entry.kind === 'location' && isMoveId(entry.id) && attribute(entry.element, 'rsc') === resource;
 
 /** The members of a group or clone at any depth. */
 export function listMembers(objects: readonly CrmObject[], container: CrmObject): readonly CrmObject[] {
@@ -141,7 +140,7 @@ function addMove(cib: XmlElement, object: CrmObject, step: Step, now: Instant): 
       end: lifetimeMs === 0 ? undefined : formatDate(instant(now + lifetimeMs)),
     }),
   );
-  const replacedIds = [`cli-ban-${object.id}-on-${node}`, ...constraints.map(({ id }) => id)];
+  const replacedIds = [formatBanId(object.id, node), ...constraints.map(({ id }) => id)];
   const others = listEntries(cib).filter(
     entry => entry.kind !== 'location' || !replacedIds.includes(entry.id),
   );

@@ -1,4 +1,6 @@
 /** From which nodes the resources have moved, according to the history. */
+
+import { isCommandId } from '../core/model/command-ids.ts';
 import type { JournalEntry } from './history-entries.ts';
 import type { Difference } from './statements.ts';
 
@@ -15,7 +17,7 @@ const isStandby = (statement: string): boolean => /\bstandby="?(?:on|true|yes|y|
 
 /** Whether the difference ends a move, a ban or a standby. */
 export const isRelease = ({ id, before, after }: Difference): boolean =>
-  id.startsWith('node ') ? isStandby(before) && !isStandby(after) : id.startsWith('cli-') && after === '';
+  id.startsWith('node ') ? isStandby(before) && !isStandby(after) : isCommandId(id) && after === '';
 
 /** The first departure of each resource from each node since each of the ended moves, bans and standbys began. */
 export function listDepartures(
@@ -26,8 +28,7 @@ export function listDepartures(
   for (const { id } of releases) {
     const begin = entries.findLastIndex(({ differences }) =>
       differences.some(
-        part =>
-          part.id === id && (id.startsWith('cli-') || (isStandby(part.after) && !isStandby(part.before))),
+        part => part.id === id && (isCommandId(id) || (isStandby(part.after) && !isStandby(part.before))),
       ),
     );
     for (const place of begin < 0 ? [] : listFormerPlaces(entries.slice(begin))) {

@@ -1,9 +1,11 @@
 /** The purpose of a changed object in words, if an everyday command explains the whole change. */
+
 import type { Instant } from '../core/base/time.ts';
 import { createMoveConstraint, type MoveConstraint } from '../core/cib/move-constraint.ts';
 import { canonicalizeElement } from '../core/crm-language/format/canonicalize.ts';
 import { type CrmObject, getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { isTrue } from '../core/model/boolean.ts';
+import { classifyId, isCommandId } from '../core/model/command-ids.ts';
 import { parseDate } from '../core/model/iso8601.ts';
 import { isEqualTree } from '../core/xml/edit.ts';
 import { attribute, walk, withChildren, type XmlElement } from '../core/xml/element.ts';
@@ -50,12 +52,12 @@ export function readMove(object: CrmObject | undefined): MoveConstraint | undefi
     resource: find('rsc') ?? '',
     node: find('node') ?? find('value') ?? '',
     role: /^(?:Promoted|Master)$/.test(find('role') ?? '') ? 'Promoted' : 'Started',
-    score: id.startsWith('cli-ban-') ? '-INFINITY' : 'INFINITY',
+    score: classifyId(id) === 'ban' ? '-INFINITY' : 'INFINITY',
     end: find('end'),
   };
   const hasUsualRole = /^(?:Started|Promoted|Master)$/.test(find('role') ?? 'Started');
   const isSame =
-    id.startsWith('cli-') && hasUsualRole && summarize(element) === summarize(createMoveConstraint(move));
+    isCommandId(id) && hasUsualRole && summarize(element) === summarize(createMoveConstraint(move));
   return isSame ? move : undefined;
 }
 

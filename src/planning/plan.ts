@@ -10,6 +10,7 @@ import { formatConfiguration } from '../core/crm-language/format/format-configur
 import { listChangedSecrets } from '../core/crm-language/format/hidden-values.ts';
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
+import { isCommandId } from '../core/model/command-ids.ts';
 import type { Effect } from '../core/rehearsal/effects.ts';
 import { addForecasts, type Forecast } from '../core/rehearsal/forecast.ts';
 import { listInterruptions } from '../core/rehearsal/interruptions.ts';
@@ -297,7 +298,7 @@ function createToken(
 ): string {
   const texts = differences.map(({ id, after }) => [
     id,
-    id.startsWith('cli-') ? after.replace(/\d{4}-\d\d-\d\d[ T][\d:]+/, '') : after,
+    isCommandId(id) ? after.replace(/\d{4}-\d\d-\d\d[ T][\d:]+/, '') : after,
   ]);
   const places = actions.filter(isChanging).map(formatPlace).sort();
   return md5Of(JSON.stringify([version, texts, places, steps.filter(isRequest).map(formatStep)])).slice(

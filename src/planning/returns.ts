@@ -2,7 +2,9 @@
  * After the end of a move, a ban or a standby, stickiness keeps the services where they are. These are the moves that bring
  * them back.
  */
+
 import { isTrue } from '../core/model/boolean.ts';
+import { formatPreferId } from '../core/model/command-ids.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { findResource, getPlacements } from '../core/scheduler/explain/plan-queries.ts';
 import type { Cluster } from '../core/scheduler/model/cluster.ts';
@@ -69,7 +71,7 @@ function listCandidates(
       if (end === undefined || !after.includes(change.id) || (end.node ?? node) !== node) return false;
       return end.resource === undefined || findRoot(end.resource) === root;
     });
-    const isMovedByDraft = changes.some(({ id, after }) => after && id === `cli-prefer-${root.id}`);
+    const isMovedByDraft = changes.some(({ id, after }) => after && id === formatPreferId(root.id));
     if (isCaused && !isMovedByDraft && !steps.has(root.id))
       steps.set(root.id, { verb: 'move', subject: root.id, node, ...(isPromotion && { role: 'Promoted' }) });
   }

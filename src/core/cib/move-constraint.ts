@@ -1,4 +1,5 @@
 /** The location constraints that a move or a ban of a resource creates. */
+import { formatBanId, formatPreferId } from '../model/command-ids.ts';
 import { element, type XmlElement } from '../xml/element.ts';
 
 export interface MoveConstraint {
@@ -12,7 +13,7 @@ export interface MoveConstraint {
 
 export function createMoveConstraint({ resource, node, role, score, end }: MoveConstraint): XmlElement {
   const isBan = score === '-INFINITY';
-  const id = isBan ? `cli-ban-${resource}-on-${node}` : `cli-prefer-${resource}`;
+  const id = isBan ? formatBanId(resource, node) : formatPreferId(resource);
   if (end === undefined) return element('rsc_location', { id, rsc: resource, role, node, score });
   const formatPartId = (part: string) =>
     isBan ? `cli-ban-${resource}-on-${node}-${part}` : `cli-prefer-${part}-${resource}`;

@@ -2,7 +2,9 @@
  * The unfinished procedures of a CIB. A running one keeps a *mark* in the status section, and renews it. There it starts no
  * transition, and outlasts the node of its process. Constraints or properties without a valid mark are what a procedure has left.
  */
-import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/hold-prefixes.ts';
+
+import { lookUp } from '../base/table.ts';
+import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/command-ids.ts';
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../xml/element.ts';
 import { sectionOf } from './sections.ts';
 
@@ -19,7 +21,31 @@ export const TRACES_XPATH = [
   `/cib/configuration/crm_config/*/nvpair[@name='${PROCEDURE_PROPERTY}']`,
 ].join('|');
 
+/** The commands that some rule treats apart from the others. `node-control` starts or stops the cluster on nodes. */
+type ProcedureKind = 'roll' | 'drain' | 'switchover' | 'drill' | 'node-control' | 'other';
+
+const KINDS: Readonly<Record<string, ProcedureKind>> = {
+  'cluster roll': 'roll',
+  'node drain': 'drain',
+  'resource switchover': 'switchover',
+  'cluster drill': 'drill',
+  'cluster start': 'node-control',
+  'cluster stop': 'node-control',
+  'cluster restart': 'node-control',
+};
+
+/** A mark has only the command, as in all releases. Nothing else reads its words. */
+function parseCommand(command: string): Pick<ProcedureRecord, 'command' | 'kind' | 'name' | 'subject'> {
+  const [, level, verb, subject] = command.split(' ');
+  const name = verb === undefined ? (level ?? '') : `${level} ${verb}`;
+  return { command, kind: lookUp(KINDS, name) ?? 'other', name, subject };
+}
+
 export interface ProcedureRecord {
+  readonly kind: ProcedureKind;
+  /** The level and the name of the command, and its first operand. */
+  readonly name: string;
+  readonly subject: string | undefined;
   /** The command without its options, such as `crm node drain node2`. It is the same in all states. */
   readonly command: string;
   /** `stopped`: a roll has reported a failure or an interruption. `abandoned`: its process has ended without a report. */
@@ -42,39 +68,41 @@ export const formatMarkDeletion = (command: string): string =>
   `cibadmin --delete --xpath "//procedure[@id='${identifyMark(command)}']"`;
 
 /** All that these leave is in the configuration. */
-const HAS_TRACES = /^crm (?:cluster roll|node drain|resource switchover)/;
+const KINDS_WITH_TRACES: readonly ProcedureKind[] = ['roll', 'drain', 'switchover'];
 
 export function listProcedures(cib: XmlElement, now: number): readonly ProcedureRecord[] {
   const marks = childrenNamed(sectionOf(cib, 'status') ?? cib, 'procedure').map(mark => ({
-    command: attribute(mark, 'command') ?? '',
+    ...parseCommand(attribute(mark, 'command') ?? ''),
     isValid: Number(attribute(mark, 'expires')) > now,
   }));
-  const running = marks.filter(({ isValid }) => isValid).map(({ command }) => command);
+  const running = marks.filter(({ isValid }) => isValid);
   const findCommand = (words: string): string =>
-    [...running, ...marks.map(({ command }) => command)].find(command => command.startsWith(words)) ?? words;
+    [...running, ...marks].find(({ kind }) => kind === parseCommand(words).kind)?.command ?? words;
   const records = [
-    ...running.map(describeRunning),
+    ...running.map(({ command }) => describeRunning(command)),
     ...listTraces(cib, findCommand).filter(
       // A drill moves services back by switchovers.
-      ({ command }) => !(command.includes('switchover') && running.some(other => other.includes(' drill'))),
+      ({ kind }) => !(kind === 'switchover' && running.some(other => other.kind === 'drill')),
     ),
-    ...marks.flatMap(({ command }) => {
+    ...marks.flatMap(({ command, kind }) => {
       const deletion = formatMarkDeletion(command);
-      return HAS_TRACES.test(command) ? [] : abandon(command, `Repeat it, or delete this note: ${deletion}`);
+      return KINDS_WITH_TRACES.includes(kind)
+        ? []
+        : abandon(command, `Repeat it, or delete this note: ${deletion}`);
     }),
   ];
   return records.filter(({ command }, i) => records.findIndex(other => other.command === command) === i);
 }
 
 const describeRunning = (command: string): ProcedureRecord => ({
-  command,
+  ...parseCommand(command),
   state: 'running',
   text: `"${command}" is running`,
   details: `A change of nodes or services can stop it.${command === ROLL_COMMAND ? ` "${command} --wait" follows it.` : ''}`,
 });
 
 const abandon = (command: string, details: string): ProcedureRecord => ({
-  command,
+  ...parseCommand(command),
   state: 'abandoned',
   text: `"${command}" is unfinished`,
   details,
@@ -121,11 +149,8 @@ function describeRoll(set: XmlElement): ProcedureRecord {
 
 /** A switchover concerns the relatives of its resource. The start or stop of a node leaves the resources to the cluster. */
 export function concernsResource(
-  { command }: ProcedureRecord,
+  { kind, subject }: ProcedureRecord,
   isRelative: (resource: string) => boolean,
 ): boolean {
-  const resource = /^crm resource switchover (\S+)/.exec(command)?.[1];
-  return resource === undefined
-    ? !/^crm cluster (?:start|stop|restart)\b/.test(command)
-    : isRelative(resource);
+  return kind === 'switchover' && subject !== undefined ? isRelative(subject) : kind !== 'node-control';
 }

@@ -1,6 +1,7 @@
 /** Groups events into incidents. An incident has the faults and requests that disturbed the cluster, and all that followed. */
+
 import type { Instant } from '../base/time.ts';
-import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/hold-prefixes.ts';
+import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/command-ids.ts';
 import { listAbsences, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';

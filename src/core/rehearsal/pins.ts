@@ -14,6 +14,7 @@ import {
   traceDependents,
 } from '../health/ties.ts';
 import { isAgentConstraint } from '../model/agent-notes.ts';
+import { isCommandId } from '../model/command-ids.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
@@ -44,7 +45,7 @@ function findPlaces({ status, locations }: Cluster): Places {
   const lasting = new Set(
     listConstraints(status, 'rsc_location')
       .flatMap(xml => (listChangingAttributes(status, xml).length === 0 ? (idOf(xml) ?? []) : []))
-      .filter(id => !id.startsWith('cli-') && !isAgentConstraint(id)),
+      .filter(id => !isCommandId(id) && !isAgentConstraint(id)),
   );
   const entries = locations.flatMap(location =>
     listPrimitiveIds(status, getXmlId(location.resource)).map(id => ({ id, location })),

@@ -1,4 +1,6 @@
 /** The changes that may be a remedy, in the sequence in which they are rehearsed. */
+
+import { formatPreferId, isCommandId } from '../model/command-ids.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { OCF } from '../model/operation-status.ts';
 import { findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
@@ -41,7 +43,7 @@ const EFFORTS: Readonly<Record<Edit['kind'], number>> = {
 
 /** The constraint of a move or ban is meant to be deleted. */
 const getEffort = (edit: Edit): number =>
-  edit.kind === 'delete-constraint' && edit.constraint.startsWith('cli-') ? 1 : EFFORTS[edit.kind];
+  edit.kind === 'delete-constraint' && isCommandId(edit.constraint) ? 1 : EFFORTS[edit.kind];
 
 const keepsConstraints = (edit: Edit): boolean => getEffort(edit) <= EFFORTS.move;
 
@@ -126,7 +128,7 @@ function addReturns({ status }: Cluster, edit: Edit): Candidate {
 type Move = Extract<Edit, { readonly kind: 'move' }>;
 
 const endsMove = (edit: Edit, { resource }: Move): boolean =>
-  edit.kind === 'delete-constraint' && edit.constraint === `cli-prefer-${resource}`;
+  edit.kind === 'delete-constraint' && edit.constraint === formatPreferId(resource);
 
 /** Of the resources that the subject must run with, and of the subject itself to the node of the question. */
 function listMoves(cluster: Cluster, { subject, node, goal, reasons }: Explanation): readonly Move[] {

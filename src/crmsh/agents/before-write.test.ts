@@ -102,9 +102,10 @@ for (const [title, here, onNode2, statements, isRisk] of [
 ] as const)
   test(`a new route is ${isRisk ? 'a' : 'no'} risk if ${title}`, async () => {
     const nodeList = `nodelist {\n${[1, 2].map(i => `node {\nname: node${i}\nnodeid: ${i}\nring0_addr: node${i}\n}\n`).join('')}}\n`;
-    const { session } = createTestSession(async ({ script, host }) => {
-      if (script.includes('--resource=net')) return host === 'node2' ? onNode2 : here;
-      return { status: 0, output: script.startsWith('uname') ? 'node1' : nodeList, errors: '' };
+    const { session } = createTestSession(async ({ operation, host }) => {
+      // The validation by the agent.
+      if (operation === undefined) return host === 'node2' ? onNode2 : here;
+      return { status: 0, output: operation.kind === 'resolve-names' ? 'node1' : nodeList, errors: '' };
     });
     const { cib: before, now } = startOnPaper(`${CLUSTER}\nnode 2: node2`, Date.now());
     const update = `primitive net Route params device=eht0\nlocation home net 9: node2\n${statements}`;

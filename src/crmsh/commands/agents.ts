@@ -18,6 +18,7 @@ export const AGENTS_LEVEL: Level = {
       usage: '',
       summary: 'list the classes of agents and the providers of OCF agents',
       hasPlan: true,
+      disturbsProcedures: false,
       run: session => {
         for (const agentClass of AGENT_CLASSES) {
           session.writeLine(
@@ -31,6 +32,7 @@ export const AGENTS_LEVEL: Level = {
       usage: 'CLASS [PROVIDER]',
       summary: 'list the agents of a class',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words }) => {
         const [, agentClass, provider] = words;
         if (agentClass === undefined) return session.error('usage: list CLASS [PROVIDER]');
@@ -48,6 +50,7 @@ export const AGENTS_LEVEL: Level = {
       otherWords: ['ocf'],
       summary: 'list the providers of an OCF agent',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words }) => {
         const [, type] = words;
         if (type === undefined) return session.error('usage: providers TYPE');
@@ -59,6 +62,7 @@ export const AGENTS_LEVEL: Level = {
       usage: '{[CLASS:[PROVIDER:]]TYPE | TYPE CLASS [PROVIDER]}',
       summary: 'show the description, parameters and operations of an agent',
       hasPlan: true,
+      disturbsProcedures: false,
       aliases: ['meta'],
       run: (session, { words }) => printDescription(session, words.slice(1)),
       complete: listAgentNames,
@@ -67,6 +71,7 @@ export const AGENTS_LEVEL: Level = {
       usage: VALIDATE_USAGE,
       summary: 'let an agent check parameters on this host',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words: [, agentText, ...parameters] }) =>
         agentText === undefined
           ? session.error(`usage: validate ${VALIDATE_USAGE}`)
@@ -77,6 +82,7 @@ export const AGENTS_LEVEL: Level = {
       usage: TEST_USAGE,
       summary: 'run all actions of an agent on this host, and name its mistakes',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `The test really starts and stops the service, without the cluster. FILE is the path of an OCF agent, such as ./MyAgent.
 It refuses a service that already runs, and parameters that may be those of a resource of the cluster; --force overrides both.`,
       run: async (session, { words: [, agentText, ...parameters] }) =>

@@ -43,6 +43,7 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
     usage,
     summary: `show, set or delete a ${term} of a ${target}`,
     hasPlan: true,
+    disturbsProcedures: false,
     run: async (session, { words }) => {
       const [command, id, action, name, value] = words;
       const isSet = action === 'set' && value !== undefined;

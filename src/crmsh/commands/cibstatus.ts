@@ -1,4 +1,5 @@
 /** The level `cibstatus`: pretends events, and shows the reaction of the cluster. Nothing changes in the cluster. */
+
 import { existsSync } from 'node:fs';
 import { findShadowFile } from '../../client/shadow-file.ts';
 import { lookUp } from '../../core/base/table.ts';
@@ -112,6 +113,7 @@ const EVENTS: Level['commands'] = {
     usage: 'NODE {online | offline | unclean}',
     summary: 'pretend a state of a node',
     hasPlan: true,
+    disturbsProcedures: false,
     run: (session, { words: [, node, state = ''] }) => {
       const option = lookUp(NODE_STATES, state);
       if (node === undefined || option === undefined)
@@ -125,6 +127,7 @@ const EVENTS: Level['commands'] = {
     otherWords: ['done'],
     summary: 'pretend the result of an operation',
     hasPlan: true,
+    disturbsProcedures: false,
     help: `OPERATION is probe, monitor[:SECONDS], start, stop, promote, demote or another one of the agent.
 CODE is an exit status: a number, or one of ${Object.keys(EXIT_STATUSES).join(', ')}.
 NODE is by default the node where the resource is active.`,
@@ -135,6 +138,7 @@ NODE is by default the node where the resource is active.`,
     usage: 'yes | no',
     summary: 'pretend that the partition has quorum, or not',
     hasPlan: true,
+    disturbsProcedures: false,
     run: (session, { words: [, word] }) =>
       parseBoolean(word) === undefined
         ? session.error('usage: quorum {yes | no}')
@@ -144,6 +148,7 @@ NODE is by default the node where the resource is active.`,
     usage: `TICKET {${TICKET_ACTIONS.join(' | ')}}`,
     summary: 'pretend a state of a ticket',
     hasPlan: true,
+    disturbsProcedures: false,
     run: (session, { words: [, ticket, action = ''] }) =>
       ticket === undefined || !TICKET_ACTIONS.includes(action)
         ? session.error(`usage: ticket TICKET {${TICKET_ACTIONS.join(' | ')}}`)
@@ -159,6 +164,7 @@ export const CIBSTATUS_LEVEL: Level = {
       usage: '{FILE | shadow:NAME | live}',
       summary: 'begin with the status in a file, or with that of the cluster',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words: [, word] }) => {
         if (word === undefined) return session.error('usage: load {FILE | shadow:NAME | live}');
         const source = word === 'live' ? undefined : readFileName(session, word);
@@ -171,6 +177,7 @@ export const CIBSTATUS_LEVEL: Level = {
       usage: '',
       summary: 'show where the status comes from',
       hasPlan: true,
+      disturbsProcedures: false,
       run: session => {
         session.writeLine(getStatus(session).source ?? 'live');
         return true;
@@ -180,6 +187,7 @@ export const CIBSTATUS_LEVEL: Level = {
       usage: '{FILE | shadow:NAME}',
       summary: 'save the configuration with the pretended status',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words: [, word] }) =>
         word === undefined
           ? session.error('usage: save {FILE | shadow:NAME}')
@@ -189,6 +197,7 @@ export const CIBSTATUS_LEVEL: Level = {
       usage: '[changed]',
       summary: 'show the status, or only the pretended events',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words: [, word] }) => printStatus(session, word === 'changed'),
     },
     run: {
@@ -196,6 +205,7 @@ export const CIBSTATUS_LEVEL: Level = {
       otherWords: ['nograph', 'actions', 'v', 'vv', 'vvv', 'vvvv'],
       summary: 'show what the cluster would do',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words }) => simulate(session, '--run', ...readSimulationOptions(words)),
     },
     simulate: {
@@ -203,6 +213,7 @@ export const CIBSTATUS_LEVEL: Level = {
       otherWords: ['nograph', 'actions', 'v', 'vv', 'vvv', 'vvvv'],
       summary: 'show what the cluster would do, and its status afterwards',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words }) => simulate(session, '--simulate', ...readSimulationOptions(words)),
     },
   },

@@ -9,6 +9,7 @@ const createServiceCommand = (
   usage: '[--all | NODE …]',
   summary: `${summary} on this host, on some or on all nodes`,
   hasPlan: false,
+  disturbsProcedures: action === 'stop' || action === 'restart',
   run: async (session, { words }) => {
     const { controlServices } = await import('../setup/services.ts');
     return controlServices(session, action, words.slice(1));
@@ -24,6 +25,7 @@ export const CLUSTER_LEVEL: Level = {
         '[qdevice|sbd] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [-F] [--qnetd-hostname HOST] [-S|-s DISK …] [-w WATCHDOG]',
       summary: 'create a cluster of this host and others',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `-N, --node HOST            another host for the cluster; several: -N node2 -N node3, or -N node2,node3
                            USER@HOST logs in as an account with sudo in place of root
 -n, --name NAME            name of the cluster (default: hacluster)
@@ -59,6 +61,7 @@ cluster. At the end, it prints the steps that are still missing.`,
       usage: '-c HOST [-i INTERFACE …] [-y] [-F]',
       summary: 'add this host to the cluster of another host',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `-c, --cluster-node HOST    a node of the cluster, also as USER@HOST
 -i, --interface INTERFACE  interface or address of this host, once for each link of the cluster
 -y, --yes                  leave a stopped or empty cluster without a confirmation
@@ -75,6 +78,7 @@ Several hosts can run this command at the same time. They join one after the oth
       usage: '[-F] [-y] NODE …|--qdevice',
       summary: 'stop nodes and remove them from the cluster',
       hasPlan: false,
+      disturbsProcedures: true,
       help: `-c, --cluster-node NODE  the same as NODE
 -F, --force              also allow to remove this host, or a node that the quorum needs
 --qdevice                remove the quorum device instead of a node
@@ -88,6 +92,7 @@ Several hosts can run this command at the same time. They join one after the oth
       usage: '[-y] PACKAGE …',
       summary: 'replace the cluster manager on all nodes without stopping a service',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `PACKAGE is a file on this host or a name for the package manager. To take over a cluster that runs Pacemaker, name the
 package of this program; to go back, name those of Pacemaker: adopt pacemaker pacemaker-cli-utils
 
@@ -109,36 +114,42 @@ start, stop or move a service.
       usage: '',
       summary: 'show the services, links, nodes and the quorum',
       hasPlan: false,
+      disturbsProcedures: false,
       run: async session => (await import('./cluster-status.ts')).printClusterStatus(session),
     },
     health: {
       usage: '',
       summary: 'check the hosts, the connections, fencing, failed operations and the configuration',
       hasPlan: false,
+      disturbsProcedures: false,
       run: async session => (await import('./cluster-health.ts')).checkHealth(session),
     },
     run: {
       usage: 'COMMAND [NODE …]',
       summary: 'execute a command on all or some nodes and print the results',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words }) => printResultsOfHosts(session, words.slice(1)),
     },
     copy: {
       usage: 'FILE [NODE …]',
       summary: 'copy a file of this host to the same path on other nodes (default: all)',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words }) => copyFile(session, words.slice(1)),
     },
     diff: {
       usage: 'FILE [--checksum] [NODE …]',
       summary: 'compare a file, or only its checksum, between the nodes',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words }) => compareFile(session, words.slice(1)),
     },
     wait_for_startup: {
       usage: '[SECONDS]',
       summary: 'wait until the cluster is running on this node (default: 10 seconds)',
       hasPlan: false,
+      disturbsProcedures: false,
       run: async (session, { words }) => {
         const seconds = Number(words[1] ?? 10);
         if (!(seconds > 0)) return session.error('usage: wait_for_startup [SECONDS]');

@@ -75,6 +75,7 @@ export const LINK_COMMAND: Command = {
   usage: USAGE,
   summary: 'show, add, change and remove the networks between the nodes',
   hasPlan: false,
+  disturbsProcedures: false,
   help: `show    print the addresses and options of each link
 add     add a link; it needs an address of each node
 update  change options or addresses; an empty VALUE restores the default

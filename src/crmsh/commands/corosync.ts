@@ -47,6 +47,7 @@ export const COROSYNC_LEVEL: Level = {
       usage: '',
       summary: 'print corosync.conf of this host',
       hasPlan: false,
+      disturbsProcedures: false,
       run: async session => {
         const document = session.accept(await readCorosyncConfiguration(session));
         if (document === undefined) return false;
@@ -59,6 +60,7 @@ export const COROSYNC_LEVEL: Level = {
       summary:
         'show the links (default), the quorum, the quorum device, the process groups, or the server of the quorum device',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words }) => printStatus(session, words[1] ?? 'ring'),
       complete: () => STATUS_TOPICS,
     },
@@ -67,6 +69,7 @@ export const COROSYNC_LEVEL: Level = {
       usage: 'PATH',
       summary: 'print all values of a setting, for example of nodelist.node.ring0_addr',
       hasPlan: false,
+      disturbsProcedures: false,
       help: 'This is the value in corosync.conf. Corosync uses it after "reload" or a restart.',
       run: async (session, { words }) => {
         const [, path] = words;
@@ -83,6 +86,7 @@ export const COROSYNC_LEVEL: Level = {
       usage: 'PATH VALUE [INDEX]',
       summary: 'change or add a setting, for example totem.token 5000',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `If several sections have the setting, INDEX selects one of them. The first has the index 0.
 An empty VALUE removes the setting.`,
       run: (session, { words }) => changeValue(session, words.slice(1)),
@@ -91,6 +95,7 @@ An empty VALUE removes the setting.`,
       usage: 'ADDRESS… [NAME]',
       summary: 'add a node with one address for each link to corosync.conf',
       hasPlan: false,
+      disturbsProcedures: false,
       help: '"crm cluster join" on the new host does this and everything else that is needed.',
       aliases: ['add_node'],
       run: (session, { words }) => addNodeEntry(session, words.slice(1)),
@@ -99,6 +104,7 @@ An empty VALUE removes the setting.`,
       usage: 'NAME | ADDRESS',
       summary: 'remove a node from corosync.conf',
       hasPlan: false,
+      disturbsProcedures: false,
       help: '"crm cluster remove" also stops the cluster there and deletes the node from the CIB.',
       aliases: ['del_node'],
       run: (session, { words }) => removeNodeEntry(session, words.slice(1)),
@@ -107,36 +113,42 @@ An empty VALUE removes the setting.`,
       usage: '[--checksum] [NODE …]',
       summary: 'compare corosync.conf between the nodes',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words }) => compareFile(session, [getCorosyncPath(session), ...words.slice(1)]),
     },
     push: {
       usage: '[NODE …]',
       summary: 'copy corosync.conf from this host to other nodes (default: all)',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words }) => pushConfiguration(session, words.slice(1)),
     },
     pull: {
       usage: 'NODE',
       summary: 'copy corosync.conf from another node to this host',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words }) => pullConfiguration(session, words.slice(1)),
     },
     reload: {
       usage: '',
       summary: 'make Corosync on all nodes read its configuration again',
       hasPlan: false,
+      disturbsProcedures: false,
       run: session => printCommand(session, 'corosync-cfgtool -R'),
     },
     edit: {
       usage: '',
       summary: 'open corosync.conf in the editor',
       hasPlan: false,
+      disturbsProcedures: false,
       run: editConfiguration,
     },
     log: {
       usage: '',
       summary: 'show the log file of Corosync',
       hasPlan: false,
+      disturbsProcedures: false,
       run: async session => {
         const document = session.accept(await readCorosyncConfiguration(session));
         if (document === undefined) return false;

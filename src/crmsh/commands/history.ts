@@ -89,11 +89,12 @@ async function loadChronicle(session: Session): Promise<JoinedChronicle | undefi
 }
 
 const createEventCommand = (
-  description: Omit<Command, 'run' | 'hasPlan'>,
+  description: Omit<Command, 'run' | 'hasPlan' | 'disturbsProcedures'>,
   run: (session: Session, chronicle: JoinedChronicle, operands: readonly string[]) => boolean,
 ): Command => ({
   ...description,
   hasPlan: false,
+  disturbsProcedures: false,
   run: async (session, { words: [, ...operands] }) => {
     const chronicle = await loadChronicle(session);
     for (const note of chronicle?.notes ?? []) session.info(note);
@@ -103,11 +104,12 @@ const createEventCommand = (
 
 /** Creates a command that works with the files of all nodes. */
 const createCommand = (
-  description: Omit<Command, 'run' | 'hasPlan'>,
+  description: Omit<Command, 'run' | 'hasPlan' | 'disturbsProcedures'>,
   run: (session: Session, history: History, operands: readonly string[]) => boolean | Promise<boolean>,
 ): Command => ({
   ...description,
   hasPlan: false,
+  disturbsProcedures: false,
   run: async (session, { words: [, ...operands] }) => {
     const history = await loadHistory(session);
     return history === undefined ? false : run(session, history, operands);
@@ -261,6 +263,7 @@ const SETTINGS: Level['commands'] = {
     usage: '[FROM [TO]]',
     summary: 'select a period (default: the last hour, or the whole report)',
     hasPlan: false,
+    disturbsProcedures: false,
     aliases: ['timeframe'],
     run: (session, { words: [, ...words] }) => {
       if (words.length === 0) return changeState(session, { period: undefined });
@@ -272,6 +275,7 @@ const SETTINGS: Level['commands'] = {
     usage: '[FILE | FOLDER | live]',
     summary: 'read a report of crm_report instead of the running cluster',
     hasPlan: false,
+    disturbsProcedures: false,
     help: 'For a single command: crm --history FILE history COMMAND',
     run: (session, { words: [, source] }) => {
       if (source !== undefined)
@@ -285,12 +289,14 @@ const SETTINGS: Level['commands'] = {
     otherWords: ['force'],
     summary: 'collect the history again',
     hasPlan: false,
+    disturbsProcedures: false,
     run: session => changeState(session, {}),
   },
   exclude: {
     usage: '[PATTERN | clear]',
     summary: 'hide log lines and events that match a pattern',
     hasPlan: false,
+    disturbsProcedures: false,
     run: (session, { words: [, pattern] }) => {
       const state = getState(session);
       if (pattern === undefined) for (const { source } of state.excluded) session.writeLine(source);
@@ -344,6 +350,7 @@ export const HISTORY_LEVEL: Level = {
       usage: '',
       summary: 'collect the history again, and show the events since the last time',
       hasPlan: false,
+      disturbsProcedures: false,
       run: async session => {
         const { shownEvents } = getState(session);
         changeState(session, {});

@@ -10,6 +10,7 @@ const createSwitch = (value: 'true' | 'false', summary: string): Command => ({
   usage: '[RSC]',
   summary,
   hasPlan: true,
+  disturbsProcedures: value === 'true',
   run: (session, { words: [, id] }) =>
     id === undefined
       ? runChange(session, 'crm_attribute', ['--name', 'maintenance-mode', '--update', value])
@@ -31,6 +32,7 @@ export const MAINTENANCE_LEVEL: Level = {
       usage: ACTION_USAGE,
       summary: 'run an action of a resource in maintenance on this node, without the cluster',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `ACTION is one of ${ACTIONS.join(', ')}. Before the end of the maintenance, bring the resource back to the state that the cluster expects.`,
       run: async (session, { words: [, id, action = '', ...rest] }) => {
         if (id === undefined || !ACTIONS.includes(action) || rest.length > 0)

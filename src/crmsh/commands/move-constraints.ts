@@ -1,6 +1,7 @@
 /** The constraints that `resource move` and `resource ban` create. */
 
 import { listObjects } from '../../core/crm-language/objects.ts';
+import { classifyId, isMoveId } from '../../core/model/command-ids.ts';
 import { attribute, walk } from '../../core/xml/element.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -16,12 +17,11 @@ export function parseLifetime(word: string): string | undefined {
 export async function reportMoveConstraints(session: Session, resource: string): Promise<void> {
   const cib = await session.queryCib();
   for (const { id, element } of cib === undefined ? [] : listObjects(cib)) {
-    if (!/^cli-(ban|prefer)-/.test(id) || attribute(element, 'rsc') !== resource) continue;
+    if (!isMoveId(id) || attribute(element, 'rsc') !== resource) continue;
     const findValue = (name: string) => [...walk(element)].flatMap(part => attribute(part, name) ?? [])[0];
     const node = findValue('node') ?? findValue('value');
-    const effect = id.startsWith('cli-ban')
-      ? `away from ${node}, even if no other node is left,`
-      : `on ${node}`;
+    const effect =
+      classifyId(id) === 'ban' ? `away from ${node}, even if no other node is left,` : `on ${node}`;
     const end = findValue('end') ?? `you type "crm resource clear ${resource}"`;
     const subject = attribute(element, 'role') === 'Promoted' ? `the promoted role of ${resource}` : resource;
     session.info(`the constraint ${id} keeps ${subject} ${effect} until ${end}`);

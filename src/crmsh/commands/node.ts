@@ -71,6 +71,7 @@ const createMaintenanceCommand = (value: 'true' | 'false', summary: string): Com
   usage: SELECTION_USAGE,
   summary,
   hasPlan: true,
+  disturbsProcedures: true,
   run: (session, { words }) =>
     changeNodes(session, words.slice(1), nodes => setNodeAttribute(session, nodes, 'maintenance', value)),
   complete: completeSelection,
@@ -90,6 +91,7 @@ export const NODE_LEVEL: Level = {
       usage: '[NODE]',
       summary: 'show nodes and their attributes',
       hasPlan: true,
+      disturbsProcedures: false,
       aliases: ['list', 'status'],
       run: (session, { words }) => printNodes(session, words[1]),
       complete: listNodes,
@@ -98,6 +100,7 @@ export const NODE_LEVEL: Level = {
       usage: `${SELECTION_USAGE} [reboot | forever]`,
       summary: 'put nodes into standby: all resources are moved to other nodes or stopped',
       hasPlan: true,
+      disturbsProcedures: true,
       help: `"forever" (default): until "node online". "reboot": until the node leaves the cluster.`,
       run: (session, { words }) => {
         const operands = words.slice(1);
@@ -115,6 +118,7 @@ export const NODE_LEVEL: Level = {
       usage: SELECTION_USAGE,
       summary: 'end the standby of nodes',
       hasPlan: true,
+      disturbsProcedures: true,
       run: (session, { words }) => changeNodes(session, words.slice(1), nodes => endStandby(session, nodes)),
       complete: completeSelection,
     },
@@ -127,6 +131,7 @@ export const NODE_LEVEL: Level = {
       usage: 'NODE',
       summary: 'fence a node: its fence device reboots it',
       hasPlan: false,
+      disturbsProcedures: true,
       run: async (session, { words }) => {
         const node = words[1];
         if (node === undefined) return session.error('usage: fence NODE');
@@ -146,6 +151,7 @@ export const NODE_LEVEL: Level = {
       usage: 'NODE',
       summary: 'confirm that a node is down, if it cannot be fenced',
       hasPlan: false,
+      disturbsProcedures: false,
       help: 'The cluster then starts the resources of the node elsewhere. If the node is still running, data can be lost.',
       run: async (session, { words }) => {
         const node = words.slice(1).find(word => !word.startsWith('-'));
@@ -161,6 +167,7 @@ export const NODE_LEVEL: Level = {
       usage: 'NODE',
       summary: 'remove a node from the cluster',
       hasPlan: false,
+      disturbsProcedures: true,
       run: async (session, { words }) => {
         const node = words[1];
         if (node === undefined) return session.error('usage: delete NODE');
@@ -175,6 +182,7 @@ export const NODE_LEVEL: Level = {
       checksOperands: true,
       summary: 'add a host as a remote or guest node, which runs services without being a member',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `Gives the host and all nodes a common key, starts pacemaker_remote on the host, and connects to it.
 
 -n, --name NAME       name of the node (default: HOST, or the host's own name if HOST is an address)
@@ -191,6 +199,7 @@ export const NODE_LEVEL: Level = {
       checksOperands: true,
       summary: 'move all services away from a remote or guest node, remove it, and delete its key',
       hasPlan: false,
+      disturbsProcedures: true,
       run: async (session, { words }) =>
         session.usesCibFile
           ? session.error(NEEDS_CLUSTER)
@@ -211,6 +220,7 @@ export const NODE_LEVEL: Level = {
       usage: STATUS_ATTRIBUTE_USAGE,
       summary: 'show, set or delete a transient attribute of a node',
       hasPlan: true,
+      disturbsProcedures: false,
       help: 'A transient attribute is deleted when the node leaves the cluster.',
       run: async (session, { words }) => {
         const [, node, action, name, value] = words;
@@ -230,6 +240,7 @@ export const NODE_LEVEL: Level = {
       usage: '[NODE …]',
       summary: 'show the network address of remote nodes and the name of other nodes',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words }) => printAddresses(session, words.slice(1)),
       complete: listNodes,
     },

@@ -42,6 +42,7 @@ const SETTING_COMMANDS: Readonly<Record<string, Command>> = Object.fromEntries(
       aliases: name.includes('-') ? [name.replaceAll('-', '_')] : [],
       summary,
       hasPlan: !['colorscheme', 'editor', 'pager'].includes(name),
+      disturbsProcedures: false,
       run: (session, { words }) => setOption(session, words),
       complete: () => values,
     } satisfies Command,
@@ -56,6 +57,7 @@ export const OPTIONS_LEVEL: Level = {
       usage: '[all | OPTION]',
       summary: 'show the values of the options',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words: [, name = 'all'] }) => {
         const text = formatSettings(
           session.options,
@@ -71,6 +73,7 @@ export const OPTIONS_LEVEL: Level = {
       checksOperands: true,
       summary: 'change the value of an option',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words }) => setOption(session, words.slice(1)),
       complete: (_, [, name]) =>
         name === undefined ? Object.keys(SETTINGS) : (findSetting(name)?.values ?? []),
@@ -79,6 +82,7 @@ export const OPTIONS_LEVEL: Level = {
       usage: '',
       summary: 'keep the options for later sessions',
       hasPlan: false,
+      disturbsProcedures: false,
       help: 'A single command, such as "crm options editor nano", saves its option itself.',
       run: session => saveOptions(session),
     },
@@ -86,6 +90,7 @@ export const OPTIONS_LEVEL: Level = {
       usage: '',
       summary: 'set all options to their defaults',
       hasPlan: false,
+      disturbsProcedures: false,
       run: session => {
         for (const { field } of Object.values(SETTINGS))
           Object.assign(session.options, { [field]: DEFAULT_OPTIONS[field] });

@@ -38,6 +38,7 @@ const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Comma
   usage: 'RSC …',
   summary,
   hasPlan: true,
+  disturbsProcedures: metaAttribute.value !== 'Started',
   run: async (session, { words }) => {
     const [command, ...ids] = words;
     if (ids.length === 0) return session.error(`usage: ${command} RSC …`);
@@ -251,6 +252,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: 'RSC …',
       summary: 'let the cluster start and stop resources again',
       hasPlan: true,
+      disturbsProcedures: false,
       help: 'Offers to end the maintenance of the resources, which would keep them unmanaged. "crm -F" ends it.',
       run: async (session, { words: [, ...ids] }) =>
         ids.length === 0
@@ -268,6 +270,7 @@ export const RESOURCE_LEVEL: Level = {
       otherWords: ['true', 'false', 'yes', 'no'],
       summary: 'begin or end the maintenance of a resource: it is not started, stopped or monitored',
       hasPlan: true,
+      disturbsProcedures: true,
       run: async (session, { words }) => {
         const [, id, state = 'on'] = words;
         if (id === undefined || !/^(on|off|true|false|yes|no)$/.test(state)) {
@@ -282,6 +285,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: 'RSC …',
       summary: 'stop resources and start them again',
       hasPlan: false,
+      disturbsProcedures: true,
       run: async (session, { words }) => {
         const [, ...ids] = words;
         if (ids.length === 0) return session.error('usage: restart RSC …');
@@ -297,6 +301,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: 'RSC [NODE] [LIFETIME] [force]',
       summary: 'move a resource to another node, by a constraint that remains until "clear"',
       hasPlan: true,
+      disturbsProcedures: true,
       help: LIFETIME_HELP,
       aliases: ['migrate'],
       createArgs: operands => createLocationArgs('--move', operands),
@@ -306,6 +311,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: 'RSC [NODE] [LIFETIME] [force]',
       summary: 'ban a resource from a node, by a constraint that remains until "clear"',
       hasPlan: true,
+      disturbsProcedures: true,
       help: LIFETIME_HELP,
       createArgs: operands => createLocationArgs('--ban', operands),
       report: reportMoveConstraints,
@@ -315,6 +321,7 @@ export const RESOURCE_LEVEL: Level = {
       otherWords: ['force'],
       summary: 'delete the constraints that "move" and "ban" have created',
       hasPlan: true,
+      disturbsProcedures: false,
       aliases: ['unmove', 'unmigrate', 'unban'],
       createArgs: operands => createActionArgs('--clear', operands),
     }),
@@ -322,12 +329,14 @@ export const RESOURCE_LEVEL: Level = {
       usage: '[RSC] [NODE] [force]',
       summary: 'delete failures from the history; the cluster then probes the resources again',
       hasPlan: false,
+      disturbsProcedures: false,
       createArgs: operands => createActionArgs('--cleanup', operands),
     }),
     retry: {
       usage: 'RSC',
       summary: 'end the pause before the next attempt of self-heal; unlike a cleanup, it interrupts nothing',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words: [, ...ids] }) => requestRetry(session, ids),
       complete: listResources,
     },
@@ -335,6 +344,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: '[RSC] [NODE] [force]',
       summary: 'delete the whole operation history; the cluster then probes the resources again',
       hasPlan: false,
+      disturbsProcedures: false,
       aliases: ['reprobe'],
       createArgs: operands => createActionArgs('--refresh', operands),
     }),
@@ -342,6 +352,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: '[RSC …]',
       summary: 'show the status of all resources, or the nodes where some are active',
       hasPlan: true,
+      disturbsProcedures: false,
       aliases: ['show', 'list'],
       run: (session, { words: [, ...ids] }) =>
         ids.length === 0 ? runTool(session, 'crm_resource', ['--list']) : locateResources(session, ids),
@@ -351,6 +362,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: '[RSC …]',
       summary: 'show the nodes where resources are active',
       hasPlan: true,
+      disturbsProcedures: false,
       run: async (session, { words: [, ...ids] }) =>
         locateResources(session, ids.length === 0 ? await listOutermostResources(session) : ids),
       complete: listResources,
@@ -359,6 +371,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: '[RSC] [NODE]',
       summary: 'show the operation history of resources',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words: [, resource, node] }) => {
         const selection = createSelectionArgs(resource, node);
         return runTool(session, 'crm_mon', ['-1', '--include', 'none,operations', ...selection]);
@@ -369,6 +382,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: 'RSC',
       summary: 'show the constraints of a resource',
       hasPlan: true,
+      disturbsProcedures: false,
       run: async (session, { words: [, id] }) => {
         if (id === undefined) return session.error('usage: constraints RSC');
         const { printConstraints } = await import('./configure/show.ts');
@@ -380,12 +394,14 @@ export const RESOURCE_LEVEL: Level = {
       usage: '',
       summary: 'show the allocation scores of all resources',
       hasPlan: true,
+      disturbsProcedures: false,
       run: session => runTool(session, 'crm_simulate', ['-sUL']),
     },
     failcount: {
       usage: FAIL_COUNT_USAGE,
       summary: 'show, set or delete the fail count of a resource on a node',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words }) => runFailCount(session, words.slice(1)),
       complete: (session, words) => {
         if (words.length === 1) return listResources(session);
@@ -396,6 +412,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: SECRET_USAGE,
       summary: 'keep the value of a parameter, such as a password, out of the configuration',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `set      make VALUE the secret value
 stash    move the value from the configuration to files that only root can read
 unstash  move the value back to the configuration

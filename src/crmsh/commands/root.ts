@@ -60,6 +60,7 @@ export const ROOT_LEVEL: Level = {
       usage: `[${Object.keys(STATUS_OPTIONS).join(' | ')} …]`,
       summary: 'show the status of nodes and resources',
       hasPlan: true,
+      disturbsProcedures: false,
       help: 'Each word selects options of crm_mon. The options themselves are accepted, too.',
       aliases: ['st'],
       run: (session, { words }) => printStatus(session, words.slice(1)),
@@ -70,6 +71,7 @@ export const ROOT_LEVEL: Level = {
       checksOperands: true,
       summary: 'collect logs, configuration and status of all nodes in one archive',
       hasPlan: false,
+      disturbsProcedures: false,
       help: 'Runs crm_report; "crm_report --help" shows all options. Without TIME, the report begins 12 hours ago.',
       run: (session, { words: [, ...words] }) => {
         const args = words.flatMap(word => lookUp(REPORT_OPTIONS, word) ?? word);
@@ -82,6 +84,7 @@ export const ROOT_LEVEL: Level = {
       otherWords: ['replace', 'push'],
       summary: 'show the difference, the actions and the interruptions if FILE became the configuration',
       hasPlan: false,
+      disturbsProcedures: false,
       help: `With "update", objects that are not in FILE are kept.
 "configure load {replace | update} FILE --token TOKEN" commits the plan, unless the cluster has changed meanwhile.`,
       run: async (session, { words: [, file, method = 'replace'] }) => {
@@ -95,6 +98,7 @@ export const ROOT_LEVEL: Level = {
       usage: '{FILE | -} [--check | --offline] [--json] [--allow RISK,…]',
       summary: 'make the configuration match a file, and keep what operators and agents have written',
       hasPlan: false,
+      disturbsProcedures: true,
       isProcedure: true,
       help: `It deletes only objects and attributes that an earlier "apply" has set, and stops a resource before its deletion.
 --check    change nothing; exit with 0 for no difference, 2 for a difference, 1 for an error
@@ -107,6 +111,7 @@ export const ROOT_LEVEL: Level = {
       usage: '[FILE]',
       summary: 'write the configuration as a file for "apply", without state and without secrets',
       hasPlan: false,
+      disturbsProcedures: false,
       run: async (session, { words: [, file = '-'] }) =>
         (await import('./apply.ts')).runExport(session, file),
     },
@@ -115,6 +120,7 @@ export const ROOT_LEVEL: Level = {
       summary:
         'simulate the loss of each node or pair of nodes, and show which resources are down afterwards',
       hasPlan: true,
+      disturbsProcedures: false,
       run: async (session, { words }) => {
         const { sweepNodes } = await import('./sweep.ts');
         const cib = await session.queryCib();
@@ -125,6 +131,7 @@ export const ROOT_LEVEL: Level = {
       usage: '[scores]',
       summary: 'check the configuration for errors; with "scores", also show the allocation scores',
       hasPlan: true,
+      disturbsProcedures: false,
       run: async (session, { words }) => {
         const { verifyDraft } = await import('./configure/commit.ts');
         const ok = await verifyDraft(session);

@@ -16,12 +16,14 @@ export const SBD_LEVEL: Level = {
       usage: '',
       summary: 'show sbd, the watchdog and the disks of each node',
       hasPlan: false,
+      disturbsProcedures: false,
       run: session => printSbdStatus(session),
     },
     configure: {
       usage: 'show [disk_metadata|sysconfig|property] | NAME=VALUE …',
       summary: 'show or change the timeouts, the watchdog and the start delay',
       hasPlan: false,
+      disturbsProcedures: true,
       help: `watchdog-device=DEVICE              a device, or the name of a driver
 watchdog-timeout=SECONDS            an unhealthy node is reset after this time
 msgwait-timeout=SECONDS             with disks: a node counts as fenced this long after its message
@@ -44,6 +46,7 @@ The timeouts of the cluster are adjusted. ${RESTART}`,
       usage: 'add|remove DISK …',
       summary: 'add or remove disks',
       hasPlan: false,
+      disturbsProcedures: true,
       help: `sbd uses up to three disks. All data on a new disk will be lost. ${RESTART}`,
       run: (session, { words: [, action, ...words] }) => {
         const paths = words.flatMap(word => word.split(';')).filter(path => path !== '');
@@ -57,6 +60,7 @@ The timeouts of the cluster are adjusted. ${RESTART}`,
       usage: '[crashdump]',
       summary: 'stop using sbd, or only its crash dumps',
       hasPlan: false,
+      disturbsProcedures: true,
       help: `Disables sbd, renames its settings to sbd.bak, and deletes its fence device. Without another fence device, fencing is
 disabled. ${RESTART}`,
       run: (session, { words: [, ...words] }) => {

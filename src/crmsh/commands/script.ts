@@ -80,6 +80,7 @@ export const SCRIPT_LEVEL: Level = {
       otherWords: ['all'],
       summary: 'list the scripts, which configure common services',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words }) => listScripts(session, words.includes('names')),
     },
     show: {
@@ -87,6 +88,7 @@ export const SCRIPT_LEVEL: Level = {
       otherWords: ['all'],
       summary: 'show the parameters of a script',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words: [, name] }) => showScript(session, name),
       complete: completeScript,
     },
@@ -94,6 +96,7 @@ export const SCRIPT_LEVEL: Level = {
       usage: RUN_USAGE,
       summary: 'show the configuration that a script would create',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words: [, ...words] }) => {
         if (isDatabaseScript(words[0])) return runOnHosts(session, [...words, '--plan']);
         const text = session.accept(createStatements(words, SCRIPTS));
@@ -106,6 +109,7 @@ export const SCRIPT_LEVEL: Level = {
       usage: RUN_USAGE,
       summary: 'configure a service',
       hasPlan: true,
+      disturbsProcedures: false,
       operandsWithOwnPlan: Object.keys(DATABASE_SCRIPTS),
       run: async (session, { words: [, ...words] }) => {
         if (isDatabaseScript(words[0])) return runOnHosts(session, words);

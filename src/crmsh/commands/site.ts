@@ -44,6 +44,7 @@ export const SITE_LEVEL: Level = {
       usage: USAGE,
       summary: 'show, grant and revoke the tickets of this site',
       hasPlan: true,
+      disturbsProcedures: false,
       help: `grant     let the resources of the ticket run at this site
 revoke    take the ticket from this site; the constraints' loss-policy stops its resources
 standby   stop the resources gracefully, but keep the ticket

@@ -48,7 +48,7 @@ function readStatements(session: Session, name: string): string | Failure {
 
 /** Creates a command for an existing form. */
 const createCommand = (
-  description: Pick<Command, 'usage' | 'summary' | 'hasPlan' | 'help'>,
+  description: Pick<Command, 'usage' | 'summary' | 'hasPlan' | 'disturbsProcedures' | 'help'>,
   run: (session: Session, name: string, words: readonly string[]) => boolean | Promise<boolean>,
 ): Command => ({
   ...description,
@@ -69,6 +69,7 @@ export const TEMPLATE_LEVEL: Level = {
       usage: '[templates | configs]',
       summary: 'list the templates, and the configurations that "new" has created',
       hasPlan: true,
+      disturbsProcedures: false,
       run: (session, { words: [, kind] }) => {
         if (kind !== 'configs') session.writeLine(`Templates: ${Object.keys(TEMPLATES).join(' ')}`);
         if (kind !== 'templates') session.writeLine(`Configurations: ${listForms(session).join(' ')}`);
@@ -80,22 +81,38 @@ export const TEMPLATE_LEVEL: Level = {
       usage: NEW_USAGE,
       summary: 'create a configuration from templates, and select it',
       hasPlan: false,
+      disturbsProcedures: false,
       run: (session, { words }) => saveNewForm(session, words.slice(1)),
       complete: () => [...Object.keys(TEMPLATES), 'params'],
     },
     load: createCommand(
-      { usage: 'CONFIG', summary: 'select the configuration for the next commands', hasPlan: true },
+      {
+        usage: 'CONFIG',
+        summary: 'select the configuration for the next commands',
+        hasPlan: true,
+        disturbsProcedures: false,
+      },
       (session, name) => {
         currentForms.set(session, name);
         return true;
       },
     ),
     edit: createCommand(
-      { usage: '[CONFIG]', summary: 'edit the values of a configuration', hasPlan: false },
+      {
+        usage: '[CONFIG]',
+        summary: 'edit the values of a configuration',
+        hasPlan: false,
+        disturbsProcedures: false,
+      },
       (session, name) => editFile(session, getPath(session, name)),
     ),
     show: createCommand(
-      { usage: '[CONFIG]', summary: 'show a configuration in crm syntax', hasPlan: true },
+      {
+        usage: '[CONFIG]',
+        summary: 'show a configuration in crm syntax',
+        hasPlan: true,
+        disturbsProcedures: false,
+      },
       (session, name) => {
         const text = session.accept(readStatements(session, name));
         session.write(text ?? '');
@@ -107,6 +124,7 @@ export const TEMPLATE_LEVEL: Level = {
         usage: '[update | replace] [CONFIG]',
         summary: 'load a configuration, like "configure load"',
         hasPlan: true,
+        disturbsProcedures: false,
         help: 'The default is "update". "replace" deletes all other objects except the nodes.',
       },
       async (session, name, words) => {
@@ -121,7 +139,12 @@ export const TEMPLATE_LEVEL: Level = {
       },
     ),
     delete: createCommand(
-      { usage: 'CONFIG', summary: 'delete the file of a configuration', hasPlan: false },
+      {
+        usage: 'CONFIG',
+        summary: 'delete the file of a configuration',
+        hasPlan: false,
+        disturbsProcedures: false,
+      },
       (session, name) => {
         rmSync(getPath(session, name));
         return true;

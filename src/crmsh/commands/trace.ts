@@ -171,6 +171,7 @@ export const TRACE_COMMANDS: Readonly<Record<string, Command>> = {
     usage: `${USAGE} [FOLDER]`,
     summary: 'let the agent of a resource write traces of its operations',
     hasPlan: true,
+    disturbsProcedures: false,
     help: 'Without OPERATION, all operations are traced. The files are in FOLDER (default: /var/lib/heartbeat/trace_ra/TYPE).',
     run: async (session, { words: [command, ...operands] }) => {
       const selection = readSelection(operands);
@@ -191,6 +192,7 @@ export const TRACE_COMMANDS: Readonly<Record<string, Command>> = {
     usage: USAGE,
     summary: 'end the traces of a resource',
     hasPlan: true,
+    disturbsProcedures: false,
     run: async (session, { words: [command, ...operands] }) => {
       const selection = readSelection(operands);
       if (selection === undefined) return session.error(`usage: ${command} ${USAGE}`);

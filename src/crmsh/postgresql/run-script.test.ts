@@ -54,9 +54,9 @@ async function runScript(
     if (call.operation !== 'query') changes.push(/generation=[^"]*/.exec(formatXml(cib))?.[0] ?? '');
     return provisional && call.operation !== 'query' ? { ok: true, provisional } : outcome;
   };
-  const runCommand = async ({ script, input, host = 'a' }: HostCommand) => {
+  const runCommand = async ({ operation, input, host = 'a' }: HostCommand) => {
     if (input === undefined)
-      return { status: 0, errors: '', output: script.startsWith('cat') ? COROSYNC : 'a\na\nb\n' };
+      return { status: 0, errors: '', output: operation?.kind === 'read-file' ? COROSYNC : 'a\na\nb\n' };
     const { givesUp, stopsServer } = JSON.parse(String(input));
     if (givesUp || stopsServer) changes.push(`${host} ${givesUp ?? 'stops'}`);
     return { status: 0, errors: '', output: JSON.stringify({ ...FACTS, ...(host === 'b' && b) }) };

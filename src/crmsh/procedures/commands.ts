@@ -1,9 +1,13 @@
-/** The procedures, for the levels that have them. Each loads its code when it runs. */
 import { DRILL_KINDS } from '../../core/events/drills.ts';
 import { listNodes, listResources } from '../commands/list-ids.ts';
 import type { Command, Level } from '../shell/command.ts';
 
-const PROCEDURE = { hasPlan: false, isProcedure: true, checksOperands: true } as const;
+const PROCEDURE = {
+  hasPlan: false,
+  disturbsProcedures: true,
+  isProcedure: true,
+  checksOperands: true,
+} as const;
 
 const STATUS_HELP = `Exit status: 0 done; 1 refused, and nothing was changed; 2 stopped at a failure or at the time limit; 130 interrupted.
 The same command continues afterwards.`;
@@ -14,6 +18,7 @@ const MAY_STOP_HELP =
 
 const CHANGES: Command = {
   ...PROCEDURE,
+  disturbsProcedures: false,
   usage: '[COUNT] [--all]',
   summary: 'list the last changes of the configuration, with their authors (default: 10)',
   help: '--all   also the notes of agents, and the constraints of procedures',

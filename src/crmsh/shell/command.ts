@@ -17,6 +17,8 @@ export interface Command {
    * writes a file or needs a daemon has no plan.
    */
   readonly hasPlan: boolean;
+  /** The command can get in the way of an unfinished procedure, so the shell warns of one first. */
+  readonly disturbsProcedures: boolean;
   /**
    * The command needs the running cluster or its hosts for its plan, so it gets `--plan` as an operand and prints the plan
    * itself. An abbreviation that also fits another command means that one.

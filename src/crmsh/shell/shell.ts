@@ -112,11 +112,10 @@ export class Shell {
         `unexpected word "${extraWord}"; a value with blanks needs quotes. Usage: ${name} ${command.usage}`.trim(),
       );
     const level = this.openLevels.at(-1) ?? ROOT;
+    const title = level === ROOT ? name : `${level} ${name}`;
     if (this.session.options.plan && !command.hasPlan)
-      return this.session.error(
-        `"${level === ROOT ? name : `${level} ${name}`}" has no plan; nothing was done`,
-      );
-    await warnOfProcedures(this.session, `${level} ${name}`);
+      return this.session.error(`"${title}" has no plan; nothing was done`);
+    if (command.disturbsProcedures) await warnOfProcedures(this.session, title);
     // The name can be abbreviated.
     return command.run(this.session, { words: [name, ...words.slice(1)], text: text.replace(/^\S+/, name) });
   }

@@ -9,6 +9,7 @@ import { canonicalizeElement } from '../../core/crm-language/format/canonicalize
 import { type CrmObject, isAttributeSet } from '../../core/crm-language/objects.ts';
 import { mapElements } from '../../core/crm-language/references.ts';
 import { isAgentConstraint, isAgentNote, isDaemonNote } from '../../core/model/agent-notes.ts';
+import { isCommandId } from '../../core/model/command-ids.ts';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
 import { hideEmbedded } from '../../core/model/secrets.ts';
 import {
@@ -125,7 +126,7 @@ export function isNoteSpot(spot: Spot): boolean {
 export function isStateObject({ kind, id, element }: CrmObject): boolean {
   if (kind === 'role')
     return id.startsWith('token-') && /sha256:\w+$/.test(attribute(element, 'description') ?? '');
-  return (kind === 'location' || kind === 'property') && (id.startsWith('cli-') || isAgentConstraint(id));
+  return (kind === 'location' || kind === 'property') && (isCommandId(id) || isAgentConstraint(id));
 }
 
 /** A switch belongs to the file only while it has the file's value. */

@@ -1,7 +1,7 @@
 /** Empties a node: the primaries move first, and then the node goes into standby. */
 
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
-import { DRAIN_PREFIX } from '../../core/model/hold-prefixes.ts';
+import { DRAIN_PREFIX } from '../../core/model/command-ids.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { collectEffects } from '../../core/rehearsal/settle.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';

@@ -1,6 +1,8 @@
 /** The next step of a drill: the fault, the wait for the recovery, the report, and the restoration. */
+
 import type { ClusterEvent } from '../../core/events/event.ts';
 import { hasPerishableScore } from '../../core/model/agent-notes.ts';
+import { formatPreferId } from '../../core/model/command-ids.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { hasPart } from '../../core/report/status/resource-properties.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
@@ -166,7 +168,7 @@ function moveBack({ input, present, drill, staysMoved, past }: Situation): Next 
       node !== undefined &&
       (findNodeOf(services, id) ?? node) !== node &&
       // A switchover would delete the constraint with which an administrator has moved the service. In maintenance, neither moves it.
-      (!constraints.includes(`cli-prefer-${id}`) || findMaintenance(present.status, node) !== undefined) &&
+      (!constraints.includes(formatPreferId(id)) || findMaintenance(present.status, node) !== undefined) &&
       !past.attempts.some(({ action }) => action.kind === 'switchover' && action.resource === id),
   );
   if (staysMoved || moved === undefined) return undefined;

@@ -1,22 +1,19 @@
 /** The location constraints with which a procedure holds services on nodes. Their ids begin with the prefix of the procedure. */
-import { DELETION_PREFIX } from '../../core/cib/deletion-request.ts';
+
 import { ROLL_SET } from '../../core/cib/procedure-records.ts';
 import { listEntries, replaceEntries, splitIntoObjects } from '../../core/crm-language/objects.ts';
-import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../../core/model/hold-prefixes.ts';
+import { classifyId, DRAIN_PREFIX } from '../../core/model/command-ids.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import type { Service } from './copies.ts';
 
-/** A restore of 0.4.0 can have left such sets. */
-const RESTORE_PREFIX = 'cli-restore-';
+/** A restore of 0.4.0 can have left its sets. */
+const TEMPORARY_KINDS = ['switchover', 'drain', 'restore', 'delete', 'restart'] as const;
 
 /** Whether the object exists only while a procedure or a restart runs. */
 export const isTemporaryObject = (id: string): boolean =>
-  id === ROLL_SET ||
-  [SWITCHOVER_PREFIX, DRAIN_PREFIX, RESTORE_PREFIX, DELETION_PREFIX, 'cli-restart-'].some(prefix =>
-    id.startsWith(prefix),
-  );
+  id === ROLL_SET || TEMPORARY_KINDS.some(kind => classifyId(id) === kind);
 
 interface Preference {
   readonly id: string;

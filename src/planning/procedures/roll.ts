@@ -2,7 +2,7 @@
 
 import { listInactive } from '../../core/health/problems.ts';
 import { listRows } from '../../core/health/rows.ts';
-import { DRAIN_PREFIX } from '../../core/model/hold-prefixes.ts';
+import { DRAIN_PREFIX } from '../../core/model/command-ids.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { isFailedProbe } from '../../core/report/status/failed-probes.ts';

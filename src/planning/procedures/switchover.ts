@@ -2,7 +2,7 @@
 
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
-import { SWITCHOVER_PREFIX } from '../../core/model/hold-prefixes.ts';
+import { formatPreferId, SWITCHOVER_PREFIX } from '../../core/model/command-ids.ts';
 import { hasPart } from '../../core/report/status/resource-properties.ts';
 import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -124,7 +124,7 @@ export interface Ending {
 /** Deletes the constraints, also that of an earlier move. If the service would leave then, one stays, which `resource clear` deletes. */
 export function endSwitchover(input: ScheduleInput, status: ClusterStatus, id: string): Ending {
   const service = findService(status, id);
-  const keptId = `cli-prefer-${id}`;
+  const keptId = formatPreferId(id);
   const isOwn = (other: string) => isHoldOf(getPrefix(id), other);
   const cib = replaceLocations(input.cib, other => isOwn(other) || other === keptId);
   if (service?.node === undefined) return { cib, lines: [] };

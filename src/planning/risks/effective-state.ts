@@ -3,6 +3,7 @@
 import { sectionOf } from '../../core/cib/sections.ts';
 import { isAttributeSet } from '../../core/crm-language/objects.ts';
 import { indexResources, listPrimitiveIds, listTies, traceDependents } from '../../core/health/ties.ts';
+import { classifyId, isMoveId } from '../../core/model/command-ids.ts';
 import { getTargetRole } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
@@ -96,9 +97,9 @@ const listLeftConstraints = (
 ): readonly Release[] =>
   (sectionOf(before.cib, 'constraints')?.children ?? []).flatMap(constraint => {
     const [id = '', resource = ''] = [idOf(constraint), attribute(constraint, 'rsc')];
-    if (!/^cli-(?:ban|prefer)-/.test(id) || reported.has(id)) return [];
+    if (!isMoveId(id) || reported.has(id)) return [];
     const members = listPrimitiveIds(after, resource);
-    const noun = id.startsWith('cli-ban-') ? 'ban' : 'move';
+    const noun = classifyId(id) === 'ban' ? 'ban' : 'move';
     return listPrimitiveIds(before, resource)
       .filter(service => indexResources(after).has(service) && !members.includes(service))
       .map(service => ({ service, state: `a ${noun} of ${service} (${id})` }));

@@ -2,15 +2,16 @@
 
 import { getContentKey } from '../../core/crm-language/edit/assign-ids.ts';
 import type { CrmObject } from '../../core/crm-language/objects.ts';
-import type { Part } from '../../core/health/ties.ts';
 import {
   findTicketDependents,
   getPrimitiveId,
   indexResources,
   listTies,
+  type Part,
   type Tie,
   traceDependents,
 } from '../../core/health/ties.ts';
+import { isCommandId } from '../../core/model/command-ids.ts';
 import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
 import { findDataRisk, isStorage } from '../../core/scheduler/explain/data-risks.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
@@ -97,7 +98,7 @@ function listLostLocations({ before, objects, remains }: Comparison): readonly L
   );
   const lost = objects
     .flatMap(change => (change.before?.kind === 'location' ? change.before : []))
-    .filter(({ id, element }) => !id.startsWith('cli-') && !added.has(getContentKey(element)))
+    .filter(({ id, element }) => !isCommandId(id) && !added.has(getContentKey(element)))
     .filter(location => listReferences(location).length === 0 || listReferences(location).some(remains));
   if (lost.length === 0) return [];
   const { cluster } = schedule({ cib: before.cib, now: before.now });

@@ -1,5 +1,6 @@
 /** The harm that a change can do. */
 
+import { formatBanId, formatPreferId } from '../../core/model/command-ids.ts';
 import type { Step, Verb } from '../steps.ts';
 
 export const RISK_KINDS = [
@@ -41,8 +42,8 @@ export const dropIntended = (risks: readonly Risk[], steps: readonly Step[]): re
         ({ verb, subject }) =>
           RELEASES.includes(verb) &&
           (object === subject ||
-            object === `cli-prefer-${subject}` ||
-            object.startsWith(`cli-ban-${subject}-on-`)),
+            object === formatPreferId(subject) ||
+            object.startsWith(formatBanId(subject, ''))),
       ),
   );
 

@@ -4,6 +4,7 @@ import { ROLL_SET } from '../../core/cib/procedure-records.ts';
 import { type CrmObject, isAttributeSet, type ObjectKind } from '../../core/crm-language/objects.ts';
 import { isAgentConstraint, isAgentNote } from '../../core/model/agent-notes.ts';
 import { isTrue } from '../../core/model/boolean.ts';
+import { classifyId } from '../../core/model/command-ids.ts';
 import { attribute, childrenNamed } from '../../core/xml/element.ts';
 import type { ChangedObject } from '../intents.ts';
 import type { Comparison } from './comparison.ts';
@@ -54,9 +55,9 @@ export const listEndedStates = ({ objects, remains }: Comparison): readonly Risk
     });
     if (id === ROLL_SET) return end(`the progress of a roll (${id})`);
     if (kind === 'location') {
-      const [resource = '', noun] = [attribute(element, 'rsc'), /^cli-(\w+)-/.exec(id)?.[1]];
+      const [resource = '', noun] = [attribute(element, 'rsc'), classifyId(id)];
       return noun && remains(resource)
-        ? end(`a ${noun === 'prefer' ? 'move' : noun} of ${resource} (${id})`)
+        ? end(`a ${noun === 'prefer' || noun === 'other' ? 'move' : noun} of ${resource} (${id})`)
         : [];
     }
     if (after === undefined && !isAttributeSet(kind) && !remains(id)) return [];

@@ -2,6 +2,7 @@
 
 import { createMoveConstraint, type MoveConstraint } from '../../core/cib/move-constraint.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
+import { formatBanId, formatPreferId, isMoveId } from '../../core/model/command-ids.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import {
   addToZonedTime,
@@ -62,7 +63,7 @@ async function banNode(context: CommandContext, resource: string, node: NodeStat
   const role = getConstraintRole(context);
   const end = getEndDate(context);
   if (!context.values.quiet) {
-    const id = `cli-ban-${resource}-on-${node.name}`;
+    const id = formatBanId(resource, node.name);
     const verb = role === 'Promoted' ? 'being promoted' : 'running';
     context.report.line(
       [
@@ -165,7 +166,7 @@ export async function moveResource(givenContext: CommandContext): Promise<ExitCo
   const isOnNode = currentNodes.length === 1 && currentNodes[0] === node;
   if (isOnNode && !values.force) throw operationError('exists');
   // Earlier constraints for the same resource would contradict the new one.
-  const earlierIds = [`cli-ban-${id}-on-${node.name}`, `cli-prefer-${id}`];
+  const earlierIds = [formatBanId(id, node.name), formatPreferId(id)];
   await removeConstraints(context, constraint => earlierIds.includes(idOf(constraint) ?? ''));
   await preferNode(context, id, node);
   if (values.force && !isOnNode) {
@@ -186,11 +187,11 @@ export async function clearConstraints(context: CommandContext): Promise<ExitCod
   await removeConstraints(
     context,
     constraint =>
-      /^cli-(?:ban|prefer)-/.test(idOf(constraint) ?? '') &&
+      isMoveId(idOf(constraint) ?? '') &&
       (id === undefined || attribute(constraint, 'rsc') === id) &&
       (node === undefined ||
         mentionsNode(constraint, node) ||
-        (values.force && idOf(constraint) === `cli-prefer-${id}`)) &&
+        (values.force && id !== undefined && idOf(constraint) === formatPreferId(id))) &&
       (!values.promoted || attribute(constraint, 'role') === 'Promoted') &&
       (!values.expired || hasExpired(constraint, context)),
     constraintId => {

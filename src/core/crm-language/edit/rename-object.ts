@@ -1,5 +1,6 @@
 import { failWith } from '../../base/failure.ts';
 import { parsePattern } from '../../base/pattern.ts';
+import { isCommandId } from '../../model/command-ids.ts';
 import { attribute, withAttribute, type XmlElement } from '../../xml/element.ts';
 import {
   type ChangeResult,
@@ -56,8 +57,7 @@ function chooseNewIds(
     .map(id => [id, `${to}${id.slice(from.length)}`] as const);
   const moves = objects
     .filter(
-      ({ kind, id, element }) =>
-        kind === 'location' && id.startsWith('cli-') && attribute(element, 'rsc') === from,
+      ({ kind, id, element }) => kind === 'location' && isCommandId(id) && attribute(element, 'rsc') === from,
     )
     .flatMap(({ element }) => listIds(element))
     .map(

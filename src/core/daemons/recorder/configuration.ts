@@ -11,6 +11,7 @@ import { hideValues, SECRECY } from '../../crm-language/format/hidden-values.ts'
 import { type CrmObject, getObjectKey, isConstraint, listObjects } from '../../crm-language/objects.ts';
 import type { EventOfKind, Fact } from '../../events/event.ts';
 import { describeScore } from '../../events/sentences.ts';
+import { classifyId } from '../../model/command-ids.ts';
 import { DROPPED_CHANGES } from '../../model/dropped-changes.ts';
 import { isEqualTree } from '../../xml/edit.ts';
 import { attribute, element, idOf, walk, withChildren, type XmlElement } from '../../xml/element.ts';
@@ -175,7 +176,7 @@ function describeDrop(old: CrmObject | undefined, current: CrmObject | undefined
   );
 }
 
-const isRestartPart = (part: XmlElement): boolean => idOf(part)?.startsWith('cli-restart-') === true;
+const isRestartPart = (part: XmlElement): boolean => classifyId(idOf(part) ?? '') === 'restart';
 
 /** `set standby=on for node1`, `added location cli-prefer-web web inf: node2`. */
 function summarize(

@@ -23,7 +23,7 @@ import { openDraft, reportProblems } from './commit.ts';
 const createPrimitiveCommand = (
   summary: string,
   handle: (session: Session, draft: Draft, primitive: Primitive) => Promise<boolean>,
-): Omit<Command, 'hasPlan'> => ({
+): Omit<Command, 'hasPlan' | 'disturbsProcedures'> => ({
   usage: 'PRIMITIVE …',
   summary,
   complete: listResources,
@@ -44,6 +44,7 @@ const createPrimitiveCommand = (
 export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
   'default-timeouts': {
     hasPlan: true,
+    disturbsProcedures: false,
     ...createPrimitiveCommand(
       'raise the timeouts of operations to those that the agent advises',
       raiseTimeouts,
@@ -52,6 +53,7 @@ export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
   },
   'validate-all': {
     hasPlan: false,
+    disturbsProcedures: false,
     ...createPrimitiveCommand(
       'let the agent check the parameters on this host',
       async (session, { cib }, primitive) =>
@@ -63,6 +65,7 @@ export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
     usage: 'RSC … [NODE …]',
     summary: 'start, monitor and stop resources on one node after the other, without the cluster',
     hasPlan: false,
+    disturbsProcedures: false,
     help: `The resources start in the given order and stop in the opposite order. They must be uncommitted or stopped with
 "resource stop", and inactive on all nodes. With CIB_file or PCMK_node_folder, only this host is checked and tested.`,
     run: async (session, { words }) =>

@@ -20,6 +20,7 @@ export const EDIT_COMMANDS: Readonly<Record<string, Command>> = {
     usage: '[--force] ID …',
     summary: 'delete objects and the constraints that refer to them',
     hasPlan: true,
+    disturbsProcedures: true,
     help: `The members of a deleted group or clone are kept, and each of them gets its constraints.
 An active resource is deleted only with --force. The commit then stops it first; the resources that depended on it continue.`,
     aliases: ['remove', 'rm'],
@@ -30,6 +31,7 @@ An active resource is deleted only with --force. The commit then stops it first;
     usage: 'OLD NEW',
     summary: 'change the id of an object and all references to it',
     hasPlan: true,
+    disturbsProcedures: false,
     run: async (session, { words }) => {
       const [, from, to, ...extraWords] = words;
       if (from === undefined || to === undefined || extraWords.length > 0) {
@@ -48,6 +50,7 @@ An active resource is deleted only with --force. The commit then stops it first;
     usage: '[nodes]',
     summary: 'delete the whole configuration except the nodes; with "nodes", delete them, too',
     hasPlan: true,
+    disturbsProcedures: false,
     run: (session, { words }) =>
       editDraft(session, draft => {
         session.hasLoadedText = true;
@@ -58,6 +61,7 @@ An active resource is deleted only with --force. The commit then stops it first;
     usage: '',
     summary: 'discard all uncommitted changes',
     hasPlan: true,
+    disturbsProcedures: false,
     run: session => {
       session.draft = undefined;
       return true;
@@ -67,6 +71,7 @@ An active resource is deleted only with --force. The commit then stops it first;
     usage: GROUP_USAGE,
     summary: 'add a member to a group or remove one',
     hasPlan: true,
+    disturbsProcedures: false,
     run: (session, { words }) => changeGroup(session, words.slice(1)),
     complete: listIds,
   },
@@ -74,6 +79,7 @@ An active resource is deleted only with --force. The commit then stops it first;
     usage: SET_USAGE,
     summary: 'change the value of a parameter, a meta attribute or an attribute of an operation',
     hasPlan: true,
+    disturbsProcedures: false,
     help: 'The value must already be set. Examples: "set web.port 8080", "set web.monitor10s.timeout 30s".',
     run: (session, { words }) => setValue(session, words.slice(1)),
   },
@@ -81,6 +87,7 @@ An active resource is deleted only with --force. The commit then stops it first;
     usage: '[SCHEMA]',
     summary: 'show or set the schema version of the configuration',
     hasPlan: true,
+    disturbsProcedures: false,
     run: async (session, { words }) => {
       const draft = await openDraft(session);
       if (draft === undefined) return false;
@@ -94,6 +101,7 @@ An active resource is deleted only with --force. The commit then stops it first;
     usage: 'force',
     summary: 'convert the configuration to the newest schema version',
     hasPlan: true,
+    disturbsProcedures: false,
     run: async (session, { words }) => {
       const isForced = session.options.force || words.includes('force') || words.includes('--force');
       if (!isForced) return session.error('an upgrade cannot be undone; "upgrade force" confirms it');

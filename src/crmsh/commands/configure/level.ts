@@ -16,6 +16,7 @@ import { STATEMENT_HELP } from './statement-help.ts';
 const createStatementCommand = (keyword: string): Command => ({
   ...(lookUp(STATEMENT_HELP, keyword) ?? { usage: '…', summary: `define a ${keyword}` }),
   hasPlan: true,
+  disturbsProcedures: keyword === 'property' || keyword === 'location',
   checksOperands: true,
   run: defineObject,
   complete: async (session, words) =>
@@ -66,6 +67,7 @@ export const CONFIGURE_LEVEL: Level = {
       otherWords: ['replace'],
       summary: 'verify the changes and send them to the cluster',
       hasPlan: true,
+      disturbsProcedures: false,
       help: `Only the changes are sent: concurrent changes of other users to other parts are kept.
 With "force", the configuration is committed despite errors. --plan only prints the difference, the actions,
 the interruptions and a token; with --token, the commit fails if that plan is no longer true.`,
@@ -75,6 +77,7 @@ the interruptions and a token; with --token, the commit fails if that plan is no
       usage: '',
       summary: 'check the configuration, including uncommitted changes, for errors',
       hasPlan: true,
+      disturbsProcedures: false,
       run: session => verifyDraft(session),
     },
   },

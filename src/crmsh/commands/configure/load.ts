@@ -35,6 +35,7 @@ export const LOAD_COMMANDS: Readonly<Record<string, Command>> = {
     usage: LOAD_USAGE,
     summary: 'load a configuration from a file, a URL or standard input',
     hasPlan: true,
+    disturbsProcedures: true,
     help: `replace  replace the whole configuration except the nodes
 update   add new objects, replace objects with the same id, keep all others
 push     like replace, but keep properties and defaults that the text does not set
@@ -47,6 +48,7 @@ If the text has an error, nothing is loaded. The present notes of agents stay, s
     usage: '[xml] [ID | changed …]',
     summary: 'edit objects in a text editor ("options editor")',
     hasPlan: true,
+    disturbsProcedures: true,
     help: 'Objects that are removed from the text are deleted.',
     run: (session, { words }) => changeText(session, words.slice(1), text => runEditor(session, text)),
   },
@@ -54,6 +56,7 @@ If the text has an error, nothing is loaded. The present notes of agents stay, s
     usage: 'PROGRAM [xml] [ID | changed …]',
     summary: 'replace objects by the output of a program that reads them from standard input',
     hasPlan: true,
+    disturbsProcedures: false,
     run: (session, { words }) => {
       const [, program, ...selection] = words;
       if (program === undefined) return session.error('usage: filter PROGRAM [xml] [ID …]');

@@ -43,6 +43,7 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
     usage: '[xml] [ID | changed | type:T | tag:T | related:ID | obscure:GLOB …]',
     summary: 'show the configuration or some of its objects',
     hasPlan: true,
+    disturbsProcedures: false,
     help: SELECTION_HELP,
     run: (session, { words }) => printObjects(session, words.slice(1)),
     complete: async session => {
@@ -55,6 +56,7 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
     usage: '[xml] [ID …] {FILE | -}',
     summary: 'write the configuration or some of its objects to a file or standard output',
     hasPlan: false,
+    disturbsProcedures: false,
     help: SELECTION_HELP,
     run: (session, { words }) => saveObjects(session, words.slice(1)),
   },
@@ -62,6 +64,7 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
     usage: '[dot [FILE]]',
     summary: 'print resources and constraints as a DOT graph',
     hasPlan: false,
+    disturbsProcedures: false,
     help: 'For a picture: crm configure graph | dot -Tsvg > cluster.svg',
     run: async (session, { words: [, type = 'dot', file, ...rest] }) => {
       if (type !== 'dot' || rest.length > 0) return session.error('usage: graph [dot [FILE]]');
@@ -74,6 +77,7 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
     usage: '[-t | --true] [NAME]',
     summary: 'show the value of a cluster property or its default',
     hasPlan: true,
+    disturbsProcedures: false,
     help: 'With -t, prints true or false. Without a name, lists all properties.',
     aliases: ['get_property', 'show-property', 'show_property'],
     run: (session, { words }) => printProperty(session, words.slice(1)),
@@ -84,6 +88,7 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
     usage: '[scores] [utilization] [nograph] [actions] [v…]',
     summary: 'show the actions that the cluster would execute after a commit',
     hasPlan: true,
+    disturbsProcedures: false,
     help: '"nograph", "actions" and "v" have no effect; crmsh uses them.',
     aliases: ['simulate'],
     run: (session, { words }) => simulateDraft(session, words.slice(1)),

@@ -10,7 +10,7 @@ export const AUTHKEY = '/etc/corosync/authkey';
 const HAS_DEVICE = `grep -Eqs '^[[:space:]]*device[[:space:]]*[{]' ${COROSYNC_CONF}`;
 
 /** The client of the quorum device stops with Corosync, but does not start with it. The services need not wait for its repair. */
-export const START_SCRIPT = `${SKIP_DELAY_SCRIPT}
+const START_SCRIPT = `${SKIP_DELAY_SCRIPT}
 systemctl start corosync || exit
 ! ${HAS_DEVICE} || systemctl start corosync-qdevice || :
 systemctl start corosync pacemaker`;

@@ -109,11 +109,11 @@ function formatArguments(packages: readonly string[], { tools, selectOriginal }:
   set -- ${words.join(' ')}`;
 }
 
-export const formatSimulation = (packages: readonly string[]): string =>
+const formatSimulation = (packages: readonly string[]): string =>
   `export LC_ALL=C\n${formatForManagers(packages, ({ simulate }) => simulate)}`;
 
 /** Also installs the aliases, if the new package has some. */
-export const formatInstallation = (packages: readonly string[]): string =>
+const formatInstallation = (packages: readonly string[]): string =>
   formatForManagers(
     packages,
     ({ install, installAliases }) => `${install} && { [ ! -d ${ALIAS_FOLDER} ] || ${installAliases}; }`,

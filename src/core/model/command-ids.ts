@@ -1,0 +1,21 @@
+/** The id of an object that a command creates begins with `cli-` and a word for its kind, as in `cli-ban-web-on-node1`. */
+
+/** The ids of the constraints by which a procedure holds services on their nodes, or moves them, begin with these. */
+export const SWITCHOVER_PREFIX = 'cli-switchover-';
+export const DRAIN_PREFIX = 'cli-drain-';
+
+const KINDS = ['ban', 'prefer', 'switchover', 'drain', 'restore', 'delete', 'restart'] as const;
+
+/** Nothing for the id of an object that no command has created. */
+export function classifyId(id: string): (typeof KINDS)[number] | 'other' | undefined {
+  if (!id.startsWith('cli-')) return undefined;
+  return KINDS.find(kind => id.startsWith(`cli-${kind}-`)) ?? 'other';
+}
+
+export const isCommandId = (id: string): boolean => classifyId(id) !== undefined;
+
+/** The constraint of a move or a ban, which stays until an administrator clears it. */
+export const isMoveId = (id: string): boolean => classifyId(id) === 'ban' || classifyId(id) === 'prefer';
+
+export const formatPreferId = (resource: string): string => `cli-prefer-${resource}`;
+export const formatBanId = (resource: string, node: string): string => `cli-ban-${resource}-on-${node}`;
