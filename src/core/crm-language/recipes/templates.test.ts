@@ -11,7 +11,10 @@ test('every script creates a valid configuration, with and without its optional 
     [true, false].map(isComplete => {
       const values = Object.entries(template.parameters)
         .filter(([, { isOptional }]) => isComplete || isOptional === undefined)
-        .map(([key]) => [key, { resource: `virtual-ip-${isComplete}`, count: '3' }[key] ?? 'x y']);
+        .map(([key]) => [
+          key,
+          { resource: `virtual-ip-${isComplete}`, storage: 'lvm-true', count: '3' }[key] ?? 'x y',
+        ]);
       const filled = fillTemplate(name, template, {
         id: `${name}-${isComplete}`,
         ...Object.fromEntries(values),
@@ -39,4 +42,19 @@ test('missing and unknown parameters are named', () => {
   );
   const unknown = fillTemplate('virtual-ip', template, { ip: '1.2.3.4', foo: '1' });
   assert.ok(!unknown.ok && unknown.message.includes('foo'));
+});
+
+test('a recipe has constraints and parameters for its storage only if they are given', () => {
+  const fill = values =>
+    fillTemplate('nfsserver', TEMPLATES.nfsserver, {
+      id: 'nfs',
+      directory: '/srv/{a}',
+      ip: '1.2.3.4',
+      ...values,
+    }).text;
+  assert.match(fill({}), /directory="\/srv\/\{a\}".*\ngroup nfs nfs-daemon nfs-export nfs-ip\n$/s);
+  assert.doesNotMatch(fill({}), /nfs_|options/);
+  const text = fill({ storage: 'files', state: '/srv/state', scope: 'shop', options: 'rw' });
+  assert.match(text, /nfs_shared_infodir=\/srv\/state nfs_server_scope=shop .* options=rw /s);
+  assert.match(text, /\ncolocation \S+ inf: nfs files\norder \S+ Mandatory: files nfs\n$/);
 });

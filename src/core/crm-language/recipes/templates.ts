@@ -13,7 +13,7 @@ export interface Template {
   readonly summary: string;
   /** Every template also has the parameter `id`: the id of its resource, by default the name of the template. */
   readonly parameters: Readonly<Record<string, TemplateParameter>>;
-  /** Crm syntax. `{name}` stands for a parameter. A word with an optional parameter that has no value is left out. */
+  /** Crm syntax. `{name}` stands for a parameter. If an optional one has no value, its `key={name}` is left out, or else its line. */
   readonly text: string;
 }
 
@@ -23,6 +23,9 @@ const ADDRESS = {
   ip: { help: 'IP address' },
   cidr_netmask: optional('length of the network part, such as 24'),
 };
+
+const ON_STORAGE = `colocation {id}-with-{storage} inf: {id} {storage}
+order {id}-after-{storage} Mandatory: {storage} {id}`;
 
 export const TEMPLATES: Readonly<Record<string, Template>> = {
   'virtual-ip': {
@@ -58,10 +61,12 @@ location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} nu
       directory: { help: 'mount point' },
       fstype: { help: 'type, such as xfs or ext4' },
       options: optional('mount options'),
+      storage: optional('id of the resource that activates the volume group'),
     },
     text: `primitive {id} ocf:heartbeat:Filesystem \\
   params device={device} directory={directory} fstype={fstype} options={options} meta verify-stop=true \\
-  op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s`,
+  op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s
+${ON_STORAGE}`,
   },
   lvm: {
     category: 'Storage',
@@ -75,7 +80,7 @@ location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} nu
     summary: 'a DRBD device, promoted on one of two nodes',
     parameters: { drbd_resource: { help: 'name of the resource in the configuration of DRBD' } },
     text: `primitive {id} ocf:linbit:drbd params drbd_resource={drbd_resource} \\
-  op start timeout=240s op stop timeout=100s op promote timeout=90s op demote timeout=90s \\
+  op start timeout=240s op stop timeout=100s op promote timeout=90s op demote timeout=90s op notify timeout=90s \\
   op monitor interval=29s role=Promoted timeout=20s op monitor interval=31s role=Unpromoted timeout=20s
 clone {id}-clone {id} meta promotable=true promoted-max=1 clone-max=2 notify=true`,
   },
@@ -86,14 +91,20 @@ clone {id}-clone {id} meta promotable=true promoted-max=1 clone-max=2 notify=tru
       directory: { help: 'folder to export' },
       clientspec: { help: 'clients that can mount it', default: '*' },
       fsid: { help: 'number of the file system', default: '1' },
+      options: optional('export options; without rw, clients can only read'),
       ...ADDRESS,
+      storage: optional('id of the resource that mounts the file system'),
+      state: optional('folder on that file system, outside the export; without it, a move loses the locks'),
+      scope: optional('name of the server, the same on all nodes; without it, a move loses the locks'),
     },
-    text: `primitive {id}-daemon ocf:heartbeat:nfsserver op start timeout=40s op stop timeout=20s op monitor interval=10s timeout=20s
-primitive {id}-export ocf:heartbeat:exportfs params directory={directory} clientspec={clientspec} fsid={fsid} \\
+    text: `primitive {id}-daemon ocf:heartbeat:nfsserver params nfs_shared_infodir={state} nfs_server_scope={scope} \\
+  op start timeout=90s op stop timeout=90s op monitor interval=10s timeout=20s
+primitive {id}-export ocf:heartbeat:exportfs params directory={directory} clientspec={clientspec} fsid={fsid} options={options} \\
   op start timeout=40s op stop timeout=120s op monitor interval=10s timeout=20s
 primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
   op monitor interval=10s timeout=20s
-group {id} {id}-daemon {id}-export {id}-ip`,
+group {id} {id}-daemon {id}-export {id}-ip
+${ON_STORAGE}`,
   },
   apache: {
     category: 'Server',
@@ -195,10 +206,15 @@ export function fillTemplate(
   }
   const filled = text
     .replace(/ ?[\w-]+=\{(\w+)\}/g, (word, key: string) => (allValues.has(key) ? word : ''))
-    .replace(/=\{(\w+)\}/g, (_, key: string) => `=${quoteValue(allValues.get(key) ?? '')}`)
-    .replace(/\{(\w+)\}/g, (_, key: string) => allValues.get(key) ?? '');
+    .replace(/\n.*/g, line => (listPlaceholders(line).every(key => allValues.has(key)) ? line : ''))
+    .replace(/(=?)\{(\w+)\}/g, (_, sign: string, key: string) => {
+      const value = allValues.get(key) ?? '';
+      return sign === '' ? value : `=${quoteValue(value)}`;
+    });
   // Without any value, `params` would have no meaning.
   return { ok: true, text: `${filled.replace(/ params(?= \\\n| op | meta )/g, '')}\n` };
 }
+
+const listPlaceholders = (text: string): readonly string[] => text.match(/(?<=\{)\w+(?=\})/g) ?? [];
 
 const quoteValue = (value: string): string => (/^[\w./:@-]+$/.test(value) ? value : JSON.stringify(value));
