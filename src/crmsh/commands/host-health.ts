@@ -19,6 +19,7 @@ import {
   MAX_DISK_PERCENT,
   SBD_PROBES,
 } from '../requirements/node.ts';
+import { CHECK_DOMAINS } from '../requirements/selinux.ts';
 import { type Cause, findSeparationCauses } from '../requirements/separation.ts';
 import type { Session } from '../shell/session.ts';
 import { createFencingTest, reportFencingTest } from './fencing-test.ts';
@@ -29,6 +30,7 @@ const PROBES = {
   key: probeText('sha256sum </etc/corosync/authkey'),
   usedPercent: probeNumber('df --output=pcent /var/lib/pacemaker | tail -n 1'),
   folders: CHECK_FOLDERS,
+  domains: CHECK_DOMAINS,
   pauses: probeLines(`corosync-cmapctl -m stats stats.schedmiss | sed -n 's/.*[.]delay .*= //p'`),
   /** `NODE-ID LINK` */
   brokenLinks: probeLines(
@@ -99,6 +101,7 @@ function checkHost(
   for (const warning of describeAgentSettings(name, facts.agentSettings)) session.warn(warning);
   for (const text of [
     ...facts.folders,
+    ...facts.domains,
     ...findSbdProblems(facts),
     ...findDoubleQuorum(facts.configuration, facts.votes?.quorum),
   ])

@@ -47,7 +47,7 @@ function createHosts(context, { shell = '', ...files }) {
     const text = script.replace(/\/(?:etc|run|dev)\/(?!null)/g, `${root}$&`);
     const { status, stdout, stderr } = spawnSync(
       'sh',
-      ['-c', `host=${host}\n${PROGRAMS}\n${shell}\n${text}`],
+      ['-c', `host=${host} root=${root}\n${PROGRAMS}\n${shell}\n${text}`],
       { encoding: 'utf8' },
     );
     return { status, output: stdout.replaceAll(root, ''), errors: stderr };
@@ -81,6 +81,11 @@ const postgresql = mode => ({
   '/etc/postgresql/15/main/postgresql.conf': "data_directory = '/data'\t# comment\n",
 });
 const OTHER_NUMBERS = { shell: 'getent() { echo mysql:x:10$(echo $host | tr -dc 0-9):110; }' };
+const NFS = 'primitive nfs nfsserver nfs_shared_infodir=/srv/state';
+const initScript = (mode, partOf = '') => ({
+  '/etc/init.d/nfs': '',
+  shell: `chmod ${mode} "$root/etc/init.d/nfs"; systemctl() { [ $3 = LoadState ] && echo loaded || echo ${partOf}; }`,
+});
 const NONE = /^$/;
 
 for (const [title, configuration, host, expected] of [
@@ -223,6 +228,10 @@ for (const [title, configuration, host, expected] of [
     { '/etc/network/interfaces': 'address 10.0.0.10\ngateway 10.0.0.100\n' },
     NONE,
   ],
+  ['an init script for NFS', NFS, initScript('+x'), /"chmod -x \/etc\/init.d\/nfs"/],
+  ['an init script that is not executable', NFS, initScript('-x'), NONE],
+  ['an nfsdcld that stops with the server', NFS, initScript('+x', 'nfs-server.service'), NONE],
+  ['an NFS server without a shared state', 'primitive nfs nfsserver', initScript('+x'), NONE],
   ['autostart of the machine', MACHINE, autostart('mail'), /virsh autostart --disable mail/],
   ['autostart of another machine', MACHINE, autostart('other'), NONE],
   [

@@ -12,6 +12,7 @@ import { GLANCE, observeHost } from '../hosts/observe.ts';
 import type { Session } from '../shell/session.ts';
 import { checkAutostart, checkFstab, checkPostgresqlStart } from './boot-files.ts';
 import { checkAddresses } from './network.ts';
+import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, compareOwners, probeOwners } from './peers.ts';
 import { type Check, listServicesByNode, type Service } from './services.ts';
 import { checkUnits } from './units.ts';
@@ -23,6 +24,7 @@ const CHECKS = {
   autostart: checkAutostart,
   postgresql: checkPostgresqlStart,
   network: checkAddresses,
+  nfs: checkNfsInitScript,
   logins: checkMigrationLogins,
   names: checkGaleraNames,
   owners: probeOwners,
