@@ -35,6 +35,7 @@ export const NEW_HOST: ProbeOutputs = {
   corosyncSeconds: '600',
   usedPercent: '10%',
   folders: '',
+  domains: '',
   pauses: '',
   brokenLinks: '',
   fencing: 'tested',
