@@ -139,10 +139,16 @@ group {id} {id}-ip {id}-server`,
   database: {
     category: 'Database',
     summary: 'a MySQL or MariaDB server with an address',
-    parameters: { datadir: optional('folder of the data'), config: optional('path of my.cnf'), ...ADDRESS },
+    parameters: {
+      datadir: optional('folder of the data'),
+      config: optional('path of my.cnf'),
+      // The default of Debian's agent is in a folder that Debian's MariaDB does not create.
+      log: { help: 'path of the error log', default: '/var/log/mysqld.log' },
+      ...ADDRESS,
+    },
     text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
   op monitor interval=10s timeout=20s
-primitive {id}-server ocf:heartbeat:mysql params datadir={datadir} config={config} meta verify-stop=true \\
+primitive {id}-server ocf:heartbeat:mysql params datadir={datadir} config={config} log={log} meta verify-stop=true \\
   op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s
 group {id} {id}-ip {id}-server`,
   },
