@@ -103,6 +103,7 @@ export const listSegments = ({ data }: Instance, segmentBytes: number) =>
     .filter(name => /^[\dA-F]{24}$/.test(name))
     .map(name => ({
       name,
+      timeline: Number.parseInt(name.slice(0, 8), 16),
       lsn:
         Number.parseInt(name.slice(8, 16), 16) * 2 ** 32 + Number.parseInt(name.slice(16), 16) * segmentBytes,
     }));

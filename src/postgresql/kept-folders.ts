@@ -5,6 +5,7 @@
 import { closeSync, copyFileSync, mkdirSync, openSync, readSync } from 'node:fs';
 import { endianness } from 'node:os';
 import { join } from 'node:path';
+import type { Repair } from '../core/postgresql/decision.ts';
 import { listSegments, readControl } from './data-folder.ts';
 import { deleteDurably, flush, listFolder, measureDisk, measureFolder, moveDurably } from './files.ts';
 import type { Instance } from './instance.ts';
@@ -36,11 +37,14 @@ function isWritten(path: string, lsn: number): boolean {
   return Number(endianness() === 'LE' ? address.readBigUInt64LE() : address.readBigUInt64BE()) === lsn;
 }
 
-export function keepWal(instance: Instance, fork: number): void {
+export function keepWal(instance: Instance, { primary, fork = 0 }: Repair): void {
+  // Earlier timelines can have a file for the same place, whose WAL the primary has.
+  const common = primary.position.ancestors.findLast(({ begin }) => begin < fork)?.id ?? 0;
   const { segmentBytes } = readControl(instance);
   const [source, unfinished] = [join(instance.data, 'pg_wal'), join(instance.side, 'new-wal')];
   const segments = listSegments(instance, segmentBytes).filter(
-    ({ name, lsn }) => lsn + segmentBytes > fork && isWritten(join(source, name), lsn),
+    ({ name, timeline, lsn }) =>
+      timeline >= common && lsn + segmentBytes > fork && isWritten(join(source, name), lsn),
   );
   mkdirSync(unfinished, { recursive: true, mode: 0o700 });
   try {

@@ -49,6 +49,23 @@ test('a primary and its synchronous standby', async context => {
     },
   );
 
+  await context.test(
+    'the primary leaves a WAL segment that has three files, if the next one fits',
+    async () => {
+      setFacts({ segmentBytes: 1024 });
+      for (const [timelines, freeBytes, switches] of [
+        [[1, 2], 2 ** 30, false],
+        [[3], 2048, false],
+        [[], 2 ** 30, true],
+      ] as const) {
+        for (const id of timelines) db.write(`data/pg_wal/0000000${id}${'0'.repeat(16)}`, '');
+        db.freeBytes = freeBytes;
+        await tendPrimary(db.context);
+        assert.equal(db.events.includes('switch'), switches);
+      }
+    },
+  );
+
   await context.test('the mark covers only whole records that the standby has flushed', () => {
     rmSync(db.locate('side/mark'));
     for (const flushed of [150, 200]) {

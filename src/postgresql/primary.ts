@@ -16,7 +16,7 @@ import {
   readPassword,
   stampTimeline,
 } from './data-folder.ts';
-import { readText } from './files.ts';
+import { measureDisk, readText } from './files.ts';
 import { findNewestKept } from './kept-folders.ts';
 import { runProgram, waitUntil } from './programs.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
@@ -195,8 +195,11 @@ export async function tendPrimary(context: Context, successor?: string): Promise
     )
       await setAwaited(context, awaited);
     createReplicationRole(context);
-    // An earlier checkpoint would delay the entry of the standby.
-    if (reading.record?.standby !== undefined) hastenCheckpoint(context);
+    // Both would delay the entry of the standby.
+    if (reading.record?.standby !== undefined) {
+      leaveCrowdedSegment(context, facts);
+      hastenCheckpoint(context);
+    }
     const copying = reading.peers.filter(
       ({ node, state }) => state !== 'stopped' && findFlushed(facts, node) < 0,
     );
@@ -210,6 +213,20 @@ export async function tendPrimary(context: Context, successor?: string): Promise
       state: formatState('primary', reading.record?.standby === undefined ? alone : undefined),
     });
   }
+}
+
+const MAX_FILES_OF_SEGMENT = 2;
+
+/** Each promotion copies the present WAL file. A quiet database stays in that segment, so no checkpoint would delete the copies. */
+function leaveCrowdedSegment({ instance }: Context, { flushed, segmentBytes }: ServerFacts): void {
+  const files = listSegments(instance, segmentBytes).filter(
+    ({ lsn }) => lsn < flushed && flushed < lsn + segmentBytes,
+  );
+  if (
+    files.length > MAX_FILES_OF_SEGMENT &&
+    measureDisk(join(instance.data, 'pg_wal')).free > 3 * segmentBytes
+  )
+    query(instance, 'SELECT pg_switch_wal()');
 }
 
 /**

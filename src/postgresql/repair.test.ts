@@ -5,6 +5,7 @@ import type { Repair } from '../core/postgresql/decision.ts';
 import { FakeDatabase, formatControl, SUCCESSOR } from '../testing/fake-postgresql.ts';
 import { ACTIONS } from './actions.ts';
 import { listFolder } from './files.ts';
+import { keepWal } from './kept-folders.ts';
 import { performRepair } from './repair.ts';
 import { findPostmaster } from './server.ts';
 
@@ -34,6 +35,16 @@ test('before a rewind, the WAL from the fork on is kept, and the data are marked
   assert.deepEqual(list(db, 'side/kept-00001-wal'), [1, 2].map(nameSegment));
   assert.deepEqual(list(db, 'side'), ['kept-00001-wal', 'rewound']);
   assertRepaired(db);
+});
+
+test('the files of timelines that have ended before the fork are not kept', context => {
+  const db = new FakeDatabase(context);
+  const nameSegment = (timeline: number) => `0000000${timeline}${'0'.repeat(16)}`;
+  const ancestors = [0, 10, 20].map((begin, i) => ({ id: i + 1, begin }));
+  for (const timeline of [1, 2, 4]) db.write(`data/pg_wal/${nameSegment(timeline)}`, '');
+  const position = { ...SUCCESSOR.position, ancestors, timeline: { id: 5, begin: 30 } };
+  keepWal(db.context.instance, { kind: 'rewind', primary: { ...SUCCESSOR, position }, fork: 20 });
+  assert.deepEqual(list(db, 'side/kept-00001-wal'), [2, 4].map(nameSegment));
 });
 
 for (const [title, script] of [

@@ -31,7 +31,7 @@ export async function performRepair(job: RepairJob): Promise<void> {
   try {
     checkPrimary(job);
     // The shutdown can recycle WAL. Otherwise the kept data folder has it.
-    if (repair.kind === 'rewind') keepWal(instance, repair.fork ?? 0);
+    if (repair.kind === 'rewind') keepWal(instance, repair);
     await stopServer(instance, STOP_PATIENCE_MS);
     saveOwnFiles(instance);
     if (repair.kind === 'copy' || !(await rewind(job))) await copy(job);

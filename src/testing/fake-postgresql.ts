@@ -50,6 +50,7 @@ const PROGRAMS = {
       *'pacemaker repair'*) exec cat source ;;
       *jsonb*) exec cat facts ;;
       *SHOW*) names ;;
+      *switch_wal*) echo switch >>events ;;
       *recovery*) echo f ;;
       *) grep CHECKPOINT >>events; true ;;
     esac`,
