@@ -22,6 +22,11 @@ const NOBODY = 65534;
 chmodSync(FOLDER, 0o755);
 after(() => rmSync(FOLDER, { recursive: true, force: true }));
 
+const PATH = (process.env.PATH ?? '')
+  .split(delimiter)
+  .filter(folder => !folder.includes('node_modules'))
+  .join(delimiter);
+
 /** As in a user's terminal: the host's own Node.js, and no settings of an outer npm that concern this project. */
 const ENVIRONMENT = {
   ...Object.fromEntries(
@@ -29,12 +34,10 @@ const ENVIRONMENT = {
       ([name]) => !/^(?:npm_(?!config)|npm_config_(?:local_)?prefix|NODE_(?:TEST|COMPILE))/.test(name),
     ),
   ),
-  PATH: (process.env.PATH ?? '')
-    .split(delimiter)
-    .filter(folder => !folder.includes('node_modules'))
-    .join(delimiter),
+  PATH,
   // With --prefix, npm would not read the host's settings, such as its proxy and certificates.
   npm_config_globalconfig: execFileSync('npm', ['config', 'get', 'globalconfig'], {
+    env: { ...process.env, PATH },
     encoding: 'utf8',
   }).trim(),
 };
