@@ -97,7 +97,8 @@ testOnHosts(
     await context.test('a drill', async () => {
       const [primary, standby] = await site.expectWhole();
       await site.run(standby, `crm cluster drill fence ${primary} -y`);
-      assert.equal((await site.expectWhole())[0], standby);
+      // The drill moves the primary back.
+      assert.equal((await site.expectWhole())[0], primary);
     });
   },
   [DATA],
