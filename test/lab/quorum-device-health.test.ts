@@ -27,6 +27,7 @@ testOnHosts(
     await expectOutput('crm_mon -s', /^CLUSTER OK/);
     await run('crm configure primitive job ocf:heartbeat:Dummy op monitor interval=10s');
     await assertNoWarning(hosts);
+    await run('crm --wait resource stop job && crm configure delete job');
 
     await hosts.execute('node2', 'systemctl stop corosync-qdevice');
     await expectOutput('crm_mon -s', /^CLUSTER WARN: node2 has no vote from the quorum device\n/);
