@@ -107,6 +107,7 @@ export class BrakeChecker extends Checker {
 
   override clientRequested(request: ClientRequest): void {
     const isCleanup = request.kind === 'controller' && request.operation === 'refresh';
+    if (isCleanup) this.#failedStarts.clear();
     if (isCleanup || (request.kind === 'cib' && request.section === 'resources')) this.faultInjected();
   }
 
