@@ -1,4 +1,5 @@
 /** Reads the local configuration of a node: `node.json` for a node on the local bus, else the defaults. */
+
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { COUNT, either, name, oneOf, optional, record, TEXT } from '../core/base/shape.ts';
@@ -9,6 +10,7 @@ import {
   NODE_PROCESS_VARIABLE,
   type NodePaths,
   pathsOf,
+  TRIAL_FOLDER,
 } from '../core/model/node-paths.ts';
 import { readConfigurationFile } from './configuration-file.ts';
 
@@ -56,4 +58,10 @@ export function readNodeConfiguration(folder = process.env[NODE_FOLDER_VARIABLE]
     },
     logLevel: file.logLevel ?? 'info',
   };
+}
+
+/** For `--trial`: see `service/trial-start.ts`. The logs of the host belong to the running cluster manager. */
+export function configureTrial(): NodeConfiguration {
+  Object.assign(process.env, { PCMK_logfile: `${TRIAL_FOLDER}/messages`, PCMK_logfacility: 'none' });
+  return { paths: pathsOf(TRIAL_FOLDER), folder: undefined, localBus: undefined, logLevel: 'info' };
 }

@@ -1,6 +1,6 @@
 import { exitNumber } from '../core/model/exit-code.ts';
 import { startLoopReports } from '../host/loop-report.ts';
-import { readNodeConfiguration } from '../host/node-configuration.ts';
+import { configureTrial, readNodeConfiguration } from '../host/node-configuration.ts';
 import { PacemakerExecd } from '../host/pacemaker-execd.ts';
 import { startService } from '../host/service/daemon-service.ts';
 import { createRunners } from '../host/service/runners.ts';
@@ -21,6 +21,10 @@ const definition = defineCommand({
       valueName: 'FILE',
       help: 'Write the detailed log to this file, as with PCMK_logfile',
     },
+    trial: {
+      takes: 'nothing',
+      help: 'Start with files of its own, and take no part in the cluster; for crm cluster adopt',
+    },
   },
   notes: 'FOLDER contains all files of a node, if the host runs several nodes.\n',
 });
@@ -30,13 +34,16 @@ export const tool: Tool<typeof definition.options> = {
   formats: ['text', 'xml'],
   perform: ({ operands, values }) => {
     if (values.logfile !== undefined) process.env.PCMK_logfile = values.logfile;
-    return runExecutor(operands[0]);
+    return runExecutor(operands[0], { isTrial: values.trial === true });
   },
 };
 
 /** Does not resolve: the process ends when it gets a signal. */
-async function runExecutor(folder: string | undefined): Promise<never> {
-  const configuration = readNodeConfiguration(folder);
+async function runExecutor(
+  folder: string | undefined,
+  { isTrial }: { readonly isTrial: boolean },
+): Promise<never> {
+  const configuration = isTrial ? configureTrial() : readNodeConfiguration(folder);
   const { log, system } = await startService('pacemaker-execd', configuration);
   const daemon = new PacemakerExecd({
     configuration,

@@ -5,11 +5,12 @@ import { CibFolder, NewerFormatError } from '../host/disk/cib-folder.ts';
 import { findCluster } from '../host/find-cluster.ts';
 import type { Log } from '../host/log.ts';
 import { startLoopReports } from '../host/loop-report.ts';
-import { readNodeConfiguration } from '../host/node-configuration.ts';
+import { configureTrial, readNodeConfiguration } from '../host/node-configuration.ts';
 import { Pacemakerd } from '../host/pacemakerd.ts';
 import { loadWorkerProgram } from '../host/scheduler/worker-program.ts';
 import { startService } from '../host/service/daemon-service.ts';
 import { stopPacemakerd } from '../host/service/stop-pacemakerd.ts';
+import { tryRemainingParts } from '../host/service/trial-start.ts';
 import { killNodeProcesses } from '../system/node-processes.ts';
 import { createRestartMark, deleteRestartMark } from '../system/restart-mark.ts';
 import { loadSchemaFiles } from '../system/schema/read-grammar.ts';
@@ -39,6 +40,10 @@ const definition = defineCommand({
     },
     foreground: { short: 'f', takes: 'nothing', help: 'Ignored: pacemakerd always runs in the foreground' },
     'pid-file': { short: 'p', takes: 'value', valueName: 'FILE', help: 'Ignored: systemd knows the process' },
+    trial: {
+      takes: 'nothing',
+      help: 'Start with files of its own, and take no part in the cluster; for crm cluster adopt',
+    },
   },
   notes: 'FOLDER contains all files of a node, if the host runs several nodes.\n',
 });
@@ -54,7 +59,7 @@ export const tool: Tool<typeof definition.options> = {
     }
     if (values.shutdown) return stopRunning(operands[0]);
     if (values.standby) process.env.PCMK_node_start_state = 'standby';
-    return runPacemakerd(operands[0]);
+    return runPacemakerd(operands[0], { isTrial: values.trial === true });
   },
 };
 
@@ -77,10 +82,13 @@ function refuseStart(log: Log, reason: string): never {
 }
 
 /** Does not resolve: `exit` ends the process. */
-async function runPacemakerd(folder: string | undefined): Promise<never> {
-  const configuration = readNodeConfiguration(folder);
+async function runPacemakerd(
+  folder: string | undefined,
+  { isTrial }: { readonly isTrial: boolean },
+): Promise<never> {
+  const configuration = isTrial ? configureTrial() : readNodeConfiguration(folder);
   const { log, system } = await startService('pacemakerd', configuration);
-  const keeper = system?.startKeeper();
+  const keeper = isTrial ? undefined : system?.startKeeper();
   const stopServicesAtOnce =
     (await system?.continueAsClusterUser()) ?? (() => killNodeProcesses(configuration.folder as string));
   loadSchemaFiles();
@@ -88,6 +96,13 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
   const validator = new SchemaValidator();
   const cluster = await findCluster(configuration, log, () => keeper?.request('corosync'));
   if (typeof cluster === 'string') return refuseStart(log, cluster);
+  if (isTrial) {
+    await tryRemainingParts(configuration, schedulerProgram).catch(error =>
+      refuseStart(log, describeError(error)),
+    );
+    system?.ready();
+    return new Promise<never>(() => {});
+  }
   const isRestart = createRestartMark(configuration.paths);
   // The files and the sockets of the node belong to the previous pacemakerd until it has ended.
   if ((await system?.waitForPredecessor()) === false) process.exit(exitNumber('ok'));

@@ -143,6 +143,7 @@ const CHANGES: Omit<Table, keyof typeof READS> = {
   ...fillTable(CLUSTER_CHANGES, askCluster),
   ...fillTable(
     [
+      'try-daemons',
       'load-driver',
       'load-saved-driver',
       'set-start-timeout',

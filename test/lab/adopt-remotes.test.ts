@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
+import { assertRefusal, NO_EXECUTABLE_MEMORY } from './adopt-trial.ts';
 import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import { findContainerObstacle, IMAGE, installContainers } from './containers.ts';
 import { downloadPackage } from './debian-packages.ts';
@@ -83,6 +84,7 @@ else
     const cluster = await startPacemaker(hosts);
     const services = await readServices(hosts);
     await hosts.execute('node1', `dpkg-deb --extract ${packageFile} /var/tmp/pacemaker-ts`);
+    context.diagnostic(await assertRefusal(hosts, NO_EXECUTABLE_MEMORY));
     for (const [program, packages, controller] of [
       ['/var/tmp/pacemaker-ts/usr/bin/crm', packageFile, ''],
       ['crm', './pacemaker_*.deb ./pacemaker-cli-utils_*.deb', 'Pacemaker\n'],

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
+import { assertRefusal, NO_EXECUTABLE_MEMORY } from './adopt-trial.ts';
 import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import { downloadPackage } from './debian-packages.ts';
 import { findObstacle, Hosts } from './hosts.ts';
@@ -47,6 +48,7 @@ test('Pacemaker is replaced while a web server is in use, and comes back', {
     await createWebService(cluster);
     const stopClient = await startWebClient(cluster);
     await hosts.execute('node1', `dpkg-deb --extract ${folder}/pacemaker-ts_*.deb /var/tmp/pacemaker-ts`);
+    context.diagnostic(await assertRefusal(hosts, NO_EXECUTABLE_MEMORY));
     await adopt('/var/tmp/pacemaker-ts/usr/bin/crm', './pacemaker-ts_*.deb');
     assert.deepEqual(await readControllers(), ['', '', '']);
     assert.equal(await hosts.execute('node2', 'crm_attribute -q -G -n have-watchdog'), 'true\n');

@@ -88,3 +88,6 @@ export function pathsOf(folder: string | undefined): NodePaths {
     restartMark: `${folder}/run/started`,
   };
 }
+
+/** Has all files of the daemons in a trial. It is below the real folder of the sockets, and so has the same restrictions. */
+export const TRIAL_FOLDER = '/run/crm/trial';

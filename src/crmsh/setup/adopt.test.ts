@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { element } from '../../core/xml/element.ts';
+import { formatCall } from '../../testing/fake-hosts.ts';
+import { failCommand } from '../../testing/fake-operations.ts';
 import { ModelCluster } from '../../testing/model-cluster.ts';
-import { createModelShell } from '../../testing/model-shell.ts';
+import { createModelShell, takeFingerprint } from '../../testing/model-shell.ts';
 import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
 import { createTestSession } from '../../testing/test-session.ts';
+import { FILTER_UNIT } from '../hosts/scripts/daemon-trial.ts';
 import { Shell } from '../shell/shell.ts';
 import { connectRemotes } from './restart-tasks.ts';
 import { checkScheduler } from './takeover-checks.ts';
@@ -70,7 +74,7 @@ test('adopt changes nothing without a confirmation', async () => {
   assert.ok(!(await adopt('pacemaker-ts')));
   assert.match(takeErrors(), /not confirmed; nothing was changed/);
   assert.ok(!hasSequence(MAINTENANCE_BEGINS));
-  assert.ok(!hasSequence(/systemctl stop/));
+  assert.ok(!hasSequence(/systemctl stop pacemaker/));
 });
 
 test('adopt finds the names of nodes in the CIB if the nodelist has none', async () => {
@@ -123,7 +127,7 @@ test('adopt stops no cluster manager if maintenance-mode has no effect', async (
     output.replace('maintenance-mode" value="true"', 'maintenance-mode" value="false"');
   const { adopt, hasSequence } = createBench({ edit });
   assert.ok(!(await adopt('-y', 'pacemaker-ts')));
-  assert.ok(!hasSequence(/systemctl stop/));
+  assert.ok(!hasSequence(/systemctl stop pacemaker/));
 });
 
 const RECORD = 'node1:/var/lib/pacemaker/takeover.json';
@@ -186,4 +190,30 @@ test('the maintenance mode ends for the connection of a remote node only if noth
 test('a document that passes without a schema, and that the scheduler refuses, cannot be adopted', async () => {
   const problems = await checkScheduler({ environment: {} }, element('other', { 'validate-with': 'none' }));
   assert.match(problems.join(), /the CIB cannot be used: .*cib.xml: not a CIB/);
+});
+
+for (const status of [1, 255])
+  test(`adopt changes nothing if the trial of the new daemons ends with status ${status} on one host`, async () => {
+    const cluster = new ModelCluster(2);
+    const before = takeFingerprint(cluster);
+    const wrap = next => command =>
+      formatCall(command).startsWith('node2: try-daemons')
+        ? failCommand(status, 'no executable memory')
+        : next(command);
+    const result = await createModelShell(cluster, { wrap }).crm('cluster adopt -y pacemaker-ts');
+    assert.equal(result.status, 1);
+    assert.match(
+      result.errors,
+      /node2: cannot start .*: no executable memory\n.*continues to run; nothing was changed/,
+    );
+    assert.equal(takeFingerprint(cluster), before);
+  });
+
+test('the unit of a trial has the restrictions of the real one, but neither its commands nor its dependencies', () => {
+  const kept = '[Service]\nMemoryDenyWriteExecute=yes\nExecPaths=/usr \\\n /opt\n';
+  const input = `[Unit]\nOnFailure=reboot.target\n${kept} ExecStopPost = sh -c \\\n# note\n User=x\nPIDFile=/run/p\nRuntimeDirectory=crm\nFailureAction=reboot\n[Install]\nAlias=a`;
+  assert.equal(
+    execFileSync('sh', ['-c', FILTER_UNIT], { input, encoding: 'utf8' }),
+    `${kept}ReadWritePaths=/run/crm\n`,
+  );
 });

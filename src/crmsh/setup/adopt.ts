@@ -60,7 +60,9 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
     command: 'crm cluster adopt',
     change: { kind: 'packages', packages },
   };
-  const kinds = listRestartActions(begin.first, restart).map(({ kind }) => kind);
+  const kinds = listRestartActions(begin.first, restart)
+    .map(({ kind }) => kind)
+    .filter(kind => kind in TITLES);
   const steps = kinds.map((kind, i) => `  ${i + 1}. ${TITLES[kind]}`);
   session.writeLine(
     `\nThis replaces the cluster manager on ${listNames(hosts)}. All services continue to run, but ` +
@@ -68,8 +70,8 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
   );
   if (!(await session.confirm('Continue')))
     return session.error('not confirmed; nothing was changed (-y confirms)');
-  const formatTitle = ({ kind }: Action): string =>
-    `${kinds.indexOf(kind) + 1}/${kinds.length} ${TITLES[kind]}`;
+  const formatTitle = ({ kind }: Action): string | undefined =>
+    TITLES[kind] && `${kinds.indexOf(kind) + 1}/${kinds.length} ${TITLES[kind]}`;
   if (!(await runRestart(session, restart, { advice: ADVICE, formatTitle }))) return false;
   session.writeLine('The new cluster manager is responsible for all services now.');
   return true;

@@ -3,9 +3,14 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { type Failure, failWith } from '../../core/base/failure.ts';
+import { OK } from '../../planning/procedures/decision.ts';
+import type { Task } from '../../planning/procedures/setup/actions.ts';
+import { listNames } from '../../planning/procedures/setup/facts.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { runOnEach } from '../hosts/operations.ts';
+import { judgeResults, type Outcome } from '../hosts/outcome.ts';
 import { findHostFailure } from '../hosts/run-on-hosts.ts';
+import { TRIAL_PASSED } from '../hosts/scripts/daemon-trial.ts';
 import { readChanges } from '../hosts/scripts/packages.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -73,4 +78,20 @@ function reportTrials(
     }
   }
   return undefined;
+}
+
+export async function tryDaemons(
+  session: Session,
+  { hosts, packages }: Task<'try-daemons'>,
+): Promise<Outcome> {
+  const results = await runOnEach(session, hosts, { kind: 'try-daemons', packages });
+  const outcome = judgeResults(
+    hosts,
+    results.map(result => ({ ...result, output: '' })),
+    'start the new cluster manager in a trial',
+  );
+  if ('lines' in outcome)
+    return { kind: 'refused', lines: [...outcome.lines, 'the present cluster manager continues to run'] };
+  const tried = hosts.filter((_, i) => results[i]?.output.includes(TRIAL_PASSED));
+  return { ...OK, notes: tried.length === 0 ? [] : [`${listNames(tried)}: ${TRIAL_PASSED}`] };
 }

@@ -18,6 +18,7 @@ import { failAction, type Outcome, performInTurn } from '../hosts/outcome.ts';
 import { CERTIFICATE_FOLDER } from '../hosts/scripts/quorum-device.ts';
 import { copySbdSettings, createNewDisks, disableSbd, writeSbd } from '../sbd/tasks.ts';
 import type { Session } from '../shell/session.ts';
+import { tryDaemons } from './packages.ts';
 import { prepareDevice } from './quorum-server.ts';
 import { copyKey } from './remote-key.ts';
 import {
@@ -46,6 +47,7 @@ const TASKS: { readonly [Kind in Task['kind']]: Performer<Task<Kind>> } = {
   'write-sbd': writeSbd,
   'purge-sbd': disableSbd,
   'change-cib': (session, { edits }) => editCib(session, ...edits, SETTLE),
+  'try-daemons': tryDaemons,
   'begin-maintenance': beginMaintenance,
   'restore-status': restoreStatus,
   'connect-remotes': connectRemotes,

@@ -2,6 +2,7 @@
 
 import { ALIAS_FOLDER, ALIAS_VERSIONS } from '../../../core/model/package-aliases.ts';
 import { quoteForShell } from '../../../system/ssh/host-command.ts';
+import { formatTrial } from './daemon-trial.ts';
 import { allowLongRun } from './nodes.ts';
 
 /** Names of packages. */
@@ -18,6 +19,8 @@ interface PackageManager {
   readonly selectOriginal: string;
   /** Changes nothing, and downloads the files for the installation. The packages are `"$@"`. */
   readonly simulate: string;
+  /** Puts the file of the package `$word` into the current folder, or below it. */
+  readonly download: string;
   readonly install: string;
   readonly installAliases: string;
   readonly readChanges: (output: string) => PackageChanges;
@@ -38,6 +41,7 @@ const MANAGERS: readonly PackageManager[] = [
     tools: 'pacemaker-cli-utils',
     selectOriginal: `apt-cache madison "$1" | awk '$3 != "${ALIAS_VERSIONS.deb}" && !/backports|Sources$/ { print $1 "=" $3; exit }'`,
     simulate: `${APT} -s install "$@" && ${APT} -qq --download-only install "$@"`,
+    download: 'apt-get -qq download "$word"',
     // A repaired package can have the version of the installed one.
     install: `case " $*" in *' /'*) set -- --reinstall "$@" ;; esac; ${APT} -o Dpkg::Options::=--force-confold install "$@"`,
     installAliases: `dpkg --install ${ALIAS_FOLDER}/*.deb`,
@@ -51,6 +55,8 @@ const MANAGERS: readonly PackageManager[] = [
     tools: 'pacemaker-cli',
     selectOriginal: `dnf -q repoquery --latest-limit 1 --queryformat '%{name}-%{evr}\\n' "$1" | head -n 1`,
     simulate: `${DNF} --setopt=tsflags=test install "$@"`,
+    // Before dnf 5, the first command is a plugin.
+    download: `dnf -q download "$word" || ${DNF} -q install --downloadonly --downloaddir="$PWD" "$word"`,
     install: `${DNF} install "$@"`,
     installAliases: INSTALL_RPM_ALIASES,
     readChanges: output => ({
@@ -64,6 +70,7 @@ const MANAGERS: readonly PackageManager[] = [
     selectOriginal: `echo "$1<${ALIAS_VERSIONS.rpm}"`,
     // The first run prints its errors as text.
     simulate: `zypper --non-interactive ${ZYPPER} --download-only "$@" && zypper --non-interactive --xmlout ${ZYPPER} --dry-run "$@"`,
+    download: 'zypper --non-interactive --pkg-cache-dir "$PWD" download "$word"',
     install: `zypper --non-interactive ${ZYPPER} "$@"`,
     installAliases: INSTALL_RPM_ALIASES,
     readChanges: output => ({
@@ -129,6 +136,8 @@ export function readChanges(output: string): PackageChanges | undefined {
 export const PACKAGE_SCRIPTS = {
   'simulate-packages': ({ packages }: { packages: readonly string[] }) =>
     allowLongRun(formatSimulation(packages)),
+  'try-daemons': ({ packages }: { packages: readonly string[] }) =>
+    allowLongRun(formatTrial(formatForManagers(packages, ({ download }) => `download() { ${download}; }`))),
   'install-packages': ({ packages }: { packages: readonly string[] }) => {
     // The packages of some distributions start their services at once, but the nodes have to start together. Their scripts also
     // enable or disable the unit.

@@ -67,6 +67,7 @@ interface Tasks {
   'purge-sbd': { hosts: readonly (ClusterHost & { readonly path: string })[] };
   'change-cib': { goal: 'delete-timeout' | 'restore-timeout' | 'set-fencing'; edits: readonly CibEdit[] };
 
+  'try-daemons': { hosts: readonly ClusterHost[]; packages: readonly string[] };
   /** Saves the record before and after the edits, and has it as its output. Without edits, it does nothing. */
   'begin-maintenance': { begin: RestartBegin; record: TakeoverRecord; edits: readonly CibEdit[] };
   'restore-status': { record: TakeoverRecord };

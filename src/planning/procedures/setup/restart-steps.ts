@@ -100,6 +100,10 @@ export function listRestartActions(
   const end = { kind: 'end-maintenance', record, recordFile } as const;
   if (change.kind === 'packages')
     return [
+      // An interrupted run has passed the trial, and may have stopped the old cluster manager.
+      ...(restart.record === undefined
+        ? [{ kind: 'try-daemons', packages: change.packages, hosts } as const]
+        : []),
       planMaintenance(facts, restart),
       { ...STOP, ...everywhere },
       { kind: 'install-packages', packages: change.packages, hosts },
