@@ -164,7 +164,7 @@ const FACT = variants('kind', {
     outage: TEXT,
   }),
   /** See `weaknesses.ts`. */
-  weakness: open({ text: TEXT, subjects: NAMES, isOver: FLAG }),
+  weakness: open({ weakness: optional(TEXT), text: TEXT, subjects: NAMES, isOver: FLAG }),
   /** The author has run the alert agents. `incident` is the id of an event of the incident. */
   alert: open({ incident: TEXT, state: oneOf('open', 'resolved') }),
   /** The clock of the author was set. */

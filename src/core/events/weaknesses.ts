@@ -1,13 +1,22 @@
-/**
- * A *weakness* is a lasting fault during which all services run: a replica that is not ready to take over, a missing vote of the
- * quorum device, an unfinished procedure. Each is an incident of its own, with an event for its begin and one for its end.
- */
 import type { ClusterEvent, EventOfKind } from './event.ts';
 
 export interface Weakness {
-  /** A sentence, which also identifies the weakness. */
+  /** Its kind and its place, from `formatWeaknessId`. A release may change the sentence. */
+  readonly id: string;
   readonly text: string;
   readonly subjects: readonly string[];
+}
+
+export const formatWeaknessId = (
+  kind: 'replica' | 'vote' | 'procedure',
+  ...place: readonly string[]
+): string => [kind, ...place].join(' ');
+
+/** An event of 0.4.0 has no id. Its subjects show the kind, and the sentence of a procedure has the command in quotes. */
+export function identifyWeakness({ weakness, text, subjects }: EventOfKind<'weakness'>): string {
+  if (weakness !== undefined) return weakness;
+  if (subjects.length === 0) return formatWeaknessId('procedure', /^"(.*)"/.exec(text)?.[1] ?? text);
+  return formatWeaknessId(subjects.length === 1 ? 'vote' : 'replica', ...subjects);
 }
 
 export interface Assessment {
@@ -27,14 +36,15 @@ export function listWeaknessPeriods(events: readonly ClusterEvent[]): readonly R
   const last = new Map<string, WeaknessPeriod>();
   for (const event of events) {
     if (event.kind !== 'weakness') continue;
-    const period = last.get(event.text);
+    const id = identifyWeakness(event);
+    const period = last.get(id);
     if (period !== undefined && event.isOver) {
       period.end = event;
-      last.delete(event.text);
+      last.delete(id);
     } else if (period === undefined && !event.isOver) {
       const begun = { begin: event };
       periods.push(begun);
-      last.set(event.text, begun);
+      last.set(id, begun);
     }
   }
   return periods;

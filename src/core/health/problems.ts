@@ -6,6 +6,7 @@ import type { Hold } from '../cib/healing-notes.ts';
 import { wasNeverSeen } from '../cib/node-state.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { CERTIFICATE_EXPIRY, describeExpiry } from '../model/certificate-expiry.ts';
+import { classifyId } from '../model/command-ids.ts';
 import { DROPPED_CHANGES } from '../model/dropped-changes.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { STORAGE_PROBLEM } from '../model/storage-attributes.ts';
@@ -358,8 +359,8 @@ function findForgottenSettings({ status }: ProblemInput): readonly Finding[] {
   const locations = constraints === undefined ? [] : childrenNamed(constraints, 'rsc_location');
   const moves = locations.flatMap((location): readonly Finding[] => {
     const resource = attribute(location, 'rsc') ?? '';
-    const verb = /^cli-(ban|prefer)-/.exec(attribute(location, 'id') ?? '')?.[1];
-    if (verb === undefined) return [];
+    const verb = classifyId(attribute(location, 'id') ?? '');
+    if (verb !== 'ban' && verb !== 'prefer') return [];
     const node = attribute(location, 'node');
     const place = node === undefined ? 'the node of an earlier move' : node;
     return [

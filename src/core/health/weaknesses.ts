@@ -3,7 +3,7 @@
 import { formatList } from '../base/text.ts';
 import { listProcedures } from '../cib/procedure-records.ts';
 import { sectionOf } from '../cib/sections.ts';
-import type { Assessment, Weakness } from '../events/weaknesses.ts';
+import { type Assessment, formatWeaknessId, type Weakness } from '../events/weaknesses.ts';
 import { MISSING_VOTE } from '../model/quorum-device-attribute.ts';
 import { parseRole } from '../model/role.ts';
 import { parseScore } from '../model/score.ts';
@@ -75,6 +75,7 @@ function listUnreadyReplicas(status: ClusterStatus, clone: ResourceStatus) {
 }
 
 const describeReplica = (id: string, node: string): Weakness => ({
+  id: formatWeaknessId('replica', id, node),
   text: `${id} on ${node} is not ready to take over`,
   subjects: [id, node],
 });
@@ -165,7 +166,11 @@ export function assessWeaknesses(status: ClusterStatus): Assessment {
   return {
     weaknesses: [
       ...replicas,
-      ...findMissingVotes(status).map(({ text, subject }) => ({ text, subjects: [subject] })),
+      ...findMissingVotes(status).map(({ text, subject }) => ({
+        id: formatWeaknessId('vote', subject),
+        text,
+        subjects: [subject],
+      })),
     ],
     unjudged: [
       ...status.nodes.flatMap(node => (isServing(node) ? [] : node.name)),

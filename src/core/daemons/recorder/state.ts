@@ -70,7 +70,7 @@ export interface IncidentWatch {
 interface WeaknessWatch {
   /** Of the last scheduler run. */
   readonly assessment: Assessment;
-  /** By their texts: when the weaknesses that are not recorded yet were first seen. */
+  /** By their ids: when the weaknesses that are not recorded yet were first seen. */
   readonly seenAt: ReadonlyMap<string, Instant>;
   readonly checkAt: Instant | undefined;
 }

@@ -1,8 +1,14 @@
 /** The DC records the begin and the end of each weakness. It compares with the record, so a new DC continues without a message. */
+
 import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { listProcedures } from '../../cib/procedure-records.ts';
-import { type Assessment, listWeaknessPeriods } from '../../events/weaknesses.ts';
+import {
+  type Assessment,
+  formatWeaknessId,
+  identifyWeakness,
+  listWeaknessPeriods,
+} from '../../events/weaknesses.ts';
 import { hostNow } from '../host-clock.ts';
 import { listKnownEvents, reportFact, type Turn, toPrintableLine } from './state.ts';
 
@@ -33,23 +39,30 @@ export function watchWeaknesses(turn: Turn): void {
     ...watch.assessment.weaknesses.map(weakness => ({ ...weakness, patienceMs: PATIENCE_MS })),
     ...procedures
       .filter(({ state }) => state !== 'running')
-      .map(({ text }) => ({ text: toPrintableLine(text), subjects: [], patienceMs: PROCEDURE_PATIENCE_MS })),
+      .map(({ command, text }) => ({
+        id: formatWeaknessId('procedure', toPrintableLine(command)),
+        text: toPrintableLine(text),
+        subjects: [],
+        patienceMs: PROCEDURE_PATIENCE_MS,
+      })),
   ];
-  const recorded = listWeaknessPeriods(listKnownEvents(turn)).flatMap(({ begin, end }) => (end ? [] : begin));
-  for (const { text, subjects } of recorded) {
+  const recorded = listWeaknessPeriods(listKnownEvents(turn)).flatMap(({ begin, end }) =>
+    end ? [] : { ...begin, id: identifyWeakness(begin) },
+  );
+  for (const { id, text, subjects } of recorded) {
     // A replica that is about to start has no finding either.
     const isHidden = subjects.some(
       subject => !turn.state.isSettled || watch.assessment.unjudged.includes(subject),
     );
-    if (!isHidden && !present.some(weakness => weakness.text === text))
-      reportFact(turn, { kind: 'weakness', text, subjects, isOver: true });
+    if (!isHidden && !present.some(weakness => weakness.id === id))
+      reportFact(turn, { kind: 'weakness', weakness: id, text, subjects, isOver: true });
   }
   const seenAt = new Map<string, Instant>();
-  for (const { text, subjects, patienceMs } of present) {
-    if (recorded.some(event => event.text === text)) continue;
-    const since = watch.seenAt.get(text) ?? now;
-    if (now - since < patienceMs) seenAt.set(text, since);
-    else reportFact(turn, { kind: 'weakness', text, subjects });
+  for (const { id, text, subjects, patienceMs } of present) {
+    if (recorded.some(event => event.id === id)) continue;
+    const since = watch.seenAt.get(id) ?? now;
+    if (now - since < patienceMs) seenAt.set(id, since);
+    else reportFact(turn, { kind: 'weakness', weakness: id, text, subjects });
   }
   const isWaiting = seenAt.size > 0 || procedures.some(({ state }) => state === 'running');
   updateState(turn, {
