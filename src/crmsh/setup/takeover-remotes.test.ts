@@ -21,7 +21,7 @@ const RESTARTED = formatXml(
   .replace(/<node_state [^>]*uname="(?:far|box|pods-\d)".*?<\/node_state>/gs, '')
   .replace(/<lrm_resource [^>]*type="remote".*?<\/lrm_resource>/gs, '');
 
-async function hold(stage: Stage): Promise<string> {
+async function hold(stage): Promise<string> {
   const text = formatHold(readXml(RESTARTED), stage);
   const { cib, err } = await runToolOnCib(cibadmin, RESTARTED, '-M', '-c', '-o', 'resources', '-X', text);
   assert.equal(err, '');
