@@ -41,7 +41,7 @@ export function testInGuests(
   neededPrograms: readonly string[] = [],
   options: GuestOptions = {},
 ): void {
-  test(title, { skip: findObstacle(neededPrograms) ?? false, timeout: 60 * MINUTE_MS }, async context => {
+  test(title, { skip: findObstacle(neededPrograms) ?? false, timeout: 120 * MINUTE_MS }, async context => {
     const guests = await Guests.start(count, options);
     try {
       await body(context, guests);

@@ -6,6 +6,7 @@ import { fillTemplate, TEMPLATES } from '../../src/core/crm-language/recipes/tem
 import { judgeFailovers } from '../../src/core/healing/node-losses.ts';
 import { createOverview } from '../../src/core/health/overview.ts';
 import { readClusterStatus } from '../../src/core/status/read-cluster-status.ts';
+import { createStatements } from '../../src/crmsh/commands/script.ts';
 import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
 import { applyChange } from '../../src/planning/change.ts';
 import { assumeStarted } from '../../src/planning/paper-start.ts';
@@ -43,6 +44,14 @@ for (const [name, template] of Object.entries({ ...TEMPLATES, postgresql: SETUP 
     assert.ok(filled.ok);
     for (const count of [2, 3]) setUp(count, ['primitive site Dummy op monitor interval=10s', filled.text]);
   });
+
+test('the recipes of the guide operating/nfs give a healthy cluster together', () => {
+  const commands = readFile('docs/operating/nfs.md').match(/(?<=^crm script run ).*/gm);
+  setUp(
+    2,
+    commands.map(words => createStatements(words.split(' '))),
+  );
+});
 
 const CHANGE =
   /^crm configure (?:load update - <<END\n([\s\S]*?)^END|load update \S+\/(docs\/\S+)|((?:primitive|group|clone|location|colocation|order|property|fencing_topology) .*))$/gm;
