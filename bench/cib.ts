@@ -15,7 +15,7 @@ import { formatPeerMessage, parsePeerMessage } from '../src/core/messages/peer-c
 import { nodeId, nodeName } from '../src/core/model/names.ts';
 import { element, walk, type XmlElement } from '../src/core/xml/element.ts';
 import { formatXml } from '../src/core/xml/format.ts';
-import { TEST_HOST } from '../src/testing/host-properties.ts';
+import { TEST_HOST } from '../test/support/machines/host-properties.ts';
 
 /** Number of XML elements that `createPrimitive` creates. */
 const PER_PRIMITIVE = 10;

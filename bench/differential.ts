@@ -16,9 +16,9 @@ import { runSimulation } from '../src/core/rehearsal/simulate.ts';
 import { graphElement } from '../src/core/transition/graph-xml.ts';
 import type { XmlElement } from '../src/core/xml/element.ts';
 import { formatXml } from '../src/core/xml/format.ts';
-import { CURRENT_TIME } from '../src/testing/random-cib/history.ts';
-import { generateCib } from '../src/testing/random-cib/random-cib.ts';
 import { formatSimulation } from '../src/tools/simulate/text.ts';
+import { CURRENT_TIME } from '../test/support/data/random-cib/history.ts';
+import { generateCib } from '../test/support/data/random-cib/random-cib.ts';
 import { findKnownDifferences, normalizeWording } from './known-differences.ts';
 
 const { values } = parseArgs({

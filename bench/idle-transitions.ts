@@ -9,7 +9,7 @@ import { performCall } from '../src/core/cib/perform-call.ts';
 import { estimateLength } from '../src/core/xml/length.ts';
 import { parseXml } from '../src/core/xml/parse.ts';
 import { withTemporaryFolder } from '../src/system/temporary-folder.ts';
-import { createLargeCib } from '../src/testing/large-cib.ts';
+import { createLargeCib } from '../test/support/data/large-cib.ts';
 import { median } from './median.ts';
 
 const [nodes = '16', resources = '1000', ...releases] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 /** The processor time of the executor's steps for one monitor, by the number of monitors on its host: `node bench/monitor-steps.ts`. */
-import { ManyMonitors } from '../src/testing/many-monitors.ts';
+import { ManyMonitors } from '../test/support/machines/many-monitors.ts';
 import { median } from './median.ts';
 
 const RUNS = 5000;

@@ -4,8 +4,8 @@
  *   node bench/properties.ts [--seeds 0..1000]
  */
 import { parseArgs } from 'node:util';
-import { checkPlan } from '../src/testing/random-cib/properties.ts';
-import { generateCib } from '../src/testing/random-cib/random-cib.ts';
+import { checkPlan } from '../test/support/data/random-cib/properties.ts';
+import { generateCib } from '../test/support/data/random-cib/random-cib.ts';
 
 const { values } = parseArgs({ options: { seeds: { type: 'string', default: '0..1000' } } });
 const [first = 0, end = first + 1] = values.seeds.split('..').map(Number);

@@ -24,7 +24,7 @@ import { findPath, updateElementAt } from '../src/core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../src/core/xml/element.ts';
 import { formatXml } from '../src/core/xml/format.ts';
 import { parseXml } from '../src/core/xml/parse.ts';
-import { createLargeCib } from '../src/testing/large-cib.ts';
+import { createLargeCib } from '../test/support/data/large-cib.ts';
 import { createRemoteCib } from './remote-cib.ts';
 
 const { values } = parseArgs({

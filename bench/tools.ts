@@ -9,7 +9,7 @@ import { cpSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatXml } from '../src/core/xml/format.ts';
 import { withTemporaryFolder } from '../src/system/temporary-folder.ts';
-import { createLargeCib } from '../src/testing/large-cib.ts';
+import { createLargeCib } from '../test/support/data/large-cib.ts';
 import { median } from './median.ts';
 
 const PROJECT = join(import.meta.dirname, '..');

@@ -9,9 +9,9 @@ import { promisify } from 'node:util';
 import { formatXml } from '../src/core/xml/format.ts';
 import { CommandListener } from '../src/host/ipc/command-listener.ts';
 import { runTool } from '../src/programs/run-tool.ts';
-import { createLargeCib } from '../src/testing/large-cib.ts';
-import { runToolOnCib } from '../src/testing/run-tool-on-cib.ts';
 import { tool as crmMon } from '../src/tools/crm-mon.ts';
+import { createLargeCib } from '../test/support/data/large-cib.ts';
+import { runToolOnCib } from '../test/support/data/run-tool-on-cib.ts';
 import { compileCommandClient } from './command-client.ts';
 
 const AGENTS = '/usr/lib/ocf/resource.d/heartbeat';

@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSyn
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { commonEnvironment } from '../src/host/agents/environment.ts';
-import { createTestFolder } from '../src/testing/test-folder.ts';
+import { createTestFolder } from '../test/support/hosts/test-folder.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 

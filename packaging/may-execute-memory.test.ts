@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createTestFolder } from '../src/testing/test-folder.ts';
+import { createTestFolder } from '../test/support/hosts/test-folder.ts';
 import { compileMemoryProbe } from './command-client.ts';
 
 const skip = spawnSync('cc', ['--version']).status !== 0 && 'there is no C compiler';

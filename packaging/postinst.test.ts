@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { createTestFolder } from '../src/testing/test-folder.ts';
+import { createTestFolder } from '../test/support/hosts/test-folder.ts';
 
 const SCRIPT = readFileSync(new URL('deb/postinst', import.meta.url), 'utf8');
 

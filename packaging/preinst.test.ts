@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createTestFolder } from '../src/testing/test-folder.ts';
+import { createTestFolder } from '../test/support/hosts/test-folder.ts';
 
 const SCRIPT = readFileSync(new URL('deb/preinst', import.meta.url), 'utf8');
 const NODE = '<node id="1"/>\n';

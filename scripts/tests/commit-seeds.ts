@@ -1,6 +1,6 @@
 /** Simulates seeds that come from the id of the commit. Prints each violation, and fails only for a broken promise. */
 import { run } from '../../src/sim/run.ts';
-import { readCommitNumber } from '../../src/testing/commit-number.ts';
+import { readCommitNumber } from '../../test/support/data/commit-number.ts';
 
 const COUNT = 30;
 /** The checkers of the four promises in docs/concepts/safety.md. */

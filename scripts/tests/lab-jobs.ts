@@ -1,7 +1,7 @@
 /** The tests on several hosts, and the share of them that CI runs. */
 import { globSync } from 'node:fs';
 import { basename } from 'node:path';
-import { readCommitNumber } from '../../src/testing/commit-number.ts';
+import { readCommitNumber } from '../../test/support/data/commit-number.ts';
 import type { Job } from './jobs.ts';
 
 /** The longest come first. */

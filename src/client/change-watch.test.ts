@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { createRecord, LoneRecorder } from '../../test/support/machines/lone-recorder.ts';
 import { element } from '../core/xml/element.ts';
-import { createRecord, LoneRecorder } from '../testing/lone-recorder.ts';
 import { ChangeWatch } from './change-watch.ts';
 import { queryDowntimes } from './procedure.ts';
 import { pause } from './procedure-runner.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { createBench } from '../testing/shell-fixture.ts';
+import { createBench } from '../../test/support/data/shell-fixture.ts';
 import { runPipe, runScript } from './shell/interactive.ts';
 
 const WAYS = ['load', 'script', 'pipe'] as const;

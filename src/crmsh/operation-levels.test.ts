@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createBench } from '../testing/shell-fixture.ts';
+import { createBench } from '../../test/support/data/shell-fixture.ts';
 
 test('site ticket grants only with --force and shows tickets', async context => {
   const { crm, takeOutput, takeErrors } = createBench(context);

@@ -4,10 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, closeSync, constants, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { runTool } from '../../test/support/data/run-tool-on-cib.ts';
+import { createBench } from '../../test/support/data/shell-fixture.ts';
 import { writeHostFile } from '../system/ssh/host-files.ts';
 import { runCommand } from '../system/ssh/run-command.ts';
-import { runTool } from '../testing/run-tool-on-cib.ts';
-import { createBench } from '../testing/shell-fixture.ts';
 import { createReportFolder, packReport } from '../tools/report/write-report.ts';
 
 process.umask(0o022);

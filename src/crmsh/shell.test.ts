@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
-import { createBench } from '../testing/shell-fixture.ts';
+import { createBench } from '../../test/support/data/shell-fixture.ts';
 import { tool as simulate } from '../tools/crm-simulate.ts';
 import { executeTool } from '../tools/shared/tool.ts';
 import { completeLine } from './shell/completion.ts';

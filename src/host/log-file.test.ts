@@ -15,8 +15,8 @@ import {
 } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
+import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../test/support/hosts/test-folder.ts';
 import { waitForDisks } from '../system/blocking-queue.ts';
-import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../testing/test-folder.ts';
 import { AgentLog } from './agents/agent-log.ts';
 import { openNodeLog } from './log.ts';
 import { openSystemLog } from './service/system-log.ts';

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
 import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
+import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { addDuration, type Instant, milliseconds } from '../core/base/time.ts';
 import { now } from '../system/clock.ts';
-import { createTestFolder } from '../testing/test-folder.ts';
 import { Loop } from './loop.ts';
 
 type Event = { readonly kind: 'set-deadline'; readonly deadline: Instant } | { readonly kind: 'tick' };

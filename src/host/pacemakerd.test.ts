@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import type { ExitOutcome } from '../core/daemons/contract.ts';
 import { nodeId, nodeName } from '../core/model/names.ts';
 import { pathsOf } from '../core/model/node-paths.ts';
 import { createRestartMark } from '../system/restart-mark.ts';
-import { createTestFolder } from '../testing/test-folder.ts';
 import { Log } from './log.ts';
 import { Pacemakerd } from './pacemakerd.ts';
 

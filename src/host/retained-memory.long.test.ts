@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { SmallCluster } from '../../test/support/clusters/small-cluster.ts';
 import { emptyCib } from '../core/cib/empty.ts';
 import { formatPeerMessage, parsePeerMessage } from '../core/messages/peer-codec.ts';
 import { parseXml } from '../core/xml/parse.ts';
-import { SmallCluster } from '../testing/small-cluster.ts';
 
 const MEBIBYTE = 1024 * 1024;
 

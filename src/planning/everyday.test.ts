@@ -1,13 +1,13 @@
 /** The answers of the planner behind the forms, the draft and the matrix of the page. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../core/base/time.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { isChanging } from '../core/rehearsal/timeline.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { EXAMPLE } from '../playground/example.ts';
-import { startOnPaper } from '../testing/paper-cluster.ts';
 import { getDifferenceAbility } from './abilities.ts';
 import { applyChange, type Change } from './change.ts';
 import { isRelease, listDepartures } from './departures.ts';

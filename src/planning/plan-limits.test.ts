@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runScenario, type Scenario } from '../testing/scheduler-scenario.ts';
+import { runScenario, type Scenario } from '../../test/support/clusters/scheduler-scenario.ts';
 import { Planner } from './planner.ts';
 
 const dummy = (id: string, rest = '') => `primitive ${id} ocf:pacemaker:Dummy ${rest}`;

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startCluster } from '../../test/support/clusters/simulated-server.ts';
 import { expectDefined } from '../core/base/assert.ts';
 import { Random } from '../core/base/random.ts';
 import { addDeletionRequest } from '../core/cib/deletion-request.ts';
@@ -10,7 +11,6 @@ import { parseTransitionKey } from '../core/operation-history/transition-key.ts'
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
 import { Checker } from '../sim/world/checker.ts';
-import { startCluster } from '../testing/simulated-server.ts';
 import type { Change } from './change.ts';
 import { createWrite } from './change.ts';
 import { Planner } from './planner.ts';

@@ -1,6 +1,7 @@
 /** Plans and advice for the routine work of an administrator. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../core/base/time.ts';
 import { executeGraph } from '../core/injection/execute.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
@@ -13,7 +14,6 @@ import { explain } from '../core/scheduler/explain/explain.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { createCib } from '../playground/example.ts';
-import { startOnPaper } from '../testing/paper-cluster.ts';
 import { getConfiguration, withConfiguration } from './change.ts';
 import { createPlan } from './plan.ts';
 

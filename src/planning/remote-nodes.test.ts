@@ -1,10 +1,10 @@
 /** Plans, sweeps and the overview of a cluster with a remote node, a guest and a bundle. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { REMOTE_EXAMPLE, startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../core/base/time.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { showOnHosts } from '../page/overview/matrix-rows.ts';
-import { REMOTE_EXAMPLE, startOnPaper } from '../testing/paper-cluster.ts';
 import { Planner } from './planner.ts';
 import type { Step } from './steps.ts';
 

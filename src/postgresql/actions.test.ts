@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
+import {
+  FakeDatabase,
+  formatControl,
+  onFirstTimeline,
+  SUCCESSOR,
+} from '../../test/support/hosts/fake-postgresql.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { FakeDatabase, formatControl, onFirstTimeline, SUCCESSOR } from '../testing/fake-postgresql.ts';
 import { ACTIONS } from './actions.ts';
 import { readMark } from './data-folder.ts';
 import { RunFolder } from './run-state.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeDatabase } from '../testing/fake-postgresql.ts';
+import { FakeDatabase } from '../../test/support/hosts/fake-postgresql.ts';
 import { deleteDurably, moveDurably, writeDurably } from './files.ts';
 
 test('a write, a move and a deletion flush each folder that they change', context => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { FakeDatabase, onFirstTimeline } from '../testing/fake-postgresql.ts';
+import { FakeDatabase, onFirstTimeline } from '../../test/support/hosts/fake-postgresql.ts';
 import { ACTIONS } from './actions.ts';
 import { reportPrimary, tendPrimary } from './primary.ts';
 import { readServerFacts, type ServerFacts } from './queries.ts';

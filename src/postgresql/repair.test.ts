@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { rmSync, symlinkSync } from 'node:fs';
 import { test } from 'node:test';
+import { FakeDatabase, formatControl, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
 import type { Repair } from '../core/postgresql/decision.ts';
-import { FakeDatabase, formatControl, SUCCESSOR } from '../testing/fake-postgresql.ts';
 import { ACTIONS } from './actions.ts';
 import { listFolder } from './files.ts';
 import { keepWal } from './kept-folders.ts';

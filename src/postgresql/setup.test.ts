@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeDatabase } from '../testing/fake-postgresql.ts';
+import { FakeDatabase } from '../../test/support/hosts/fake-postgresql.ts';
 import { runAction } from './agent.ts';
 import { performSetup } from './setup.ts';
 

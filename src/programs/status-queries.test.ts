@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { createLargeCib } from '../../test/support/data/large-cib.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
 import { localNow } from '../system/clock.ts';
-import { createLargeCib } from '../testing/large-cib.ts';
 import { runTool } from './run-tool.ts';
 
 const CIB = createLargeCib({ nodes: 2, resources: 2, kind: 'primitives', isRunning: true });

@@ -1,8 +1,8 @@
 /** A cleanup or a refresh restarts nothing that is healthy, and the record announces no change for it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RecordedCluster } from '../../test/support/clusters/recorded-cluster.ts';
 import { describeEvent } from '../core/events/sentences.ts';
-import { RecordedCluster } from '../testing/recorded-cluster.ts';
 
 const DEPENDENTS = `primitive fs ocf:heartbeat:Filesystem op monitor interval=10s
 clone fs-clone fs meta clone-max=2

@@ -1,13 +1,13 @@
 /** Whole clusters in which `pacemakerd` fails on an internal error again and again. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SmallCluster } from '../../test/support/clusters/small-cluster.ts';
 import { addError, ERRORS_PART, hideMissingDc, listErrors } from '../core/daemons/controller/crash-loop.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { element, idOf, walk } from '../core/xml/element.ts';
 import { createCib } from '../playground/example.ts';
-import { SmallCluster } from '../testing/small-cluster.ts';
 
 const POISON = element('template', { id: 'poison', class: 'lsb', type: 'x' });
 

@@ -1,9 +1,9 @@
 /** The options of the executor in a whole cluster: the table that reaches the executor, the DC's timers, and the history. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RecordedCluster } from '../../test/support/clusters/recorded-cluster.ts';
 import { listAbsences } from '../core/events/absences.ts';
 import { describeEvent } from '../core/events/sentences.ts';
-import { RecordedCluster } from '../testing/recorded-cluster.ts';
 import { run } from './run.ts';
 
 const createCluster = meta =>

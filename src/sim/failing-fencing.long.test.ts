@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RemoteCluster } from '../../test/support/clusters/remote-cluster.ts';
+import { ScenarioCluster } from '../../test/support/clusters/scenario-cluster.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { createCib } from '../playground/example.ts';
-import { RemoteCluster } from '../testing/remote-cluster.ts';
-import { ScenarioCluster } from '../testing/scenario-cluster.ts';
 import { findDc } from './remote/faults.ts';
 
 const MINUTE = 60_000;

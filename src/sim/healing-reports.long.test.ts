@@ -1,6 +1,8 @@
 /** The reports of `self-heal`, and the cost of endless attempts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
+import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
 import { isAttempting } from '../core/cib/healing-notes.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { describeIncident } from '../core/events/story.ts';
@@ -8,8 +10,6 @@ import { createOverview } from '../core/health/overview.ts';
 import { answerLines, describeAnswer } from '../core/report/explanation/answer.ts';
 import { explain } from '../core/scheduler/explain/explain.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
-import { HealingCluster } from '../testing/healing-cluster.ts';
-import { ALERT, collectAlerts } from '../testing/incident-alerts.ts';
 
 const WEB = 'primitive web ocf:heartbeat:Dummy op monitor interval=10s\nlocation home web 50: n1\n';
 const findProblem = (cluster, kind) =>

@@ -1,13 +1,13 @@
 /** Single steps of `heal`, on CIBs that a simulated cluster has written. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { OUTDATED_PEERS } from '../core/cib/healing-notes.ts';
 import { EMPTY_RECORD, MAX_EVENTS, mergeEvents } from '../core/events/record.ts';
 import { heal } from '../core/healing/heal.ts';
 import { withAttribute } from '../core/xml/element.ts';
 import { applyChange } from '../planning/change.ts';
 import { hideSecretsAndDigests } from '../planning/secrets.ts';
-import { HealingCluster } from '../testing/healing-cluster.ts';
 
 const WEB = 'primitive web ocf:heartbeat:Dummy params passwd=secret op monitor interval=10s';
 

@@ -1,11 +1,11 @@
 /** `self-heal` in whole clusters, judged by the calls of the agents. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { formatMark } from '../core/cib/procedure-records.ts';
 import { simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { element } from '../core/xml/element.ts';
-import { HealingCluster } from '../testing/healing-cluster.ts';
 
 const primitive = (id, rest = '') => `primitive ${id} ocf:heartbeat:Dummy op monitor interval=10s ${rest}\n`;
 const at = (id, node, score = 50) => `location ${id}-at-${node} ${id} ${score}: ${node}\n`;

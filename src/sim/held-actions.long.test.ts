@@ -1,7 +1,7 @@
 /** Whole clusters in which work must end, or must wait, during the long actions of other services. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createService, ScriptedCluster } from '../testing/scripted-cluster.ts';
+import { createService, ScriptedCluster } from '../../test/support/clusters/scripted-cluster.ts';
 
 test('the DC shuts down while two services on other nodes restart in turns', () => {
   const cluster = new ScriptedCluster();

@@ -1,9 +1,9 @@
 /** Random faults, judged by their alerts. `INCIDENT_SEEDS` sets their number. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
 import { Random } from '../core/base/random.ts';
 import { createCib } from '../playground/example.ts';
-import { ALERT, collectAlerts } from '../testing/incident-alerts.ts';
 import { findIncidentProblems } from './incident-ends.ts';
 import { SteeredCluster } from './steered-cluster.ts';
 

@@ -1,6 +1,7 @@
 /** Compares the health with simulated outages: each node of a random cluster loses its power. `JUDGED_SEEDS=1..500` is the whole run. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ScenarioCluster } from '../../test/support/clusters/scenario-cluster.ts';
 import { Random } from '../core/base/random.ts';
 import { rehearseLoss } from '../core/healing/node-losses.ts';
 import { nodeId, nodeName } from '../core/model/names.ts';
@@ -8,7 +9,6 @@ import { createUsualRules, formatQuorumRules } from '../core/model/quorum-rules.
 import { listJudgedNodes } from '../core/rehearsal/loss-findings.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { createCib } from '../playground/example.ts';
-import { ScenarioCluster } from '../testing/scenario-cluster.ts';
 import { findDc, readCibOfDc } from './remote/faults.ts';
 import { createCalmSettings } from './steered-cluster.ts';
 import { World } from './world/world.ts';

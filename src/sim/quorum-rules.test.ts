@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import {
   createUsualRules,
   formatQuorumRules,
   parseQuorumRules,
   QUORUM_RULES,
 } from '../core/model/quorum-rules.ts';
-import { HealingCluster } from '../testing/healing-cluster.ts';
 
 test('a node reports unusual votes from its join on, until they are the usual ones', () => {
   const cluster = new HealingCluster('');

@@ -1,7 +1,7 @@
 /** Whole clusters in which the DC or a node restarts during a long action. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createService, ScriptedCluster } from '../testing/scripted-cluster.ts';
+import { createService, ScriptedCluster } from '../../test/support/clusters/scripted-cluster.ts';
 
 for (const operation of ['migrate_to', 'migrate_from', 'stop'])
   for (const restarted of ['the DC', 'the source', 'all nodes'])

@@ -1,9 +1,9 @@
 /** Whole clusters in which a write reaches too few nodes, or an older status returns. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startServer } from '../../test/support/clusters/simulated-server.ts';
 import { element, idOf, walk } from '../core/xml/element.ts';
 import { createCib } from '../playground/example.ts';
-import { startServer } from '../testing/simulated-server.ts';
 import { withCib } from '../tools/shared/session.ts';
 import { readCib, SteeredCluster } from './steered-cluster.ts';
 import { Checker } from './world/checker.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, lchownSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../testing/test-folder.ts';
+import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../test/support/hosts/test-folder.ts';
 import { writeCibFile } from './input-file.ts';
 import { writeOutputFile, writePrivateFile } from './private-file.ts';
 

@@ -7,7 +7,7 @@ import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { createTestFolder } from '../testing/test-folder.ts';
+import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { issueCertificate } from '../web/authority.ts';
 import { readUrl } from './read-url.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { lstatSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createTestFolder } from '../testing/test-folder.ts';
+import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { replaceFile, replaceFileSync, TEMPORARY_SUFFIX } from './replace-file.ts';
 
 for (const replace of [replaceFile, replaceFileSync]) {

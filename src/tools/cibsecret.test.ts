@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { ScriptedCluster } from '../../test/support/clusters/scripted-cluster.ts';
+import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { formatText } from '../planning/change.ts';
 import { readCib } from '../sim/steered-cluster.ts';
 import { SecretStore } from '../system/secrets/secret-store.ts';
-import { ScriptedCluster } from '../testing/scripted-cluster.ts';
-import { createTestFolder } from '../testing/test-folder.ts';
 import { tool } from './cibsecret.ts';
 import { executeTool } from './shared/tool.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
 import { REPETITION_VARIABLE } from '../core/messages/repeatable.ts';
-import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-attribute.ts';
 import { executeTool } from './shared/tool.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
+import { runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
 import { tool } from './crm-diff.ts';
 
 const createCib = (epoch: number, resources: string): string =>

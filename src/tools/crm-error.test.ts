@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runTool } from '../testing/run-tool-on-cib.ts';
+import { runTool } from '../../test/support/data/run-tool-on-cib.ts';
 import { tool } from './crm-error.ts';
 
 const DESCRIPTIONS: readonly (readonly [args: string, output: string])[] = [

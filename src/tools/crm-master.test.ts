@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
+import { runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
 import { tool } from './crm-master.ts';
 
 const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="1"><configuration><crm_config/>

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
+import { runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
 import { tool } from './crm-resource.ts';
 
 const DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
+import { runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
 import { tool } from './crm-rule.ts';
 
 const run = (expressions: string, ...args: readonly string[]) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
+import { runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
 import { tool } from './crm-verify.ts';
 
 const createCib = ({ schema = 'pacemaker-3.9', option = 'stonith-enabled', constraints = '' }): string =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
+import { runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
 import { tool as crmAttribute } from './crm-attribute.ts';
 import { tool as crmMon } from './crm-mon.ts';
 import { tool as crmSimulate } from './crm-simulate.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runTool } from '../../test/support/data/run-tool-on-cib.ts';
 import { child, element } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { parseXml } from '../core/xml/parse.ts';
-import { runTool } from '../testing/run-tool-on-cib.ts';
 import { tool } from './stonith-admin.ts';
 
 const run = (line: string) => runTool(tool, line.split(' '), { PATH: process.env.PATH ?? '' });

@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import {
+  KEY,
+  type SimulatedServer,
+  startCluster,
+  startServer,
+} from '../../test/support/clusters/simulated-server.ts';
 import { formatRole, ROLE_NAMES, type RoleName } from '../core/crm-language/acl-roles.ts';
 import { VERBS } from '../planning/steps.ts';
-import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/simulated-server.ts';
 
 const expires = '2100-01-01T00:00:00Z';
 const toCookie = ({ headers }: { readonly headers: Headers }) => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startCluster, startServer } from '../testing/simulated-server.ts';
+import { startCluster, startServer } from '../../test/support/clusters/simulated-server.ts';
 
 test('a plan and a commit have the warnings of the shell about agents, parameters and meta attributes', async context => {
   const { call } = await startServer(context, startCluster('primitive db ocf:test:Echo params word=x'));

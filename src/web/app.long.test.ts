@@ -2,13 +2,18 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import {
+  KEY,
+  type SimulatedServer,
+  startCluster,
+  startServer,
+} from '../../test/support/clusters/simulated-server.ts';
 import { expectDefined } from '../core/base/assert.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { CibCopy } from '../planning/cib-copy.ts';
 import type { JournalEntry } from '../planning/history-entries.ts';
 import { readXml } from '../planning/planner.ts';
-import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/simulated-server.ts';
 
 const LOGIN = { Authorization: `Bearer ${KEY}` };
 

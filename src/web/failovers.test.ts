@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { startServer } from '../testing/simulated-server.ts';
+import { startServer } from '../../test/support/clusters/simulated-server.ts';
 
 test('missing votes reach the API and the metrics after a sweep, and the cluster still counts as well', async context => {
   const { app, call, node, services, settle } = await startServer(context);

@@ -1,9 +1,13 @@
 /** `WEB_SEEDS` sets the number of simulated clusters. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import {
+  type SimulatedServer,
+  startCluster,
+  startServer,
+} from '../../test/support/clusters/simulated-server.ts';
 import { Random } from '../core/base/random.ts';
 import { readCib } from '../sim/steered-cluster.ts';
-import { type SimulatedServer, startCluster, startServer } from '../testing/simulated-server.ts';
 
 const SEEDS = Number(process.env.WEB_SEEDS ?? 2);
 const PROMOTED = '/role/ms-Drbd-R0/promoted';

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../test/support/hosts/test-folder.ts';
 import { instant } from '../core/base/time.ts';
-import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../testing/test-folder.ts';
 import { readLogFiles } from './log-files.ts';
 
 const span = { from: instant(+new Date(2029, 11, 31, 23, 59)), to: instant(+new Date(2030, 0, 1, 0, 1)) };

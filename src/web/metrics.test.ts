@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startServer } from '../testing/simulated-server.ts';
+import { startServer } from '../../test/support/clusters/simulated-server.ts';
 
 test('a near miss counts once in the metrics', async context => {
   const { app, node, settle } = await startServer(context);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { KEY, startCluster, startServer } from '../testing/simulated-server.ts';
+import { KEY, startCluster, startServer } from '../../test/support/clusters/simulated-server.ts';
 
 test('a plan refuses assumptions about names that do not exist', async context => {
   const { call } = await startServer(context, startCluster('primitive db ocf:test:Echo'));

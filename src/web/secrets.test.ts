@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { KEY, startServer } from '../../test/support/clusters/simulated-server.ts';
 import { Planner, readXml } from '../planning/planner.ts';
-import { KEY, startServer } from '../testing/simulated-server.ts';
 import { createApp, createMonitoringApp } from './app.ts';
 import { openEndedSessions } from './ended-sessions.ts';
 

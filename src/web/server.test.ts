@@ -7,8 +7,8 @@ import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { type ConnectionOptions, connect as connectWithTls } from 'node:tls';
+import { startServer as startSimulation } from '../../test/support/clusters/simulated-server.ts';
 import { pathsOf } from '../core/model/node-paths.ts';
-import { startServer as startSimulation } from '../testing/simulated-server.ts';
 import { issueCertificates } from './certificate-source.ts';
 import { readAddress, type ServerOptions, startServer } from './server.ts';
 

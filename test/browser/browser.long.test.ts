@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { formatXml } from '../../src/core/xml/format.ts';
-import { generateCib } from '../../src/testing/random-cib/random-cib.ts';
+import { generateCib } from '../support/data/random-cib/random-cib.ts';
 import { schedulePlan } from './schedule-plan.ts';
 
 const CASES = 30;

@@ -12,7 +12,7 @@ import { elementAt, updateElementAt } from '../../src/core/xml/edit.ts';
 import { attribute, element, idOf, withAttributes, type XmlElement } from '../../src/core/xml/element.ts';
 import { select, type TreePath } from '../../src/core/xml/select.ts';
 import { ClientListener } from '../../src/host/ipc/client-listener.ts';
-import { createLargeCib } from '../../src/testing/large-cib.ts';
+import { createLargeCib } from '../support/data/large-cib.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 

@@ -4,8 +4,8 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { serve } from '@hono/node-server';
-import { HealingCluster } from '../../src/testing/healing-cluster.ts';
-import { KEY, startServer } from '../../src/testing/simulated-server.ts';
+import { HealingCluster } from '../support/clusters/healing-cluster.ts';
+import { KEY, startServer } from '../support/clusters/simulated-server.ts';
 import { createPageFolder, launchBrowser, openPage, photograph, skip } from './browsing.ts';
 
 const UNITS = ['shop', 'once', 'jobs'];

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { expectDefined } from '../../src/core/base/assert.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { readCib } from '../../src/sim/steered-cluster.ts';
-import { startCluster } from '../../src/testing/simulated-server.ts';
+import { startCluster } from '../support/clusters/simulated-server.ts';
 import { commit, createPageFolder, goTo, inspect, launchBrowser, openPage, press, skip } from './browsing.ts';
 
 test('the playground works from a file, without a network', { skip, timeout: 900_000 }, async context => {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { serve } from '@hono/node-server';
 import { element } from '../../src/core/xml/element.ts';
-import { KEY, startCluster, startServer } from '../../src/testing/simulated-server.ts';
+import { KEY, startCluster, startServer } from '../support/clusters/simulated-server.ts';
 import { createPageFolder, goTo, launchBrowser, openPage, photograph, press, skip } from './browsing.ts';
 
 const SITE = `primitive booth-ip IPaddr2 params ip=10.1.0.9

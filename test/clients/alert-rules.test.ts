@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createTestFolder } from '../../src/testing/test-folder.ts';
 import { ROOT, readFile } from '../manual/pages.ts';
+import { createTestFolder } from '../support/hosts/test-folder.ts';
 
 const PROMTOOL = '/usr/bin/promtool';
 const RULES = 'docs/examples/prometheus-rules.yml';

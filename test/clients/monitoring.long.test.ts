@@ -5,8 +5,8 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { startServer } from '../../src/testing/simulated-server.ts';
 import { ROOT, readFile } from '../manual/pages.ts';
+import { startServer } from '../support/clusters/simulated-server.ts';
 import {
   findFreePort,
   LOOPBACK,

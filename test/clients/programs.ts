@@ -9,10 +9,10 @@ import type { TestContext } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { pathsOf } from '../../src/core/model/node-paths.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
-import type { SimulatedServer } from '../../src/testing/simulated-server.ts';
-import { createTestFolder } from '../../src/testing/test-folder.ts';
 import { startServer } from '../../src/web/server.ts';
 import { readFile } from '../manual/pages.ts';
+import type { SimulatedServer } from '../support/clusters/simulated-server.ts';
+import { createTestFolder } from '../support/hosts/test-folder.ts';
 
 export const LOOPBACK = '127.0.0.1';
 const TIMEOUT_MS = 120_000;

@@ -10,9 +10,9 @@ import { type Schedule, type ScheduleInput, schedule } from '../../src/core/sche
 import { graphElement } from '../../src/core/transition/graph-xml.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
-import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../src/testing/reference-data.ts';
 import { findSchemaWarning } from '../../src/tools/simulate/cib-source.ts';
 import { formatSimulation } from '../../src/tools/simulate/text.ts';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../support/data/reference-data.ts';
 
 /** A case of Pacemaker's scheduler regression tests, with additional arguments of `crm_simulate`. */
 export interface TestCase {

@@ -10,8 +10,8 @@ import { formatDot } from '../../src/core/report/simulation/dot-text.ts';
 import { graphElement } from '../../src/core/transition/graph-xml.ts';
 import { attribute, attributePairs, child, type XmlElement } from '../../src/core/xml/element.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
-import { CONFORMANCE_FOLDER } from '../../src/testing/reference-data.ts';
 import { formatSimulation } from '../../src/tools/simulate/text.ts';
+import { CONFORMANCE_FOLDER } from '../support/data/reference-data.ts';
 
 /** A random cluster state, and Pacemaker's output for it. */
 export interface RandomCase {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
+import { skipWithoutConformance } from '../support/data/reference-data.ts';
 import {
   ASPECTS,
   expectedLines,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createTestFolder } from '../../src/testing/test-folder.ts';
+import { createTestFolder } from '../support/hosts/test-folder.ts';
 import { copySource } from './installation.ts';
 import { RunningDemo } from './running-demo.ts';
 

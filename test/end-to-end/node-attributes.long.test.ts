@@ -9,13 +9,13 @@ import { nodeId } from '../../src/core/model/names.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
 import { readCib, SteeredCluster } from '../../src/sim/steered-cluster.ts';
-import { tabulate } from '../../src/testing/tabulate.ts';
 import { tool as attrdUpdater } from '../../src/tools/attrd-updater.ts';
 import { tool as crmAttribute } from '../../src/tools/crm-attribute.ts';
 import { tool as crmNode } from '../../src/tools/crm-node.ts';
 import { tool as crmResource } from '../../src/tools/crm-resource.ts';
 import { tool as crmadmin } from '../../src/tools/crmadmin.ts';
 import { executeTool } from '../../src/tools/shared/tool.ts';
+import { tabulate } from '../support/data/tabulate.ts';
 
 function parse(text: string) {
   const parsed = parseXml(text);

@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { Random } from '../../src/core/base/random.ts';
 import { CONTROL_FRAME } from '../../src/core/cluster/process-frames.ts';
 import { CIB_MESSAGE } from '../../src/core/messages/cib.ts';
-import { addNode, addStatus, startCibCluster } from '../../src/testing/cib-cluster.ts';
-import { FakeCorosync } from '../../src/testing/fake-corosync.ts';
+import { addNode, addStatus, startCibCluster } from '../support/machines/cib-cluster.ts';
+import { FakeCorosync } from '../support/machines/fake-corosync.ts';
 import { mutateJson } from './mutation.ts';
 
 const ROUNDS = Number(process.env.FUZZ_ROUNDS ?? 20);

@@ -5,7 +5,7 @@ import { Random } from '../../src/core/base/random.ts';
 import { formatOwnMessage } from '../../src/core/ipc/own-tools.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
-import { ChannelBench } from '../../src/testing/channel-fixture.ts';
+import { ChannelBench } from '../support/clusters/channel-fixture.ts';
 import { mutateXml } from './mutation.ts';
 
 const cibCall = (operation: string, section: string, options: number, data = '') =>

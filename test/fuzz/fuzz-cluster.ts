@@ -3,7 +3,7 @@ import { formatPeerMessage, parsePeerMessage } from '../../src/core/messages/pee
 import { schedule } from '../../src/core/scheduler/schedule.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
 import { SchemaValidator } from '../../src/system/schema/schema-validator.ts';
-import { SmallCluster } from '../../src/testing/small-cluster.ts';
+import { SmallCluster } from '../support/clusters/small-cluster.ts';
 import { CONFIGURATION } from './corpus.ts';
 import { watch, watchDocument } from './watch.ts';
 

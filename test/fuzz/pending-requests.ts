@@ -1,6 +1,6 @@
 import type { ClientRequest } from '../../src/core/messages/client.ts';
 import type { NodeName } from '../../src/core/model/names.ts';
-import type { SmallCluster } from '../../src/testing/small-cluster.ts';
+import type { SmallCluster } from '../support/clusters/small-cluster.ts';
 
 /** Sends requests and checks that a node answers each of them once, unless the node stops before. */
 export class PendingRequests {

@@ -6,7 +6,7 @@ import { getActionLimit, getDelayRange } from '../../src/core/daemons/fencer/dev
 import { readAgentAction, shouldRetry } from '../../src/core/model/fence-parameters.ts';
 import { OPTIONS } from '../../src/core/model/options/registry.ts';
 import { attribute, child, element, walk, withChildren } from '../../src/core/xml/element.ts';
-import { generateCib, schedulePlan } from '../../src/testing/random-cib/random-cib.ts';
+import { generateCib, schedulePlan } from '../support/data/random-cib/random-cib.ts';
 
 const SEEDS = 15;
 

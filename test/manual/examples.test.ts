@@ -17,9 +17,9 @@ import { readClusterStatus } from '../../src/core/status/read-cluster-status.ts'
 import { withAttributes } from '../../src/core/xml/element.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { readXml } from '../../src/planning/planner.ts';
-import { startOnPaper } from '../../src/testing/paper-cluster.ts';
-import { runTool } from '../../src/testing/run-tool-on-cib.ts';
-import { createBench } from '../../src/testing/shell-fixture.ts';
+import { startOnPaper } from '../support/clusters/paper-cluster.ts';
+import { runTool } from '../support/data/run-tool-on-cib.ts';
+import { createBench } from '../support/data/shell-fixture.ts';
 import { PAGES, ROOT } from './pages.ts';
 
 const CLUSTER = `node 1: node1

@@ -10,7 +10,7 @@ import type { Lineage } from '../../src/core/cib/lineage.ts';
 import * as manager from '../../src/core/daemons/cib-manager/cib-manager.ts';
 import { type NodeName, nodeId } from '../../src/core/model/names.ts';
 import type { XmlElement } from '../../src/core/xml/element.ts';
-import { TEST_HOST } from '../../src/testing/host-properties.ts';
+import { TEST_HOST } from '../support/machines/host-properties.ts';
 
 /** A value of which only one copy exists. */
 export interface Unique<Value> {

@@ -14,7 +14,7 @@ import {
 import { createWrite, formatText } from '../../src/planning/change.ts';
 import { createRestoredCib } from '../../src/planning/procedures/restore-steps.ts';
 import { readProgress, writeProgress } from '../../src/planning/procedures/roll-progress.ts';
-import { ProcedureSite } from '../../src/testing/procedure-site.ts';
+import { ProcedureSite } from '../support/hosts/procedure-site.ts';
 
 const read = (name: string): string =>
   readFileSync(`${import.meta.dirname}/../releases/046eacae/${name}`, 'utf8');

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatBackup, parseBackup } from '../../src/crmsh/procedures/backup-file.ts';
 import { withTemporaryFolder } from '../../src/system/temporary-folder.ts';
-import { type Sweep, sweepProcedure } from '../../src/testing/procedure-sweep.ts';
+import { type Sweep, sweepProcedure } from '../support/hosts/procedure-sweep.ts';
 import { Trial } from './trial.ts';
 
 type Change = (trial: Trial) => unknown;

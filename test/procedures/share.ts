@@ -1,6 +1,6 @@
 /** The share of a sweep that runs without `FULL_SWEEP=1`. */
 import { crc32 } from 'node:zlib';
-import { readCommitNumber } from '../../src/testing/commit-number.ts';
+import { readCommitNumber } from '../support/data/commit-number.ts';
 
 const offset = process.env.FULL_SWEEP === '1' ? undefined : readCommitNumber();
 

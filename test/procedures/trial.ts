@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { Checker } from '../../src/sim/world/checker.ts';
-import type { CommandResult, Inspection } from '../../src/testing/procedure-judge.ts';
-import { ProcedureSite } from '../../src/testing/procedure-site.ts';
+import type { CommandResult, Inspection } from '../support/hosts/procedure-judge.ts';
+import { ProcedureSite } from '../support/hosts/procedure-site.ts';
 
 /** Longer than the life of a mark. */
 const REST_SECONDS = 60;

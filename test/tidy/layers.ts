@@ -162,19 +162,6 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   playground: ['core/*', 'client', 'planning', 'page', 'sim'],
   demo: ['core/*', 'system', 'client', 'host'],
   programs: ['core/*', 'system', 'client', 'planning', 'host', 'tools', 'web'],
-  testing: [
-    'core/*',
-    'system',
-    'client',
-    'planning',
-    'host',
-    'sim',
-    'postgresql',
-    'tools',
-    'crmsh',
-    'web',
-    'playground',
-  ],
 };
 
 /** Packages that a room may import; tests may import more. */

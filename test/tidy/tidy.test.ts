@@ -184,13 +184,11 @@ test('core uses no clock, randomness, promises or Node.js modules', () => {
 const TABLE = /^(?:export )?const ([A-Z_]+): [^=]*?Record<\s*string,/gm;
 
 test('tables with texts as keys are read with lookUp: `TABLE[text]` also finds `constructor`', () => {
-  const violations = sources
-    .filter(({ path }) => !path.startsWith('testing/'))
-    .flatMap(({ path, text }) =>
-      [...text.matchAll(TABLE)]
-        .filter(([, name]) => new RegExp(`\\b${name}\\[(?!')`).test(text))
-        .map(([, name]) => `${path}: ${name}`),
-    );
+  const violations = sources.flatMap(({ path, text }) =>
+    [...text.matchAll(TABLE)]
+      .filter(([, name]) => new RegExp(`\\b${name}\\[(?!')`).test(text))
+      .map(([, name]) => `${path}: ${name}`),
+  );
   assert.deepEqual(violations, []);
 });
 

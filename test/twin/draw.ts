@@ -1,4 +1,4 @@
-/** Scenarios from seeds: a configuration of `src/testing/random-cib`, and everyday steps. */
+/** Scenarios from seeds: a configuration of `test/support/data/random-cib`, and everyday steps. */
 
 import {
   attribute,
@@ -10,10 +10,10 @@ import {
   type XmlElement,
 } from '../../src/core/xml/element.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
-import { generateConstraints } from '../../src/testing/random-cib/constraints.ts';
-import { generateDefaults, generateOptions } from '../../src/testing/random-cib/options.ts';
-import { RandomSource } from '../../src/testing/random-cib/random-source.ts';
-import { type GeneratedResource, generateResources } from '../../src/testing/random-cib/resources.ts';
+import { generateConstraints } from '../support/data/random-cib/constraints.ts';
+import { generateDefaults, generateOptions } from '../support/data/random-cib/options.ts';
+import { RandomSource } from '../support/data/random-cib/random-source.ts';
+import { type GeneratedResource, generateResources } from '../support/data/random-cib/resources.ts';
 import type { Scenario } from './scenario.ts';
 
 const NODES = ['node1', 'node2'];

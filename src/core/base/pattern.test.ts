@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { measureProcessorTime } from '../../testing/processor-time.ts';
+import { measureProcessorTime } from '../../../test/support/hosts/processor-time.ts';
 import { parsePattern } from './pattern.ts';
 
 /** The results of `regcomp` and `regexec` of the GNU C library with REG_EXTENDED. */

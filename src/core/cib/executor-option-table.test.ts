@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tabulate } from '../../testing/tabulate.ts';
+import { tabulate } from '../../../test/support/data/tabulate.ts';
 import { EMPTY_OPTION_TABLE, findExecutorOptions } from '../model/executor-options.ts';
 import { parseXml } from '../xml/parse.ts';
 import { readOptionTable } from './executor-option-table.ts';

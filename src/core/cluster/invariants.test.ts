@@ -1,7 +1,7 @@
 /** The numbered invariants of `election.ts` and `process-group.ts`, one step at a time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCorosync, type Host } from '../../testing/fake-corosync.ts';
+import { FakeCorosync, type Host } from '../../../test/support/machines/fake-corosync.ts';
 import { instant, seconds } from '../base/time.ts';
 import { nodeName } from '../model/names.ts';
 import * as election from './election.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCorosync } from '../../testing/fake-corosync.ts';
+import { FakeCorosync } from '../../../test/support/machines/fake-corosync.ts';
 
 const STEP_MS = 100;
 

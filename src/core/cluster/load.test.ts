@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tabulate } from '../../testing/tabulate.ts';
+import { tabulate } from '../../../test/support/data/tabulate.ts';
 import { computeLoadLevel, getActionLimit, getBatchLimit, type LoadLevel } from './load.ts';
 
 const levelsOf = (processors: number, threshold: number, loads: readonly number[]): LoadLevel[] =>

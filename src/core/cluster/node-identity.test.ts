@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCorosync, type Host, NODES, nodesNamed } from '../../testing/fake-corosync.ts';
+import { FakeCorosync, type Host, NODES, nodesNamed } from '../../../test/support/machines/fake-corosync.ts';
 import { nodeId, nodeName } from '../model/names.ts';
 import { createPlaceholder, deriveNodeId, findConfiguredName } from './node-identity.ts';
 

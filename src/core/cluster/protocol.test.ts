@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCorosync } from '../../testing/fake-corosync.ts';
-import { tabulate } from '../../testing/tabulate.ts';
+import { tabulate } from '../../../test/support/data/tabulate.ts';
+import { FakeCorosync } from '../../../test/support/machines/fake-corosync.ts';
 import { PROTOCOL, peerCan } from './protocol.ts';
 
 /** Starts the hosts a, b and c one after the other. */

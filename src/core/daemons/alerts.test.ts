@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TEST_HOST } from '../../testing/host-properties.ts';
-import { tabulate } from '../../testing/tabulate.ts';
+import { tabulate } from '../../../test/support/data/tabulate.ts';
+import { TEST_HOST } from '../../../test/support/machines/host-properties.ts';
 import { instant, milliseconds } from '../base/time.ts';
 import type { ExecutorResult } from '../messages/executor.ts';
 import { nodeId, nodeName } from '../model/names.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Bench, createRunningBench } from '../../testing/controller-fixture.ts';
+import { type Bench, createRunningBench } from '../../../test/support/clusters/controller-fixture.ts';
 import type { ClientRequest } from '../messages/client.ts';
 import { nodeName, resourceId } from '../model/names.ts';
 import { element, type XmlElement } from '../xml/element.ts';

@@ -1,8 +1,8 @@
 /** Fencing by all daemons of a cluster together with the scheduler. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TEST_HOST } from '../../testing/host-properties.ts';
-import { SmallCluster } from '../../testing/small-cluster.ts';
+import { SmallCluster } from '../../../test/support/clusters/small-cluster.ts';
+import { TEST_HOST } from '../../../test/support/machines/host-properties.ts';
 import { type Duration, seconds } from '../base/time.ts';
 import { schedule } from '../scheduler/schedule.ts';
 import { attribute, element, walk } from '../xml/element.ts';

@@ -1,7 +1,7 @@
 /** A node whose disk is full, by all daemons of a cluster together with the scheduler. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SmallCluster } from '../../testing/small-cluster.ts';
+import { SmallCluster } from '../../../test/support/clusters/small-cluster.ts';
 import { schedule } from '../scheduler/schedule.ts';
 import { element } from '../xml/element.ts';
 import { parseXml } from '../xml/parse.ts';

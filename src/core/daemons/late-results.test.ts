@@ -1,9 +1,9 @@
 /** After a pause, a daemon handles other events before a result that was in time. They must not enforce its timeout. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openConnection } from '../../testing/connection-fixture.ts';
-import { createRunningBench } from '../../testing/controller-fixture.ts';
-import { FencerCluster } from '../../testing/fencer-cluster.ts';
+import { createRunningBench } from '../../../test/support/clusters/controller-fixture.ts';
+import { openConnection } from '../../../test/support/machines/connection-fixture.ts';
+import { FencerCluster } from '../../../test/support/machines/fencer-cluster.ts';
 import { Random } from '../base/random.ts';
 import * as controller from './controller/controller.ts';
 import * as executor from './executor/executor.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readStatedCluster } from '../../testing/stated-cluster.ts';
+import { readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
 import type { FencingEvent } from '../report/status/fencing-history.ts';
 import { applyChange, findChange } from './change.ts';
 import { createOverview, type Overview } from './overview.ts';

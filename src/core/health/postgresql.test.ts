@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../base/time.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { createOverview } from './overview.ts';

@@ -6,8 +6,8 @@ import {
   formatPrimitive,
   formatSet,
   readStatedCluster,
-} from '../../testing/stated-cluster.ts';
-import { tabulate } from '../../testing/tabulate.ts';
+} from '../../../test/support/clusters/stated-cluster.ts';
+import { tabulate } from '../../../test/support/data/tabulate.ts';
 import { isIncompleteOn } from './expectations.ts';
 import { createOverview } from './overview.ts';
 import { selectFailures } from './problems.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
+import { formatPrimitive, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
 import { formatOptionSupport } from '../cib/remote-states.ts';
 import { predictRestart } from '../rehearsal/failover-times.ts';
 import { element } from '../xml/element.ts';

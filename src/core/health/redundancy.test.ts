@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
-import { formatPrimitive, formatSet, readStatedCluster } from '../../testing/stated-cluster.ts';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import {
+  formatPrimitive,
+  formatSet,
+  readStatedCluster,
+} from '../../../test/support/clusters/stated-cluster.ts';
 import { instant } from '../base/time.ts';
 import { NO_INJECTIONS } from '../injection/inject.ts';
 import { applyAssumptions } from '../rehearsal/node-loss.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readStatedCluster } from '../../testing/stated-cluster.ts';
+import { readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
 import { createOverview } from './overview.ts';
 
 test('the health names each stalled disk of an online node once', () => {

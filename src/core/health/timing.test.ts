@@ -5,7 +5,7 @@ import {
   formatDevice,
   formatPrimitive,
   readStatedCluster,
-} from '../../testing/stated-cluster.ts';
+} from '../../../test/support/clusters/stated-cluster.ts';
 import { parseDocument } from '../corosync/document.ts';
 import { readCorosyncTimes } from '../corosync/times.ts';
 import { checkTiming, type HostTimes } from './timing.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
+import { formatPrimitive, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
 import { NO_PARTS_REASON } from '../model/executor-options.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { formatXml } from '../xml/format.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../testing/reference-data.ts';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../../test/support/data/reference-data.ts';
 import { Random } from '../base/random.ts';
 import { milliseconds, seconds } from '../base/time.ts';
 import { element } from '../xml/element.ts';

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatDevice, formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
+import {
+  formatDevice,
+  formatPrimitive,
+  readStatedCluster,
+} from '../../../test/support/clusters/stated-cluster.ts';
 import { predictFailovers } from './failover-times.ts';
 
 const corosync = { nodeCount: 3, tokenMs: 3000, consensusMs: 4000, quorumDeviceMs: 0, isTwoNode: false };

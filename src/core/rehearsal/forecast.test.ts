@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createProcedureBench } from '../../testing/procedure-fixture.ts';
+import { createProcedureBench } from '../../../test/support/clusters/procedure-fixture.ts';
 import { formatBound, formatLongest } from './forecast.ts';
 
 const createService = (id: string): string =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { REMOTE_EXAMPLE, startOnPaper } from '../../testing/paper-cluster.ts';
+import { REMOTE_EXAMPLE, startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../base/time.ts';
 import { judgeFailovers } from '../healing/node-losses.ts';
 import { CibDraft } from '../injection/cib-draft.ts';

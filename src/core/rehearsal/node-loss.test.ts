@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runScenario } from '../../testing/scheduler-scenario.ts';
+import { runScenario } from '../../../test/support/clusters/scheduler-scenario.ts';
 import { instant } from '../base/time.ts';
 import { simulateNodeLosses } from '../healing/node-losses.ts';
 import { UTC } from '../model/calendar.ts';

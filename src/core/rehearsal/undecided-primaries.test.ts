@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runScenario } from '../../testing/scheduler-scenario.ts';
+import { runScenario } from '../../../test/support/clusters/scheduler-scenario.ts';
 import { describeAnswer } from '../report/explanation/answer.ts';
 import { explain } from '../scheduler/explain/explain.ts';
 import { RemedySearch } from './find-remedy.ts';

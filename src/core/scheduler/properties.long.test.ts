@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkPlan } from '../../testing/random-cib/properties.ts';
-import { generateCib } from '../../testing/random-cib/random-cib.ts';
+import { checkPlan } from '../../../test/support/data/random-cib/properties.ts';
+import { generateCib } from '../../../test/support/data/random-cib/random-cib.ts';
 
 /** `bench/properties.ts` checks any number of seeds. */
 const SEEDS = 150;

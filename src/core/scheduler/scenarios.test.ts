@@ -6,7 +6,7 @@ import {
   explainSubject,
   listChanges,
   runScenario,
-} from '../../testing/scheduler-scenario.ts';
+} from '../../../test/support/clusters/scheduler-scenario.ts';
 
 const A = 'primitive a Dummy op monitor interval=10; location on-n1 a 10: n1';
 const AB = `${A}; primitive b Dummy; location b-on-n1 b 10: n1`;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runScenario } from '../../testing/scheduler-scenario.ts';
+import { runScenario } from '../../../test/support/clusters/scheduler-scenario.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { listActions } from './continuation.ts';
 import { createPendingAction, findHeldActions } from './held-actions.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { measureProcessorTime } from '../../testing/processor-time.ts';
+import { measureProcessorTime } from '../../../test/support/hosts/processor-time.ts';
 import { element, idOf } from './element.ts';
 import { parseXml } from './parse.ts';
 import { select } from './select.ts';

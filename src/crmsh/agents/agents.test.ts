@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
 
 const METADATA = `<resource-agent><parameters>
   <parameter name="port" required="1" obsoletes="socket"/><parameter name="socket" required="1" deprecated="1"/>

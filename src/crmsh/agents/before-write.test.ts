@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
+import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { applyChange } from '../../planning/change.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
-import { createTestSession } from '../../testing/test-session.ts';
 import { listRejections } from './before-write.ts';
 
 const CLUSTER = `node 1: node1

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { createProcedureBench, SERVICES } from '../../../test/support/clusters/procedure-fixture.ts';
+import { startServer } from '../../../test/support/clusters/simulated-server.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { applyFile } from '../../client/apply.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
 import { assumeRestart } from '../../core/cib/restart-request.ts';
@@ -8,9 +11,6 @@ import { planApplication } from '../../planning/apply/application.ts';
 import { exportFile, mergeFile } from '../../planning/apply/merge-file.ts';
 import { applyChange, createWrite, formatText } from '../../planning/change.ts';
 import { createCib } from '../../playground/example.ts';
-import { createProcedureBench, SERVICES } from '../../testing/procedure-fixture.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
-import { startServer } from '../../testing/simulated-server.ts';
 
 const toLines = (text: string): string => text.replaceAll('; ', '\n');
 const A = 'primitive a Dummy';

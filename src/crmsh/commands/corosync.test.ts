@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { answerProbes, NEW_HOST } from '../../testing/probe-outputs.ts';
-import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
-import { createTestSession } from '../../testing/test-session.ts';
+import { answerProbes, NEW_HOST } from '../../../test/support/hosts/probe-outputs.ts';
+import { SimulatedHosts } from '../../../test/support/hosts/simulated-hosts.ts';
+import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { Shell } from '../shell/shell.ts';
 
 const PATH = '/etc/corosync/corosync.conf';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createTestSession } from '../../testing/test-session.ts';
+import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { reportFencingTest } from './fencing-test.ts';
 
 const outputs = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createProcedureBench } from '../../testing/procedure-fixture.ts';
+import { createProcedureBench } from '../../../test/support/clusters/procedure-fixture.ts';
 
 test('the health has the error line of a recovered service, and begins with a failed fencing', async context => {
   const { cluster, crm } = createProcedureBench(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { createBench } from '../../testing/shell-fixture.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 
 /** A shell on a report with a start at 12:00. The time is 12:01. */
 async function openReport(context) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createBench } from '../../testing/shell-fixture.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { parseLifetime } from './move-constraints.ts';
 
 test('a lifetime has a unit or is in ISO 8601', () => {

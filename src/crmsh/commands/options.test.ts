@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createBench } from '../../testing/shell-fixture.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { readSavedOptions } from '../shell/settings.ts';
 
 test('a single command saves its option but not those of the command line, until a reset', async context => {

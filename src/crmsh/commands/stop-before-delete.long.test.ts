@@ -1,9 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import {
+  ADDRESS,
+  DELETE,
+  GROUP,
+  SHOP,
+  startDatabase,
+  startShop,
+} from '../../../test/support/clusters/deletion-fixture.ts';
 import { element } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { Checker } from '../../sim/world/checker.ts';
-import { ADDRESS, DELETE, GROUP, SHOP, startDatabase, startShop } from '../../testing/deletion-fixture.ts';
 
 for (const [statements, command] of [
   [GROUP, 'delete --force archive database volume'],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DELETE, GROUP, startShop } from '../../testing/deletion-fixture.ts';
-import { interruptAt } from '../../testing/procedure-fixture.ts';
+import { DELETE, GROUP, startShop } from '../../../test/support/clusters/deletion-fixture.ts';
+import { interruptAt } from '../../../test/support/clusters/procedure-fixture.ts';
 
 test('the database behind a deleted address continues', async context => {
   const { cluster, crm, listActions } = startShop(context);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createBench } from '../../testing/shell-fixture.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 
 test('a configuration from two templates is applied after the editor has completed it', async context => {
   const { crm, takeOutput, takeErrors } = createBench(context, {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { createBench } from '../../testing/shell-fixture.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 
 const LOGS = {
   'node1/pacemaker.log.extract.txt': `Jan 01 00:00:01  IPaddr2(vip)[812]:    ERROR: no such interface

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RecordedCluster } from '../../../test/support/clusters/recorded-cluster.ts';
 import { findCreationTime } from '../../core/events/coverage.ts';
-import { RecordedCluster } from '../../testing/recorded-cluster.ts';
 import { createChronicle } from './chronicle.ts';
 import { parseLogLine } from './log-line.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RecordedCluster } from '../../testing/recorded-cluster.ts';
+import { RecordedCluster } from '../../../test/support/clusters/recorded-cluster.ts';
 import { describeRecord } from './record.ts';
 import { formatIncident, toJson } from './story-text.ts';
 

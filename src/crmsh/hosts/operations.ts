@@ -1,6 +1,6 @@
 /**
  * An operation reads or changes a host, and is data: `{ kind: 'unit', verb: 'stop', unit: 'pacemaker' }`. This table turns each into its
- * script, and `testing/fake-operations.ts` into its effect on the hosts of a test.
+ * script, and `test/support/hosts/fake-operations.ts` into its effect on the hosts of a test.
  */
 
 import { expectDefined } from '../../core/base/assert.ts';

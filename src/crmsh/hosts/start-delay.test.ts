@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createTestFolder } from '../../testing/test-folder.ts';
+import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
 import { createTimeoutScript } from './start-delay.ts';
 
 test('the script writes and deletes the timeout of the unit, and reloads systemd', context => {

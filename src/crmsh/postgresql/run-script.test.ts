@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../../core/base/time.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { element } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import type { HostCommand } from '../../system/ssh/host-command.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
 import { DEFAULT_OPTIONS, Session, type ShellIo } from '../shell/session.ts';
 import { Shell } from '../shell/shell.ts';
 

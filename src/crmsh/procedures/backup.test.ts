@@ -3,8 +3,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createFakeHosts } from '../../testing/fake-hosts.ts';
-import { createProcedureBench, interruptAt, SERVICES } from '../../testing/procedure-fixture.ts';
+import {
+  createProcedureBench,
+  interruptAt,
+  SERVICES,
+} from '../../../test/support/clusters/procedure-fixture.ts';
+import { createFakeHosts } from '../../../test/support/hosts/fake-hosts.ts';
 import { formatBackup, parseBackup } from './backup-file.ts';
 
 const COROSYNC = `totem {\ncluster_name: shop\n}\nnodelist {\n${[...'abc'].map((name, i) => `node {\nname: ${name}\nnodeid: ${i + 1}\nring0_addr: 192.0.2.${i + 1}\n}\n`).join('')}}\n`;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createProcedureBench } from '../../testing/procedure-fixture.ts';
+import { createProcedureBench } from '../../../test/support/clusters/procedure-fixture.ts';
 
 test('only a command that can disturb an unfinished procedure warns of it', async context => {
   const { crm } = createProcedureBench(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createProcedureBench, SERVICES } from '../../testing/procedure-fixture.ts';
+import { createProcedureBench, SERVICES } from '../../../test/support/clusters/procedure-fixture.ts';
 
 /** The shell runs on a. The operation that kills a service ends it in the simulated world. */
 function setUp(context, statements = SERVICES) {

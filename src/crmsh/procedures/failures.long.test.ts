@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { interruptAt, killAt } from '../../../test/support/clusters/procedure-fixture.ts';
+import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { listProcedures } from '../../core/cib/procedure-records.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
-import { interruptAt, killAt } from '../../testing/procedure-fixture.ts';
-import { ProcedureSite } from '../../testing/procedure-site.ts';
 
 /** A colleague changes the configuration when the command prints such a line. */
 function changeAt(site: ProcedureSite, pattern: RegExp, statements: string): void {

@@ -2,9 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createProcedureBench, interruptAt, SERVICES } from '../../testing/procedure-fixture.ts';
-import { ProcedureSite } from '../../testing/procedure-site.ts';
-import { createTestFolder } from '../../testing/test-folder.ts';
+import {
+  createProcedureBench,
+  interruptAt,
+  SERVICES,
+} from '../../../test/support/clusters/procedure-fixture.ts';
+import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
+import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
 import { formatBackup, parseBackup } from './backup-file.ts';
 
 test('a drill warns if its fencing has moved no service', async () => {

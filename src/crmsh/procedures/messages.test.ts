@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { performWrite, queryEvents } from '../../client/procedure.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
-import { ProcedureSite } from '../../testing/procedure-site.ts';
 import { formatBackup, parseBackup } from './backup-file.ts';
 
 test('a write without a reply has an unknown result, and a query of events names its begin', async () => {

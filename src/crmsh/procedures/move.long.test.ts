@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import {
+  createProcedureBench,
+  interruptAt,
+  killAt,
+  SERVICES,
+} from '../../../test/support/clusters/procedure-fixture.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { listRecordedIncidents } from '../../core/events/incidents.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
-import { createProcedureBench, interruptAt, killAt, SERVICES } from '../../testing/procedure-fixture.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
 import { findCommand } from '../shell/find-command.ts';
 import { loadLevel } from '../shell/levels.ts';
 import { queryVotes } from './votes.ts';

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
+import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
+import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
 import { Checker } from '../../sim/world/checker.ts';
-import { ProcedureSite } from '../../testing/procedure-site.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
-import { createTestFolder } from '../../testing/test-folder.ts';
 import { formatBackup, parseBackup } from './backup-file.ts';
 
 const NEWER = 'primitive newer ocf:pacemaker:Dummy';

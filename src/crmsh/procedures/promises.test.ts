@@ -1,8 +1,8 @@
 /** Promises of docs/operating that need a fault at one certain step. A share of the sweep may lack that trial. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ProcedureSite } from '../../testing/procedure-site.ts';
-import { Injector, interruptProcedures } from '../../testing/procedure-sweep.ts';
+import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
+import { Injector, interruptProcedures } from '../../../test/support/hosts/procedure-sweep.ts';
 import { withInterruption } from './interruption.ts';
 
 /** The fault meets the first change after the command has printed such a line. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { ScriptedCluster } from '../../../test/support/clusters/scripted-cluster.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
+import { createFakeHosts } from '../../../test/support/hosts/fake-hosts.ts';
 import { createConfiguration } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
 import { COROSYNC_CONF } from '../../planning/procedures/setup/operations.ts';
-import { createFakeHosts } from '../../testing/fake-hosts.ts';
-import { ScriptedCluster } from '../../testing/scripted-cluster.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
 import { describeInstallation, prepareHosts } from './restore-hosts.ts';
 import { installHosts } from './restore-install.ts';
 

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { createFakeHosts } from '../../testing/fake-hosts.ts';
-import { createProcedureBench, interruptAt, killAt, SERVICES } from '../../testing/procedure-fixture.ts';
+import {
+  createProcedureBench,
+  interruptAt,
+  killAt,
+  SERVICES,
+} from '../../../test/support/clusters/procedure-fixture.ts';
+import { createFakeHosts } from '../../../test/support/hosts/fake-hosts.ts';
 
 const COROSYNC = `nodelist {\n${[...'abc'].map((name, i) => `node {\nname: ${name}\nnodeid: ${i + 1}\nring0_addr: 192.0.2.${i + 1}\n}\n`).join('')}}\n`;
 

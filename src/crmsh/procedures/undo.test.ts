@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createProcedureBench, SERVICES } from '../../../test/support/clusters/procedure-fixture.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { readCib } from '../../sim/steered-cluster.ts';
-import { createProcedureBench, SERVICES } from '../../testing/procedure-fixture.ts';
 
 const define = (values: string) => `primitive mail ocf:pacemaker:Dummy params ${values}`;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ModelCluster } from '../../testing/model-cluster.ts';
-import { createModelShell } from '../../testing/model-shell.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
+import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
 import { CHECK_FOLDERS, findDoubleQuorum, judgeStartAtBoot } from './node.ts';
 
 for (const [output, expected] of [

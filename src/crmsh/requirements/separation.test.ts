@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
+import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
-import { ModelCluster } from '../../testing/model-cluster.ts';
-import { createModelShell } from '../../testing/model-shell.ts';
 import { checkHosts } from '../commands/host-health.ts';
 import { findSeparationCauses } from './separation.ts';
 

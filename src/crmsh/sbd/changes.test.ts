@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatCall } from '../../testing/fake-hosts.ts';
-import { SBD_FILE } from '../../testing/fake-operations.ts';
-import { ModelCluster } from '../../testing/model-cluster.ts';
-import { createModelShell } from '../../testing/model-shell.ts';
+import { formatCall } from '../../../test/support/hosts/fake-hosts.ts';
+import { SBD_FILE } from '../../../test/support/hosts/fake-operations.ts';
+import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
+import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
 import { parseVariables, setVariables } from '../hosts/settings-file.ts';
 import { Shell } from '../shell/shell.ts';
 import { copySbdSettings } from './tasks.ts';

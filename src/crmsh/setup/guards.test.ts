@@ -1,10 +1,10 @@
 /** The documented guards of the commands that erase a host or restart the cluster. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatCall } from '../../testing/fake-hosts.ts';
-import { SBD_FILE } from '../../testing/fake-operations.ts';
-import { ModelCluster } from '../../testing/model-cluster.ts';
-import { createModelShell } from '../../testing/model-shell.ts';
+import { formatCall } from '../../../test/support/hosts/fake-hosts.ts';
+import { SBD_FILE } from '../../../test/support/hosts/fake-operations.ts';
+import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
+import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 
 const JOIN = 'cluster join -y -c node1';

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { REMOTE_EXAMPLE } from '../../../test/support/clusters/paper-cluster.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
+import { SimulatedHosts } from '../../../test/support/hosts/simulated-hosts.ts';
+import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { addNodeEntries } from '../../core/cib/node-entries.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
@@ -13,10 +17,6 @@ import {
 } from '../../planning/procedures/setup/remote-configuration.ts';
 import { compareTexts } from '../../planning/statements.ts';
 import { createCib } from '../../playground/example.ts';
-import { REMOTE_EXAMPLE } from '../../testing/paper-cluster.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
-import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
-import { createTestSession } from '../../testing/test-session.ts';
 import { shareKey } from './remote-key.ts';
 
 const CIB = createCib(`${REMOTE_EXAMPLE}primitive cloned Dummy\nclone c cloned\nprimitive vm2 Dummy`);

@@ -2,6 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { Injector, sweepProcedure } from '../../../test/support/hosts/procedure-sweep.ts';
+import { SimulatedHosts } from '../../../test/support/hosts/simulated-hosts.ts';
+import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
 import { listProcedures } from '../../core/cib/procedure-records.ts';
 import { settle } from '../../core/rehearsal/settle.ts';
@@ -9,10 +13,6 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { applyChange, formatText } from '../../planning/change.ts';
 import { setStandby } from '../../planning/procedures/setup/remote-configuration.ts';
 import { hostTime } from '../../system/clock.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
-import { Injector, sweepProcedure } from '../../testing/procedure-sweep.ts';
-import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
-import { createTestSession } from '../../testing/test-session.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { Shell } from '../shell/shell.ts';
 

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createTestSession } from '../../../test/support/hosts/test-session.ts';
 import { pathsOf } from '../../core/model/node-paths.ts';
 import { SecretStore } from '../../system/secrets/secret-store.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
-import { createTestSession } from '../../testing/test-session.ts';
 import { copySecrets } from './secrets.ts';
 
 test('a new node gets the secrets of a member, which only root can read', async t => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatPrimitive, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
+import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
+import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
+import type { CommandResult } from '../../../test/support/hosts/procedure-judge.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import type { CommandRunner } from '../../system/ssh/host-command.ts';
-import { ModelCluster } from '../../testing/model-cluster.ts';
-import { createModelShell } from '../../testing/model-shell.ts';
-import type { CommandResult } from '../../testing/procedure-judge.ts';
-import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 
 function stopNodes(cluster: ModelCluster, ...names: readonly string[]): ModelCluster {

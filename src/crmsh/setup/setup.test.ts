@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { formatCall } from '../../../test/support/hosts/fake-hosts.ts';
+import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
+import { createModelShell, takeFingerprint } from '../../../test/support/hosts/model-shell.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
-import { formatCall } from '../../testing/fake-hosts.ts';
-import { ModelCluster } from '../../testing/model-cluster.ts';
-import { createModelShell, takeFingerprint } from '../../testing/model-shell.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 
 const run = (cluster, line, options) => createModelShell(cluster, options).crm(line);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { REMOTE_EXAMPLE, startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { runToolOnCib } from '../../../test/support/data/run-tool-on-cib.ts';
 import { instant } from '../../core/base/time.ts';
 import { listEffects } from '../../core/rehearsal/effects.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { formatText } from '../../planning/change.ts';
 import { readXml } from '../../planning/planner.ts';
-import { REMOTE_EXAMPLE, startOnPaper } from '../../testing/paper-cluster.ts';
-import { runToolOnCib } from '../../testing/run-tool-on-cib.ts';
 import { tool as cibadmin } from '../../tools/cibadmin.ts';
 import { CIB_SCRIPTS } from '../hosts/scripts/cib.ts';
 import { formatHold, hasHolds } from './takeover-remotes.ts';

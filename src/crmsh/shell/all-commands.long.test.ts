@@ -4,8 +4,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { pathsOf } from '../../core/model/node-paths.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
 import { LEVELS, loadLevel, ROOT } from './levels.ts';
 import { findExtraWord } from './operands.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { attribute, walk } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
 
 const readValues = (file: string, name: string) =>
   [...walk(parseXml(readFileSync(file, 'utf8')).root)]

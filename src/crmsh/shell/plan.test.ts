@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createBench } from '../../testing/shell-fixture.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { tool as simulate } from '../../tools/crm-simulate.ts';
 import { executeTool } from '../../tools/shared/tool.ts';
 

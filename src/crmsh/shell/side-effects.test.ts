@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
 
 const CLUSTER = `node 1: node1
 node 2: node2

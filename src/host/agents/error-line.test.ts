@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
+import { createAction } from '../../../test/support/machines/executor-fixture.ts';
 import {
   type AgentExit,
   findErrorLine,
@@ -10,8 +12,6 @@ import {
   replaceUndefinedStatus,
 } from '../../core/daemons/executor/outcome.ts';
 import { SecretStore } from '../../system/secrets/secret-store.ts';
-import { createAction } from '../../testing/executor-fixture.ts';
-import { createTestFolder } from '../../testing/test-folder.ts';
 import { AgentLog } from './agent-log.ts';
 import { AgentRunner } from './agent-runner.ts';
 

@@ -15,10 +15,10 @@ import { createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
+import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../../test/support/hosts/test-folder.ts';
 import { OCF } from '../../core/model/operation-status.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../testing/test-folder.ts';
 
 const AGENTS = new URL('../../../agents', import.meta.url).pathname;
 const root = mkdtempSync(join(tmpdir(), 'project-agents-'));

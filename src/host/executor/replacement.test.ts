@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
+import { createAction } from '../../../test/support/machines/executor-fixture.ts';
 import type { ExecutorListing } from '../../core/messages/executor.ts';
 import { readProcess, sendSignal } from '../../system/process-table.ts';
-import { createAction } from '../../testing/executor-fixture.ts';
 import { ExecutorReplacement } from './replacement.ts';
 
 const IDLE: ExecutorListing = {

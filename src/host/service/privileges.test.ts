@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { chmodSync, lchownSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../testing/test-folder.ts';
+import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../../test/support/hosts/test-folder.ts';
 import { prepareFolder } from './privileges.ts';
 
 test('the group loses the permission to write in a folder of the cluster', context => {

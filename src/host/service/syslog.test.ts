@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
-import { createTestFolder } from '../../testing/test-folder.ts';
+import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
 import { openSyslog } from './syslog.ts';
 
 test('lines wait in their order for a system log that does not read, and reach one that has restarted', async context => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { awaitFile, hasExitReports, ServiceHost, until } from '../../testing/service-host.ts';
+import { awaitFile, hasExitReports, ServiceHost, until } from '../../../test/support/hosts/service-host.ts';
 import { libc } from '../service/libc.ts';
 import { subscribeToExit } from './exit-reports.ts';
 import type { ProcessEnd } from './process-end.ts';

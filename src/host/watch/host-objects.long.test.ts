@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
-import { NEEDS_EXIT_STATUS, ServiceHost, service, until } from '../../testing/service-host.ts';
+import { NEEDS_EXIT_STATUS, ServiceHost, service, until } from '../../../test/support/hosts/service-host.ts';
 import { listNamedThings, selectNamed } from './host-objects.ts';
 
 const UNSHARE = ['--user', '--map-root-user', '--net', '--mount'];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { replaceInFs } from '../../testing/service-host.ts';
+import { replaceInFs } from '../../../test/support/hosts/service-host.ts';
 import { isInOtherUnit, omitShared, selectMembers } from './membership.ts';
 import { identify } from './process-census.ts';
 import { computeMark, findMarkInEnvironment } from './process-mark.ts';

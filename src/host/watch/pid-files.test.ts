@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ServiceHost, service } from '../../testing/service-host.ts';
-import { createTestFolder } from '../../testing/test-folder.ts';
+import { ServiceHost, service } from '../../../test/support/hosts/service-host.ts';
+import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
 import { findByCommandLine, listPidFiles, readPidFiles } from './pid-files.ts';
 
 for (const [type, parameters, expected] of [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { awaitFile, ServiceHost, until } from '../../testing/service-host.ts';
+import { awaitFile, ServiceHost, until } from '../../../test/support/hosts/service-host.ts';
 import { watchProcess } from './process-handle.ts';
 
 for (const [command, expected] of [

@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readProcess } from '../../system/process-table.ts';
 import {
   awaitFile,
   daemon,
@@ -12,7 +11,8 @@ import {
   ServiceHost,
   service,
   until,
-} from '../../testing/service-host.ts';
+} from '../../../test/support/hosts/service-host.ts';
+import { readProcess } from '../../system/process-table.ts';
 import { isRunning, signalProcess, waitForKilled } from './process-handle.ts';
 
 /** As `su` does. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { replaceInFs, ServiceHost, until } from '../../testing/service-host.ts';
+import { replaceInFs, ServiceHost, until } from '../../../test/support/hosts/service-host.ts';
 import { Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
 import { Unit } from '../agents/systemd-unit.ts';
 import { hasUnitCrashed } from './process-end.ts';

@@ -4,7 +4,6 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
-import { readProcessFile } from '../../system/process-table.ts';
 import {
   awaitFile,
   daemon,
@@ -13,7 +12,8 @@ import {
   ServiceHost,
   service,
   until,
-} from '../../testing/service-host.ts';
+} from '../../../test/support/hosts/service-host.ts';
+import { readProcessFile } from '../../system/process-table.ts';
 import { signalProcess } from './process-handle.ts';
 
 const isWatched = ({ pid }) =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { awaitFile, daemon, ServiceHost, service } from '../../testing/service-host.ts';
+import { awaitFile, daemon, ServiceHost, service } from '../../../test/support/hosts/service-host.ts';
 import { isRunning } from './process-handle.ts';
 import { VerifiedStop } from './verified-stop.ts';
 

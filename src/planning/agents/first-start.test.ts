@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../../core/base/time.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
 import { applyChange } from '../change.ts';
 import { listAgentChanges } from './changed-agents.ts';
 

@@ -2,6 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { editConfiguration } from '../../../test/support/data/random-cib/edits.ts';
+import { CURRENT_TIME } from '../../../test/support/data/random-cib/history.ts';
+import { generateCib } from '../../../test/support/data/random-cib/random-cib.ts';
+import { RandomSource } from '../../../test/support/data/random-cib/random-source.ts';
 import { decodeBytes } from '../../core/base/encoding.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
 import { assumeRestart } from '../../core/cib/restart-request.ts';
@@ -11,10 +15,6 @@ import { isConstraint, isResource, listObjects } from '../../core/crm-language/o
 import { attribute, idOf, walk } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { SchemaValidator } from '../../system/schema/schema-validator.ts';
-import { editConfiguration } from '../../testing/random-cib/edits.ts';
-import { CURRENT_TIME } from '../../testing/random-cib/history.ts';
-import { generateCib } from '../../testing/random-cib/random-cib.ts';
-import { RandomSource } from '../../testing/random-cib/random-source.ts';
 import { applyChange, getConfiguration } from '../change.ts';
 import { listChangedObjects } from '../intents.ts';
 import { readXml } from '../planner.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
+import { formatPrimitive, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
 import { describeBlockedShutdown } from './blocked-shutdown.ts';
 
 const UNMANAGED = { 'is-managed': 'false' };

@@ -1,10 +1,10 @@
 /** The conditions under which a procedure does not begin. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatPrimitive, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
+import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
-import { ProcedureSite } from '../../testing/procedure-site.ts';
-import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
 import { findReplicaProblem } from './copies.ts';
 import { checkStandby } from './drain.ts';
 import { planDrill } from './drill.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
-import { ProcedureSite } from '../../testing/procedure-site.ts';
 import { lookAhead } from './outlook.ts';
 import { writeProgress } from './roll-progress.ts';
 import { decideRoll, giveRollBack } from './roll-steps.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { startServer } from '../../../test/support/clusters/simulated-server.ts';
+import { readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { createCib } from '../../playground/example.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
-import { startServer } from '../../testing/simulated-server.ts';
-import { readStatedCluster } from '../../testing/stated-cluster.ts';
 import { Planner } from '../planner.ts';
 import { judgeChange } from './check.ts';
 import { keepAgentNotes } from './keep-notes.ts';

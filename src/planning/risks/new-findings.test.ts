@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { instant } from '../../core/base/time.ts';
 import { judgeFailovers } from '../../core/healing/node-losses.ts';
 import { createOverview } from '../../core/health/overview.ts';
 import { selectWarnings } from '../../core/health/problems.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
-import { createBench } from '../../testing/shell-fixture.ts';
 import { Planner } from '../planner.ts';
 
 const now = instant(Date.UTC(2030, 0, 1));

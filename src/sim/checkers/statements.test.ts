@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runScenario } from '../../testing/scheduler-scenario.ts';
+import { runScenario } from '../../../test/support/clusters/scheduler-scenario.ts';
 import { compareExplanations, compareHealth } from './statements.ts';
 
 const WEB = 'primitive web Dummy op monitor interval=10s; location home web 100: n1';

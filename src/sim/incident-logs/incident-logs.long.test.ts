@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { RecordedCluster } from '../../../test/support/clusters/recorded-cluster.ts';
 import { listRecordedIncidents } from '../../core/events/incidents.ts';
-import { RecordedCluster } from '../../testing/recorded-cluster.ts';
 
 const INCIDENTS: Record<string, (cluster: RecordedCluster) => void> = {
   'power-cut': cluster => cluster.node('node1').powerOff(),

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RemoteCluster, SERVICE } from '../../../test/support/clusters/remote-cluster.ts';
 import { instant } from '../../core/base/time.ts';
 import { SAVED_HISTORY } from '../../core/cib/remote-states.ts';
 import { createOverview } from '../../core/health/overview.ts';
 import { resourceId } from '../../core/model/names.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { child } from '../../core/xml/element.ts';
-import { RemoteCluster, SERVICE } from '../../testing/remote-cluster.ts';
 import { readCibOfDc, setConnectionRole } from './faults.ts';
 
 const ON_MEMBERS =

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { R1, RemoteCluster, SERVICE } from '../../../test/support/clusters/remote-cluster.ts';
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import { findHistoryElement } from '../../core/operation-history/node-history.ts';
 import { attribute, child } from '../../core/xml/element.ts';
-import { R1, RemoteCluster, SERVICE } from '../../testing/remote-cluster.ts';
 import { findDc, readCibOfDc, setConnectionRole } from './faults.ts';
 
 const withoutProbes = (events: readonly string[]) => events.filter(event => !event.startsWith('probe'));

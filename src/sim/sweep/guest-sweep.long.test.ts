@@ -1,3 +1,3 @@
-import { testSingleFaults } from '../../testing/sweep-tests.ts';
+import { testSingleFaults } from '../../../test/support/clusters/sweep-tests.ts';
 
 testSingleFaults(({ remote }) => remote !== undefined && remote !== 'r1');

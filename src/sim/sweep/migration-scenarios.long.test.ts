@@ -1,8 +1,8 @@
 /** Accidents during a live migration. Each test fails if its situation does not arise. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { configure, play } from '../../../test/support/clusters/sweep-scenario.ts';
 import { element } from '../../core/xml/element.ts';
-import { configure, play } from '../../testing/sweep-scenario.ts';
 import { createObject } from '../clients.ts';
 import { setConnectionRole } from '../remote/faults.ts';
 import { injectFault, type Scene } from './faults.ts';

@@ -1,8 +1,8 @@
 /** Accidents of nodes, guests and connections. Each test fails if its situation does not arise. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { configure, play } from '../../../test/support/clusters/sweep-scenario.ts';
 import { nodeName } from '../../core/model/names.ts';
-import { configure, play } from '../../testing/sweep-scenario.ts';
 import { injectFault, type Scene } from './faults.ts';
 import { move, OPERATIONS, service, withRemote } from './operations.ts';
 import { runTrial } from './trial.ts';

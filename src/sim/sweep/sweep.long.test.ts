@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listViolations, testSingleFaults } from '../../testing/sweep-tests.ts';
+import { listViolations, testSingleFaults } from '../../../test/support/clusters/sweep-tests.ts';
 import { drawPairs, listOperations } from './sweep.ts';
 
 testSingleFaults(({ remote }) => remote === undefined);

@@ -1,6 +1,6 @@
 /**
  * `pacemakerd` in virtual time: the one place where simulated clusters perform its effects. A subclass adds the cluster layer,
- * the clients and the init system: see `supervisor-process.ts`, `testing/small-node.ts` and `test/twin/replay`.
+ * the clients and the init system: see `supervisor-process.ts`, `test/support/clusters/small-node.ts` and `test/twin/replay`.
  */
 import { milliseconds } from '../../core/base/time.ts';
 import type {

@@ -9,11 +9,11 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { RelaxNGValidator, XmlDocument } from 'libxml2-wasm';
 import { xmlRegisterFsInputProviders } from 'libxml2-wasm/lib/nodejs.mjs';
+import { DocumentGenerator } from '../../../test/support/data/random-document.ts';
 import { Random } from '../../core/base/random.ts';
 import { SCHEMAS } from '../../core/cib/schema/versions.ts';
 import { withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { DocumentGenerator } from '../../testing/random-document.ts';
 import { SchemaValidator } from './schema-validator.ts';
 
 const FOLDER = process.env.PCMK_schema_directory ?? '/usr/share/pacemaker';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RelaxNGValidator, XmlDocument } from 'libxml2-wasm';
+import { generateCib } from '../../../test/support/data/random-cib/random-cib.ts';
 import { Random } from '../../core/base/random.ts';
 import { parseGrammar } from '../../core/cib/schema/relax-ng/parse-grammar.ts';
 import { findSchemaProblem } from '../../core/cib/schema/relax-ng/validate.ts';
@@ -13,7 +14,6 @@ import {
   type XmlElement,
 } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { generateCib } from '../../testing/random-cib/random-cib.ts';
 import { readGrammar } from './read-grammar.ts';
 
 const VALUES = [

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../../test/support/data/reference-data.ts';
 import type { Problem } from '../../core/cib/call.ts';
 import { SCHEMAS } from '../../core/cib/schema/versions.ts';
 import { updateElementAt } from '../../core/xml/edit.ts';
 import { withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../testing/reference-data.ts';
 import { describeSchemaProblems } from './libxml2-validator.ts';
 import { SchemaValidator } from './schema-validator.ts';
 

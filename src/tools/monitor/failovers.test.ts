@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { chmodSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { runToolOnCib } from '../../../test/support/data/run-tool-on-cib.ts';
 import { instant } from '../../core/base/time.ts';
 import { withAttribute } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
-import { startOnPaper } from '../../testing/paper-cluster.ts';
-import { runToolOnCib } from '../../testing/run-tool-on-cib.ts';
 import { tool } from '../crm-mon.ts';
 import { readFailoverFindings } from './failovers.ts';
 

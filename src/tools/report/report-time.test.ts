@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tabulate } from '../../../test/support/data/tabulate.ts';
 import { instant } from '../../core/base/time.ts';
-import { tabulate } from '../../testing/tabulate.ts';
 import { parseReportTime } from './report-time.ts';
 
 test('a number with a unit is a time before now', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, lstatSync, symlinkSync } from 'node:fs';
 import { test } from 'node:test';
-import { createTestFolder } from '../../testing/test-folder.ts';
+import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
 import { createReportFolder, packReport } from './write-report.ts';
 
 test('a report follows no link that appears at its name or at that of its archive', async context => {

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { formatPrimitive, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
+import { runTool } from '../../../test/support/data/run-tool-on-cib.ts';
+import { ServiceHost } from '../../../test/support/hosts/service-host.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { isRunning } from '../../host/watch/process-handle.ts';
 import { computeMark, withMark } from '../../host/watch/process-mark.ts';
-import { runTool } from '../../testing/run-tool-on-cib.ts';
-import { ServiceHost } from '../../testing/service-host.ts';
-import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
 import { tool } from '../crm-resource.ts';
 import { executeTool } from '../shared/tool.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction } from '../../testing/controller-fixture.ts';
+import { createAction } from '../../../test/support/clusters/controller-fixture.ts';
 import { createProgressLine } from './progress-line.ts';
 
 function showSteps(columns) {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { createCib } from '../../playground/example.ts';
-import { createTestFolder } from '../../testing/test-folder.ts';
 import { tool } from '../crm-resource.ts';
 import { executeTool } from '../shared/tool.ts';
 

@@ -3,7 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { formatPrimitive, formatSet, readStatedCluster } from '../../testing/stated-cluster.ts';
+import {
+  formatPrimitive,
+  formatSet,
+  readStatedCluster,
+} from '../../../test/support/clusters/stated-cluster.ts';
 import { findLocalStores, listSecretHosts, replaceStore } from './copy-secrets.ts';
 
 const cluster = mkdtempSync(join(tmpdir(), 'nodes-'));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runTool } from '../../../test/support/data/run-tool-on-cib.ts';
 import { tool as controller } from '../../programs/pacemaker-controld.ts';
 import { tool as scheduler } from '../../programs/pacemaker-schedulerd.ts';
-import { runTool } from '../../testing/run-tool-on-cib.ts';
 
 test('crmsh finds the version in the third word', async () => {
   const { out } = await runTool(controller, ['version']);

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { runTool } from '../../testing/run-tool-on-cib.ts';
+import { runTool } from '../../../test/support/data/run-tool-on-cib.ts';
 import { tool as cibadmin } from '../cibadmin.ts';
 import { tool as crmAttribute } from '../crm-attribute.ts';
 import { tool as crmError } from '../crm-error.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runToolOnCib } from '../../testing/run-tool-on-cib.ts';
+import { runToolOnCib } from '../../../test/support/data/run-tool-on-cib.ts';
 import { tool } from '../cibadmin.ts';
 
 const primitive = (id: string) => `<primitive id="${id}" class="lsb" type="x" description="about ${id}"/>`;

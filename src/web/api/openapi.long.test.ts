@@ -2,8 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
+import {
+  KEY,
+  type SimulatedServer,
+  startCluster,
+  startServer,
+} from '../../../test/support/clusters/simulated-server.ts';
 import { Random } from '../../core/base/random.ts';
-import { KEY, type SimulatedServer, startCluster, startServer } from '../../testing/simulated-server.ts';
 
 type Schema = z.core.JSONSchema.JSONSchema;
 

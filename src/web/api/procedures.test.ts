@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
-import { startServer } from '../../testing/simulated-server.ts';
+import { startServer } from '../../../test/support/clusters/simulated-server.ts';
 
 const findNodes = ({ simulation }, id) => [...simulation.world.truth.activeOn(id).keys()];
 

@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../../src/testing/reference-data.ts';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../support/data/reference-data.ts';
 import { Installation } from '../installation.ts';
 import { KNOWN_DIFFERENCES } from './known-differences.ts';
 

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { OPTIONS } from '../../../src/core/model/options/registry.ts';
 import { LEVELS, loadLevel, ROOT } from '../../../src/crmsh/shell/levels.ts';
-import { runTool } from '../../../src/testing/run-tool-on-cib.ts';
-import { startServer } from '../../../src/testing/simulated-server.ts';
+import { startServer } from '../../support/clusters/simulated-server.ts';
+import { runTool } from '../../support/data/run-tool-on-cib.ts';
 import { listApi } from './api-names.ts';
 
 const PROJECT = join(import.meta.dirname, '../../..');

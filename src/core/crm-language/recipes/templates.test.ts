@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createBench } from '../../../testing/shell-fixture.ts';
+import { createBench } from '../../../../test/support/data/shell-fixture.ts';
 import { failWith } from '../../base/failure.ts';
 import { fillTemplate, TEMPLATES } from './templates.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { TEST_HOST } from '../../../testing/host-properties.ts';
+import { TEST_HOST } from '../../../../test/support/machines/host-properties.ts';
 import { Random } from '../../base/random.ts';
 import { addDuration, type Instant, instant, seconds } from '../../base/time.ts';
 import type { AttributeMessage } from '../../messages/attributes.ts';

@@ -1,7 +1,7 @@
 /** The numbered invariants of `attributes.ts`, on one node whose messages the test delivers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createCib, LoneAttributes, update } from '../../../testing/lone-attributes.ts';
+import { createCib, LoneAttributes, update } from '../../../../test/support/machines/lone-attributes.ts';
 import { element } from '../../xml/element.ts';
 
 test('1 and 6: the value changes, and the client gets its reply, when the own message arrives', () => {

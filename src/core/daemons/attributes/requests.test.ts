@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LoneAttributes, update } from '../../../testing/lone-attributes.ts';
-import { formatSet } from '../../../testing/stated-cluster.ts';
+import { formatSet } from '../../../../test/support/clusters/stated-cluster.ts';
+import { LoneAttributes, update } from '../../../../test/support/machines/lone-attributes.ts';
 import { attribute } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
 

@@ -9,7 +9,7 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../testing/cib-cluster.ts';
+} from '../../../../test/support/machines/cib-cluster.ts';
 import { instant } from '../../base/time.ts';
 import { emptyCib } from '../../cib/empty.ts';
 import { createPatchset } from '../../cib/patchset/create.ts';

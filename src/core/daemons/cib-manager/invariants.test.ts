@@ -8,7 +8,7 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../testing/cib-cluster.ts';
+} from '../../../../test/support/machines/cib-cluster.ts';
 import { element, walk } from '../../xml/element.ts';
 
 function start(count = 3) {

@@ -1,6 +1,7 @@
 /** Queries, the limits of a message, and the announcements of a write to the other daemons. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tabulate } from '../../../../test/support/data/tabulate.ts';
 import {
   addNode,
   addStatus,
@@ -8,8 +9,7 @@ import {
   CibCluster,
   hasMatch,
   startCibCluster,
-} from '../../../testing/cib-cluster.ts';
-import { tabulate } from '../../../testing/tabulate.ts';
+} from '../../../../test/support/machines/cib-cluster.ts';
 import { attribute, element } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { deadline } from './cib-manager.ts';

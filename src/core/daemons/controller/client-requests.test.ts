@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createRunningBench } from '../../../testing/controller-fixture.ts';
-import { LoneController, startDc, startMember } from '../../../testing/lone-controller.ts';
+import { Bench, createRunningBench } from '../../../../test/support/clusters/controller-fixture.ts';
+import { LoneController, startDc, startMember } from '../../../../test/support/machines/lone-controller.ts';
 import { attribute } from '../../xml/element.ts';
 
 function cleanUp(selection) {

@@ -7,7 +7,7 @@ import {
   createEvent,
   createRunningBench,
   createStart,
-} from '../../../testing/controller-fixture.ts';
+} from '../../../../test/support/clusters/controller-fixture.ts';
 import { nodeId, nodeName, resourceId } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
 import { attribute, element, walk } from '../../xml/element.ts';

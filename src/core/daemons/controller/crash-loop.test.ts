@@ -1,8 +1,8 @@
 /** `src/sim/crash-loop.test.ts` has whole clusters. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TEST_HOST } from '../../../testing/host-properties.ts';
-import { formatSet } from '../../../testing/stated-cluster.ts';
+import { formatSet } from '../../../../test/support/clusters/stated-cluster.ts';
+import { TEST_HOST } from '../../../../test/support/machines/host-properties.ts';
 import { INTERNAL_ERROR } from '../../model/internal-errors.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { initial } from './controller.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { a, b, createDcTurn, NOW, setCib } from '../../../testing/dc-turn.ts';
+import { a, b, createDcTurn, NOW, setCib } from '../../../../test/support/machines/dc-turn.ts';
 import { updateState } from '../../base/turn.ts';
 import { emptyCib } from '../../cib/empty.ts';
 import { EMPTY_VIEW } from '../../cluster/view.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LoneController, startDc, startMember } from '../../../testing/lone-controller.ts';
+import { LoneController, startDc, startMember } from '../../../../test/support/machines/lone-controller.ts';
 
 const vote = (featureSet: string) => ({ kind: 'vote', round: 1, featureSet, uptime: 0 });
 

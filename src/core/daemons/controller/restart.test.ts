@@ -5,7 +5,7 @@ import {
   createAction,
   createDummyAgent,
   createRunningBench,
-} from '../../../testing/controller-fixture.ts';
+} from '../../../../test/support/clusters/controller-fixture.ts';
 import { nodeName, resourceId } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
 import { element } from '../../xml/element.ts';

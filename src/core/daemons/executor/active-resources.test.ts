@@ -1,7 +1,7 @@
 /** Runs the actions, each `OPERATION EXIT_STATUS`, and returns the call that the record of the resource has. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
+import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
 
 function findRecordedCall(actions: string, properties = {}) {
   const bench = new ExecutorBench();

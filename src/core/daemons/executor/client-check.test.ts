@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ExecutorBench } from '../../../testing/executor-fixture.ts';
+import { ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
 
 test('a pacemakerd that no longer sends pings is killed', () => {
   const bench = new ExecutorBench();

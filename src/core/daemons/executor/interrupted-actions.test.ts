@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
+import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
 
 function restart({ state }: ExecutorBench): ExecutorBench {
   const successor = new ExecutorBench();

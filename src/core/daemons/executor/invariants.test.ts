@@ -1,7 +1,7 @@
 /** The numbered invariants of `executor.ts`, at their limits. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
+import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
 import { milliseconds } from '../../base/time.ts';
 
 const MONITOR = createAction(1, 'monitor', { interval: milliseconds(10_000) });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManyMonitors } from '../../../testing/many-monitors.ts';
+import { ManyMonitors } from '../../../../test/support/machines/many-monitors.ts';
 import { EMPTY_INDEX, listDueQueues, listReadyQueues, updateIndex } from './queue-index.ts';
 
 test('each of many monitors runs exactly at its interval', () => {

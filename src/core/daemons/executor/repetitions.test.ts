@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
+import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
 import { extendTimeout } from '../../model/executor-options.ts';
 
 function setUp(options, operation, properties = {}) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
+import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
 import * as executor from './executor.ts';
 
 const DEVICE = { standard: 'stonith', type: 'fence_x' };

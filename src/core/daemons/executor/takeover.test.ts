@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
-import { tabulate } from '../../../testing/tabulate.ts';
+import { tabulate } from '../../../../test/support/data/tabulate.ts';
+import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
 import { instant, milliseconds } from '../../base/time.ts';
 import type { ExecutorListing } from '../../messages/executor.ts';
 import * as executor from './executor.ts';

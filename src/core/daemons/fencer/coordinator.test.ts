@@ -1,7 +1,11 @@
 /** The calls that the agents receive when a fencing has several devices, levels and peers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineDevice, FencerCluster, formatTopology } from '../../../testing/fencer-cluster.ts';
+import {
+  defineDevice,
+  FencerCluster,
+  formatTopology,
+} from '../../../../test/support/machines/fencer-cluster.ts';
 import { milliseconds } from '../../base/time.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import { nodeName } from '../../model/names.ts';

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineDevice, FencerCluster, formatTopology } from '../../../testing/fencer-cluster.ts';
+import {
+  defineDevice,
+  FencerCluster,
+  formatTopology,
+} from '../../../../test/support/machines/fencer-cluster.ts';
 import { seconds } from '../../base/time.ts';
 import { nodeId, nodeName } from '../../model/names.ts';
 

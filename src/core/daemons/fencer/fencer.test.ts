@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineDevice, FencerCluster, formatTopology } from '../../../testing/fencer-cluster.ts';
+import {
+  defineDevice,
+  FencerCluster,
+  formatTopology,
+} from '../../../../test/support/machines/fencer-cluster.ts';
 import { nodeName } from '../../model/names.ts';
 
 test('one peer fences the node, the controller gets the result, and each node announces it once', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { defineDevice, FencerCluster } from '../../../../test/support/machines/fencer-cluster.ts';
 import { milliseconds, seconds } from '../../base/time.ts';
 import { nodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';

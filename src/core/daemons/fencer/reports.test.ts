@@ -1,7 +1,7 @@
 /** The reports that an administrator reads after a fencing. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { defineDevice, FencerCluster } from '../../../../test/support/machines/fencer-cluster.ts';
 import { seconds } from '../../base/time.ts';
 import { nodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';

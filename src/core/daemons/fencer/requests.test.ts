@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { FencerCluster } from '../../../../test/support/machines/fencer-cluster.ts';
 import { seconds } from '../../base/time.ts';
 import { nodeName } from '../../model/names.ts';
 import { attribute, element } from '../../xml/element.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
-import { TEST_HOST } from '../../../testing/host-properties.ts';
+import { defineDevice, FencerCluster } from '../../../../test/support/machines/fencer-cluster.ts';
+import { TEST_HOST } from '../../../../test/support/machines/host-properties.ts';
 import { seconds } from '../../base/time.ts';
 import { attribute } from '../../xml/element.ts';
 import type { DevicePlacement } from '../contract.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
-import { tabulate } from '../../../testing/tabulate.ts';
+import { tabulate } from '../../../../test/support/data/tabulate.ts';
+import { defineDevice, FencerCluster } from '../../../../test/support/machines/fencer-cluster.ts';
 import { findLevels } from '../../cib/fencing-levels.ts';
 import { nodeName } from '../../model/names.ts';
 import { isVerified } from '../../operation-history/device-history.ts';

@@ -1,9 +1,9 @@
 /** The record has only the decisions that the cluster carries out, and each effect with its own cause. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RecordedCluster } from '../../../../test/support/clusters/recorded-cluster.ts';
+import { RemoteCluster } from '../../../../test/support/clusters/remote-cluster.ts';
 import { Checker } from '../../../sim/world/checker.ts';
-import { RecordedCluster } from '../../../testing/recorded-cluster.ts';
-import { RemoteCluster } from '../../../testing/remote-cluster.ts';
 import { listDurations } from '../../events/durations.ts';
 import { listRecordedIncidents } from '../../events/incidents.ts';
 import { describeEvent } from '../../events/sentences.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRecord, LoneRecorder } from '../../../testing/lone-recorder.ts';
-import { RecordedCluster } from '../../../testing/recorded-cluster.ts';
+import { RecordedCluster } from '../../../../test/support/clusters/recorded-cluster.ts';
+import { createRecord, LoneRecorder } from '../../../../test/support/machines/lone-recorder.ts';
 import { summarizeRecord } from '../../events/record.ts';
 import { describeEvent } from '../../events/sentences.ts';
 import { element } from '../../xml/element.ts';

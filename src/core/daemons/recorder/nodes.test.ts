@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRecord, LoneRecorder } from '../../../testing/lone-recorder.ts';
+import { createRecord, LoneRecorder } from '../../../../test/support/machines/lone-recorder.ts';
 import { describeEvent } from '../../events/sentences.ts';
 import { element } from '../../xml/element.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LoneRecorder } from '../../../testing/lone-recorder.ts';
+import { LoneRecorder } from '../../../../test/support/machines/lone-recorder.ts';
 
 test('a node that returns before the DC has written its loss does not record that loss again', () => {
   const recorder = new LoneRecorder();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RecordedCluster } from '../../../../test/support/clusters/recorded-cluster.ts';
 import { Checker } from '../../../sim/world/checker.ts';
-import { RecordedCluster } from '../../../testing/recorded-cluster.ts';
 import { listAbsences } from '../../events/absences.ts';
 import { listRecordedIncidents } from '../../events/incidents.ts';
 import { describeEvent } from '../../events/sentences.ts';

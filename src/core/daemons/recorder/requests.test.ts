@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { LoneRecorder } from '../../../../test/support/machines/lone-recorder.ts';
 import { createCib } from '../../../playground/example.ts';
-import { LoneRecorder } from '../../../testing/lone-recorder.ts';
 import { assumeRestart } from '../../cib/restart-request.ts';
 import { describeEvent } from '../../events/sentences.ts';
 import { DROPPED_CHANGES } from '../../model/dropped-changes.ts';

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createDummyAgent, createStart } from '../../../testing/controller-fixture.ts';
+import {
+  Bench,
+  createDummyAgent,
+  createStart,
+} from '../../../../test/support/clusters/controller-fixture.ts';
 import { element } from '../../xml/element.ts';
 
 /** Configures one alert for all events. */

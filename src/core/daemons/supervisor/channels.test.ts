@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ChannelBench } from '../../../testing/channel-fixture.ts';
-import { createDummyAgent, createStart } from '../../../testing/controller-fixture.ts';
+import { ChannelBench } from '../../../../test/support/clusters/channel-fixture.ts';
+import { createDummyAgent, createStart } from '../../../../test/support/clusters/controller-fixture.ts';
 import { formatOwnMessage } from '../../ipc/own-tools.ts';
 import type { ClientRequest } from '../../messages/client.ts';
 import { attribute, element } from '../../xml/element.ts';

@@ -1,8 +1,8 @@
 /** `--why`, the health and the story name the cause of an outage. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HealingCluster } from '../../../testing/healing-cluster.ts';
-import { explainSubject } from '../../../testing/scheduler-scenario.ts';
+import { HealingCluster } from '../../../../test/support/clusters/healing-cluster.ts';
+import { explainSubject } from '../../../../test/support/clusters/scheduler-scenario.ts';
 import { listRecordedIncidents } from '../../events/incidents.ts';
 import { describeIncident } from '../../events/story.ts';
 import { createOverview } from '../../health/overview.ts';

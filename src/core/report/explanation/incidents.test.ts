@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainSubject, runScenario, type Scenario } from '../../../testing/scheduler-scenario.ts';
+import {
+  explainSubject,
+  runScenario,
+  type Scenario,
+} from '../../../../test/support/clusters/scheduler-scenario.ts';
 import { RemedySearch } from '../../rehearsal/find-remedy.ts';
 import { explain } from '../../scheduler/explain/explain.ts';
 import { answerLines, describeAnswer } from './answer.ts';

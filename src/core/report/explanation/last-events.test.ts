@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RecordedCluster } from '../../../../test/support/clusters/recorded-cluster.ts';
 import { readCib } from '../../../sim/steered-cluster.ts';
-import { RecordedCluster } from '../../../testing/recorded-cluster.ts';
 import { explain } from '../../scheduler/explain/explain.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { formatLastEvents, listInvolvedIds } from './last-events.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tabulate } from '../../../testing/tabulate.ts';
+import { tabulate } from '../../../../test/support/data/tabulate.ts';
 import { InstanceMetaAttributes } from './meta-attributes.ts';
 
 test('a meta-attribute that is set for one instance changes no other instance', () => {

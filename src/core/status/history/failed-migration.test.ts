@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPrimitive, readStatedCluster } from '../../../testing/stated-cluster.ts';
+import { formatPrimitive, readStatedCluster } from '../../../../test/support/clusters/stated-cluster.ts';
 import { formatXml } from '../../xml/format.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { readClusterStatus } from '../read-cluster-status.ts';

@@ -13,8 +13,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
+import { createBench } from '../../../../test/support/data/shell-fixture.ts';
 import { findProjectFolder } from '../../../system/project-folder.ts';
-import { createBench } from '../../../testing/shell-fixture.ts';
 
 const AGENTS = join(findProjectFolder(), 'agents');
 const DUMMY = readFileSync(join(AGENTS, 'ocf/pacemaker/Dummy'), 'utf8').replace(/\$\{0%.*(?=\/lib)/, AGENTS);

@@ -1,9 +1,9 @@
 /** Constraints keep their meaning when the shell groups, clones, deletes and renames their resources. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { createBench } from '../../../../test/support/data/shell-fixture.ts';
 import { formatConfiguration } from '../../../core/crm-language/format/format-configuration.ts';
 import { formatXml } from '../../../core/xml/format.ts';
-import { createBench } from '../../../testing/shell-fixture.ts';
 
 /** Executes the statements, separated by `;`, after the primitives a, b, x and z. */
 async function execute(context: TestContext, script: string) {

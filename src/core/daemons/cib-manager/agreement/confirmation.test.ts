@@ -7,7 +7,7 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../../testing/cib-cluster.ts';
+} from '../../../../../test/support/machines/cib-cluster.ts';
 import { deadline } from '../cib-manager.ts';
 
 const has = (node: Node, id: string) => hasMatch(node.state.cib, `//node[@id='${id}']`);

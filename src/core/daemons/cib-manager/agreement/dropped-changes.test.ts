@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addNode, hasMatch, startCibCluster } from '../../../../testing/cib-cluster.ts';
+import { addNode, hasMatch, startCibCluster } from '../../../../../test/support/machines/cib-cluster.ts';
 import { formatTrailer, parseTrailer } from '../../../cib/files/trailer.ts';
 import { attribute, element, walk } from '../../../xml/element.ts';
 

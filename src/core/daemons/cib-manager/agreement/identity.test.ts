@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addNode, assertSameCib, CibCluster, hasMatch, type Node } from '../../../../testing/cib-cluster.ts';
+import {
+  addNode,
+  assertSameCib,
+  CibCluster,
+  hasMatch,
+  type Node,
+} from '../../../../../test/support/machines/cib-cluster.ts';
 import { emptyCib } from '../../../cib/empty.ts';
 import { element, withChildren } from '../../../xml/element.ts';
 

@@ -8,7 +8,7 @@ import {
   CibCluster,
   hasMatch,
   startCibCluster,
-} from '../../../../testing/cib-cluster.ts';
+} from '../../../../../test/support/machines/cib-cluster.ts';
 import { emptyCib } from '../../../cib/empty.ts';
 import { element } from '../../../xml/element.ts';
 import { parseXml } from '../../../xml/parse.ts';

@@ -6,7 +6,7 @@ import {
   assertSameCib,
   hasMatch,
   startCibCluster,
-} from '../../../../testing/cib-cluster.ts';
+} from '../../../../../test/support/machines/cib-cluster.ts';
 
 function start() {
   const cluster = startCibCluster(1);

@@ -6,7 +6,7 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../../testing/cib-cluster.ts';
+} from '../../../../../test/support/machines/cib-cluster.ts';
 import { emptyCib } from '../../../cib/empty.ts';
 import { rankOf, UNKNOWN_LINEAGE } from '../../../cib/lineage.ts';
 import type { CibRequest } from '../../../messages/client.ts';

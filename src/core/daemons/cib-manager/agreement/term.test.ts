@@ -6,7 +6,7 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../../testing/cib-cluster.ts';
+} from '../../../../../test/support/machines/cib-cluster.ts';
 import { rankOf, UNKNOWN_LINEAGE } from '../../../cib/lineage.ts';
 import { element } from '../../../xml/element.ts';
 

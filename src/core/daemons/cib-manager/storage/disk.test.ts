@@ -9,7 +9,7 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../../testing/cib-cluster.ts';
+} from '../../../../../test/support/machines/cib-cluster.ts';
 import { seconds } from '../../../base/time.ts';
 import * as manager from '../cib-manager.ts';
 

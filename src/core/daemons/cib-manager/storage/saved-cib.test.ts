@@ -1,7 +1,7 @@
 /** How a new `pacemakerd` restores the files under `/run`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addNode, hasMatch, startCibCluster } from '../../../../testing/cib-cluster.ts';
+import { addNode, hasMatch, startCibCluster } from '../../../../../test/support/machines/cib-cluster.ts';
 import { element, withAttribute } from '../../../xml/element.ts';
 
 const create = input => ({ kind: 'cib', operation: 'create', section: 'status', input });

@@ -1,7 +1,7 @@
 /** Single stores that fail or hang, and the files under `/run`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addNode, addStatus, startCibCluster } from '../../../../testing/cib-cluster.ts';
+import { addNode, addStatus, startCibCluster } from '../../../../../test/support/machines/cib-cluster.ts';
 import { attribute, element } from '../../../xml/element.ts';
 import { formatXml } from '../../../xml/format.ts';
 import { parseXml } from '../../../xml/parse.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tabulate } from '../../../../../test/support/data/tabulate.ts';
 import {
   addNode,
   addStatus,
@@ -9,8 +10,7 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../../testing/cib-cluster.ts';
-import { tabulate } from '../../../../testing/tabulate.ts';
+} from '../../../../../test/support/machines/cib-cluster.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { CibRequest } from '../../../messages/client.ts';
 import { element, type XmlElement } from '../../../xml/element.ts';

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addNode, addStatus, hasMatch, startCibCluster } from '../../../../testing/cib-cluster.ts';
+import {
+  addNode,
+  addStatus,
+  hasMatch,
+  startCibCluster,
+} from '../../../../../test/support/machines/cib-cluster.ts';
 import { element } from '../../../xml/element.ts';
 import { deadline } from '../cib-manager.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction } from '../../../../testing/controller-fixture.ts';
-import { advance, b, createDcTurn, RUN, setCib } from '../../../../testing/dc-turn.ts';
+import { createAction } from '../../../../../test/support/clusters/controller-fixture.ts';
+import { advance, b, createDcTurn, RUN, setCib } from '../../../../../test/support/machines/dc-turn.ts';
 import { beginTransition, getActionPhase } from '../../../transition/active-transition.ts';
 import { updateDcState } from '../turn.ts';
 import { findEarlyRun, recordDispatch } from './long-actions.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench } from '../../../../testing/controller-fixture.ts';
+import { Bench } from '../../../../../test/support/clusters/controller-fixture.ts';
 import { attribute, element, idOf, walk } from '../../../xml/element.ts';
 
 /** Replaces all properties by one, and returns `ID=VALUE` of the pairs that have its name afterwards. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startDc } from '../../../../testing/lone-controller.ts';
+import { startDc } from '../../../../../test/support/machines/lone-controller.ts';
 
 test('a deleted resource loses its fail count before its stop, and keeps the record of the failure', () =>
   assert.deepEqual(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, createEvent } from '../../../../testing/controller-fixture.ts';
-import { a, b, createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
+import { createAction, createEvent } from '../../../../../test/support/clusters/controller-fixture.ts';
+import { a, b, createDcTurn, NOW } from '../../../../../test/support/machines/dc-turn.ts';
 import { updateState } from '../../../base/turn.ts';
 import { nodeId } from '../../../model/names.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';

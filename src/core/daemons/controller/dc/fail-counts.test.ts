@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRunningBench } from '../../../../testing/controller-fixture.ts';
-import { TEST_HOST } from '../../../../testing/host-properties.ts';
+import { createRunningBench } from '../../../../../test/support/clusters/controller-fixture.ts';
+import { TEST_HOST } from '../../../../../test/support/machines/host-properties.ts';
 import { Random } from '../../../base/random.ts';
 import { instant } from '../../../base/time.ts';
 import { nodeId, nodeName } from '../../../model/names.ts';

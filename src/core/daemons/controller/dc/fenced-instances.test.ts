@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDcTurn } from '../../../../testing/dc-turn.ts';
+import { createDcTurn } from '../../../../../test/support/machines/dc-turn.ts';
 import { updateState } from '../../../base/turn.ts';
 import { parseXml } from '../../../xml/parse.ts';
 import { addFencedNode, dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';

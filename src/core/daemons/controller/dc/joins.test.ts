@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { b, createDcTurn } from '../../../../testing/dc-turn.ts';
+import { b, createDcTurn } from '../../../../../test/support/machines/dc-turn.ts';
 import { instant } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { FEATURE_SET } from '../../../model/version.ts';

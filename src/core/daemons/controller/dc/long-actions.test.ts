@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LoneController, parseAction, startDc } from '../../../../testing/lone-controller.ts';
+import {
+  type LoneController,
+  parseAction,
+  startDc,
+} from '../../../../../test/support/machines/lone-controller.ts';
 
 const ORDERS = /lrm_invoke_all/;
 const countRuns = (dc: LoneController) => dc.take(/^compute/).length;

@@ -1,7 +1,7 @@
 /** How the DC joins, fences and records nodes. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LoneController, startDc } from '../../../../testing/lone-controller.ts';
+import { LoneController, startDc } from '../../../../../test/support/machines/lone-controller.ts';
 import { formatXml } from '../../../xml/format.ts';
 
 const CONNECTION = '<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>';

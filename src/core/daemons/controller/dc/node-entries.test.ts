@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SmallCluster } from '../../../../testing/small-cluster.ts';
+import { SmallCluster } from '../../../../../test/support/clusters/small-cluster.ts';
 import { listClusterNodes, listNodeStates, type NodeEntry } from '../../../cib/cluster-nodes.ts';
 import { nodeId, nodeName } from '../../../model/names.ts';
 import { attribute, walk } from '../../../xml/element.ts';

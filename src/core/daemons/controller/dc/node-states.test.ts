@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { a, b, createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
+import { a, b, createDcTurn, NOW } from '../../../../../test/support/machines/dc-turn.ts';
 import { instant } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { nodeId } from '../../../model/names.ts';

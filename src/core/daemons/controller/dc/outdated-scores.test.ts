@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { a, createDcTurn, listWrites, setCib } from '../../../../testing/dc-turn.ts';
+import { a, createDcTurn, listWrites, setCib } from '../../../../../test/support/machines/dc-turn.ts';
 import { nodeName } from '../../../model/names.ts';
 import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { element } from '../../../xml/element.ts';

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction } from '../../../../testing/controller-fixture.ts';
-import { advance, b, createDcTurn, listSent, RUN, setCib } from '../../../../testing/dc-turn.ts';
+import { createAction } from '../../../../../test/support/clusters/controller-fixture.ts';
+import {
+  advance,
+  b,
+  createDcTurn,
+  listSent,
+  RUN,
+  setCib,
+} from '../../../../../test/support/machines/dc-turn.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';
 import { updateDcState } from '../turn.ts';
 import { dispatchActions, handleReturnedOrders } from './dispatch.ts';

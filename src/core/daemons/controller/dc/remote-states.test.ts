@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDcTurn, listWrites, setCib } from '../../../../testing/dc-turn.ts';
+import { createDcTurn, listWrites, setCib } from '../../../../../test/support/machines/dc-turn.ts';
 import { updateState } from '../../../base/turn.ts';
 import { beginTransition, selectActions } from '../../../transition/active-transition.ts';
 import { formatXml } from '../../../xml/format.ts';

@@ -1,7 +1,7 @@
 /** How the DC follows the `node_state` of a remote node. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LoneController, startDc } from '../../../../testing/lone-controller.ts';
+import { LoneController, startDc } from '../../../../../test/support/machines/lone-controller.ts';
 
 const CONNECTION = '<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>';
 const CONNECTED = { in_ccm: 'true', holder: 'c', expected_up: 'true', incarnation: 'boot/1' };

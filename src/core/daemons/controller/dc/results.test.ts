@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction } from '../../../../testing/controller-fixture.ts';
-import { a, b, createDcTurn, NOW, RUN } from '../../../../testing/dc-turn.ts';
+import { createAction } from '../../../../../test/support/clusters/controller-fixture.ts';
+import { a, b, createDcTurn, NOW, RUN } from '../../../../../test/support/machines/dc-turn.ts';
 import { updateState } from '../../../base/turn.ts';
 import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';

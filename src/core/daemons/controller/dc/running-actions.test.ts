@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
-import { b, createDcTurn, RUN } from '../../../../testing/dc-turn.ts';
+import { createAction, createRunningBench } from '../../../../../test/support/clusters/controller-fixture.ts';
+import { b, createDcTurn, RUN } from '../../../../../test/support/machines/dc-turn.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { FEATURE_SET } from '../../../model/version.ts';

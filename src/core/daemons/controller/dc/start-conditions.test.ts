@@ -1,7 +1,7 @@
 /** The conditions under which the DC sends an action that is due. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LoneController, startDc } from '../../../../testing/lone-controller.ts';
+import { LoneController, startDc } from '../../../../../test/support/machines/lone-controller.ts';
 
 const listSent = (dc: LoneController, ...actions: string[]) =>
   dc.plan(actions).orders.map(({ operation, resource }) => `${operation} ${resource.id}`);

@@ -1,7 +1,12 @@
 /** When the DC runs the scheduler, and how it follows the actions of a transition. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPairs, LoneController, parseAction, startDc } from '../../../../testing/lone-controller.ts';
+import {
+  formatPairs,
+  LoneController,
+  parseAction,
+  startDc,
+} from '../../../../../test/support/machines/lone-controller.ts';
 import { attribute } from '../../../xml/element.ts';
 import { formatXml } from '../../../xml/format.ts';
 

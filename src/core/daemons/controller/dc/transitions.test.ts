@@ -5,8 +5,8 @@ import {
   createAction,
   createEvent,
   createRunningBench,
-} from '../../../../testing/controller-fixture.ts';
-import { createDcTurn } from '../../../../testing/dc-turn.ts';
+} from '../../../../../test/support/clusters/controller-fixture.ts';
+import { createDcTurn } from '../../../../../test/support/machines/dc-turn.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { element } from '../../../xml/element.ts';
 import type { ControllerState } from '../state.ts';

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createAction, createDummyAgent } from '../../../../testing/controller-fixture.ts';
+import {
+  Bench,
+  createAction,
+  createDummyAgent,
+} from '../../../../../test/support/clusters/controller-fixture.ts';
 import { element } from '../../../xml/element.ts';
 
 const MIGRATION = { CRM_meta_migrate_source: 'b', CRM_meta_migrate_target: 'c' };

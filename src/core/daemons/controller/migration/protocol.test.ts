@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TEST_HOST } from '../../../../testing/host-properties.ts';
+import { TEST_HOST } from '../../../../../test/support/machines/host-properties.ts';
 import { Random } from '../../../base/random.ts';
 import { instant } from '../../../base/time.ts';
 import { nodeId, nodeName } from '../../../model/names.ts';

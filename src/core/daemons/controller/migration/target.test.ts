@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LoneController, startMember } from '../../../../testing/lone-controller.ts';
+import { type LoneController, startMember } from '../../../../../test/support/machines/lone-controller.ts';
 
 const ENDS = 'migrate_source=b migrate_target=a';
 const MIGRATE_TO = `migrate_to r b ${ENDS}`;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createAction } from '../../../../testing/controller-fixture.ts';
+import { Bench, createAction } from '../../../../../test/support/clusters/controller-fixture.ts';
 
 function runUntilStarted(bench: Bench, node: string, agentCount: number): void {
   for (let waited = 0; bench.node(node).agentRuns.length < agentCount; waited += 1) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRunningBench } from '../../../../testing/controller-fixture.ts';
+import { createRunningBench } from '../../../../../test/support/clusters/controller-fixture.ts';
 
 test('a hanging executor is killed, and its successor continues the monitors', () => {
   const { bench, running } = createRunningBench();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPairs, LoneController } from '../../../../testing/lone-controller.ts';
+import { formatPairs, LoneController } from '../../../../../test/support/machines/lone-controller.ts';
 
 const formatResource = (pairs, rule = '') =>
   `<primitive id="r">${formatPairs('meta_attributes', 'm', pairs).replace('>', `>${rule}`)}</primitive>`;

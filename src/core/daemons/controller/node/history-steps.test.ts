@@ -6,7 +6,7 @@ import {
   createOrder,
   LoneController,
   startMember,
-} from '../../../../testing/lone-controller.ts';
+} from '../../../../../test/support/machines/lone-controller.ts';
 import { attribute } from '../../../xml/element.ts';
 
 const MONITOR = 'monitor r interval=1000';

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createListedAction, LoneController, startMember } from '../../../../testing/lone-controller.ts';
+import {
+  createListedAction,
+  LoneController,
+  startMember,
+} from '../../../../../test/support/machines/lone-controller.ts';
 import { formatXml } from '../../../xml/format.ts';
 
 const JOIN = /^to b: (join|throttle)/;

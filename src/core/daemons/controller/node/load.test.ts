@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench } from '../../../../testing/controller-fixture.ts';
+import { Bench } from '../../../../../test/support/clusters/controller-fixture.ts';
 import { nodeName } from '../../../model/names.ts';
 import { element } from '../../../xml/element.ts';
 

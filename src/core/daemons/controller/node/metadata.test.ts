@@ -5,8 +5,8 @@ import {
   createAction,
   createDummyAgent,
   createStart,
-} from '../../../../testing/controller-fixture.ts';
-import { createDcTurn } from '../../../../testing/dc-turn.ts';
+} from '../../../../../test/support/clusters/controller-fixture.ts';
+import { createDcTurn } from '../../../../../test/support/machines/dc-turn.ts';
 import { attribute } from '../../../xml/element.ts';
 import { handleMetadata, reloadRulesOf, requestMetadata } from './metadata.ts';
 

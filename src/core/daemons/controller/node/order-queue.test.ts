@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { advance, b, createDcTurn, listSent, NOW, setCib } from '../../../../testing/dc-turn.ts';
+import {
+  advance,
+  b,
+  createDcTurn,
+  listSent,
+  NOW,
+  setCib,
+} from '../../../../../test/support/machines/dc-turn.ts';
 import { updateState } from '../../../base/turn.ts';
 import { updateLocal } from '../turn.ts';
 import { findSendTime } from './burst.ts';

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
-import { createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
+import {
+  Bench,
+  createAction,
+  createRunningBench,
+} from '../../../../../test/support/clusters/controller-fixture.ts';
+import { createDcTurn, NOW } from '../../../../../test/support/machines/dc-turn.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { updateLocal } from '../turn.ts';

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { b, createDcTurn } from '../../../../testing/dc-turn.ts';
-import { formatPairs, LoneController, startMember } from '../../../../testing/lone-controller.ts';
+import { b, createDcTurn } from '../../../../../test/support/machines/dc-turn.ts';
+import {
+  formatPairs,
+  LoneController,
+  startMember,
+} from '../../../../../test/support/machines/lone-controller.ts';
 import { updateLocal } from '../turn.ts';
 import { addPendingRecord } from './orders.ts';
 import { handleOwnFencing } from './own-fencing.ts';

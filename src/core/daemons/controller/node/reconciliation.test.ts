@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Bench, createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
-import { createDcTurn } from '../../../../testing/dc-turn.ts';
+import {
+  type Bench,
+  createAction,
+  createRunningBench,
+} from '../../../../../test/support/clusters/controller-fixture.ts';
+import { createDcTurn } from '../../../../../test/support/machines/dc-turn.ts';
 import { updateState } from '../../../base/turn.ts';
 import { emptyCib } from '../../../cib/empty.ts';
 import { attribute, walk, withAttribute } from '../../../xml/element.ts';

@@ -1,8 +1,12 @@
 /** The record of a reload replaces that of the promotion. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startMember } from '../../../../testing/lone-controller.ts';
-import { formatPrimitive, formatSet, readStatedCluster } from '../../../../testing/stated-cluster.ts';
+import {
+  formatPrimitive,
+  formatSet,
+  readStatedCluster,
+} from '../../../../../test/support/clusters/stated-cluster.ts';
+import { startMember } from '../../../../../test/support/machines/lone-controller.ts';
 import { recordResult } from '../../../injection/result-record.ts';
 import { readClusterStatus } from '../../../status/read-cluster-status.ts';
 import { formatXml } from '../../../xml/format.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { a, b, createDcTurn } from '../../../../testing/dc-turn.ts';
+import { a, b, createDcTurn } from '../../../../../test/support/machines/dc-turn.ts';
 import { updateState } from '../../../base/turn.ts';
 import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { element } from '../../../xml/element.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createRunningBench } from '../../../../testing/controller-fixture.ts';
+import { Bench, createRunningBench } from '../../../../../test/support/clusters/controller-fixture.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { attribute, child, walk } from '../../../xml/element.ts';
 

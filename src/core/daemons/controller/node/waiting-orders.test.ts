@@ -5,7 +5,7 @@ import {
   formatPairs,
   type LoneController,
   startMember,
-} from '../../../../testing/lone-controller.ts';
+} from '../../../../../test/support/machines/lone-controller.ts';
 
 const OUTCOME = /^execute|lrm_ack|lrm_returned/;
 const PROVISIONAL = { ok: true, provisional: 'c is absent' };

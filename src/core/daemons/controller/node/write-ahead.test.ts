@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
+import {
+  Bench,
+  createAction,
+  createRunningBench,
+} from '../../../../../test/support/clusters/controller-fixture.ts';
 import { nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import { attribute } from '../../../xml/element.ts';

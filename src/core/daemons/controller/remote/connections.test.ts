@@ -1,6 +1,7 @@
 /** The node `a` as the holder of the connection to the remote node `far`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tabulate } from '../../../../../test/support/data/tabulate.ts';
 import {
   createListedAction,
   createResult,
@@ -9,8 +10,7 @@ import {
   LoneController,
   startDc,
   startMember,
-} from '../../../../testing/lone-controller.ts';
-import { tabulate } from '../../../../testing/tabulate.ts';
+} from '../../../../../test/support/machines/lone-controller.ts';
 import { attribute } from '../../../xml/element.ts';
 import { formatXml } from '../../../xml/format.ts';
 

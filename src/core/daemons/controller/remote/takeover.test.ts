@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_LISTING, type LoneController, startMember } from '../../../../testing/lone-controller.ts';
+import {
+  EMPTY_LISTING,
+  type LoneController,
+  startMember,
+} from '../../../../../test/support/machines/lone-controller.ts';
 import { attribute } from '../../../xml/element.ts';
 
 const connect = (node: LoneController) => node.run('start far');

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ConnectionBench, openConnection } from '../../../../testing/connection-fixture.ts';
-import { createAction } from '../../../../testing/executor-fixture.ts';
+import {
+  type ConnectionBench,
+  openConnection,
+} from '../../../../../test/support/machines/connection-fixture.ts';
+import { createAction } from '../../../../../test/support/machines/executor-fixture.ts';
 import { milliseconds } from '../../../base/time.ts';
 
 const EVERY_SECOND = { interval: milliseconds(1000) };

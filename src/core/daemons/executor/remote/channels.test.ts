@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ConnectionBench, openConnection } from '../../../../testing/connection-fixture.ts';
+import {
+  type ConnectionBench,
+  openConnection,
+} from '../../../../../test/support/machines/connection-fixture.ts';
 import { element } from '../../../xml/element.ts';
 
 const body = element('ack');

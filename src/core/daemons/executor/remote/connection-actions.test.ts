@@ -4,7 +4,7 @@ import {
   ConnectionBench,
   createConnectionAction,
   openConnection,
-} from '../../../../testing/connection-fixture.ts';
+} from '../../../../../test/support/machines/connection-fixture.ts';
 import { instant, milliseconds } from '../../../base/time.ts';
 import * as executor from '../executor.ts';
 import { canBeTakenOver } from '../takeover.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConnectionBench } from '../../../../testing/connection-fixture.ts';
+import { ConnectionBench } from '../../../../../test/support/machines/connection-fixture.ts';
 import { Random } from '../../../base/random.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { deadline } from '../executor.ts';

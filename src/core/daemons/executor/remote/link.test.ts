@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConnectionBench, openConnection } from '../../../../testing/connection-fixture.ts';
+import { ConnectionBench, openConnection } from '../../../../../test/support/machines/connection-fixture.ts';
 import * as executor from '../executor.ts';
 
 const KEEPS_RESULTS = { version: '1.1', keepsResults: true };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openConnection } from '../../../../testing/connection-fixture.ts';
+import { openConnection } from '../../../../../test/support/machines/connection-fixture.ts';
 import { HINT_NOTIFICATION } from '../../../messages/remote.ts';
 import { decodeRequest, encodeRequest } from '../../../messages/remote-request-codec.ts';
 import { NO_PARTS_REASON } from '../../../model/executor-options.ts';

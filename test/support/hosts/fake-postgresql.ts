@@ -1,0 +1,174 @@
+/** Node `a` of a database, with shell scripts in the place of PostgreSQL's programs, and a cluster that only stores. */
+import fs, { appendFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir, userInfo } from 'node:os';
+import { dirname, join, relative } from 'node:path';
+import type { TestContext } from 'node:test';
+import type { ClientReply, ClientRequest } from '../../../src/core/messages/client.ts';
+import type { Report } from '../../../src/core/postgresql/decision.ts';
+import type { Position } from '../../../src/core/postgresql/position.ts';
+import { attribute, element } from '../../../src/core/xml/element.ts';
+import { Cluster } from '../../../src/postgresql/cluster.ts';
+import type { Context } from '../../../src/postgresql/context.ts';
+import { readText } from '../../../src/postgresql/files.ts';
+import type { ServerFacts } from '../../../src/postgresql/queries.ts';
+import { endRepair } from '../../../src/postgresql/repair-process.ts';
+import { RunFolder } from '../../../src/postgresql/run-state.ts';
+import { stopServer } from '../../../src/postgresql/server.ts';
+
+export const onFirstTimeline = (lsn: number): Position => ({
+  system: '7',
+  ancestors: [],
+  timeline: { id: 1, begin: 0 },
+  lsn,
+});
+
+/** The local copy is at byte 256, so it has diverged from this primary. */
+export const SUCCESSOR = {
+  node: 'b',
+  state: 'primary',
+  address: { host: '127.0.0.1', port: 1 },
+  position: { system: '7', ancestors: [{ id: 1, begin: 0 }], timeline: { id: 2, begin: 200 }, lsn: 300 },
+} as const satisfies Report;
+
+export const formatControl = (system: string): string => `Database system identifier: ${system}
+Latest checkpoint location: 0/100
+Minimum recovery ending location: 0/0
+Latest checkpoint's TimeLineID: 1
+Bytes per WAL segment: 128
+`;
+
+const PROGRAMS = {
+  pg_controldata: 'exec cat control',
+  postgres: `case $1 in -*[Cn]) exec sed -n "s/^$2 = //p" data/postgresql.conf; esac
+    [ -e data/standby.signal ] && echo 'start as standby' >>events
+    trap '' HUP; mkfifo ended; cd data; printf '%s\\n' $$ . . 1 . . . ready >postmaster.pid; read -r _ <../ended`,
+  pg_ctl: 'echo "$1" >>events; rm data/standby.signal',
+  psql: `read -r sql
+    names() { sed -n "s/^synchronous_standby_names = '\\(.*\\)'/\\1/p" run/postgresql.conf; }
+    case "$* $sql" in
+      *'pacemaker repair'*) exec cat source ;;
+      *jsonb*) exec cat facts ;;
+      *SHOW*) names ;;
+      *switch_wal*) echo switch >>events ;;
+      *recovery*) echo f ;;
+      *) grep CHECKPOINT >>events; true ;;
+    esac`,
+  pg_rewind:
+    'echo rewind beside $(ls side) >>events; echo new | tee data/rows data/postgresql.conf >data/backup_label',
+  pg_basebackup:
+    'echo copy >>events; mkdir side/new-data; cd side/new-data; echo new | tee rows >postgresql.conf',
+};
+
+export class FakeDatabase {
+  readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'fake-pg-')));
+  readonly context: Context;
+  readonly attributes = new Map<string | undefined, string | undefined>();
+  readonly flushed: string[] = [];
+  meta: Record<string, string> = { interval: '2000' };
+  record = 'system=7 generation=1 primary=a';
+  peers: readonly Report[] = [];
+  writeReply: ClientReply = { ok: true };
+  isQuorate = true;
+  isManaged = true;
+  freeBytes = 2 ** 30;
+  diskBytes = 2 ** 30;
+
+  constructor(test: TestContext, { isFile = false } = {}) {
+    const { username: name, uid, gid } = userInfo();
+    const [data, side, programs, log] = ['data', 'side', 'bin', 'log'].map(name => this.locate(name));
+    this.context = {
+      instance: {
+        account: { name, uid, gid },
+        data,
+        side,
+        programs,
+        log,
+        configuration: data,
+        debianName: undefined,
+      },
+      node: 'a',
+      readMeta: key => this.meta[key] ?? '',
+      run: new RunFolder(this.locate('run')),
+      cluster: new Cluster({
+        request: async request => this.#answer(request),
+        resource: 'db',
+        node: 'a',
+        isFile,
+      }),
+      isStrict: false,
+      timeoutMs: 60_000,
+    };
+    for (const [name, script] of Object.entries(PROGRAMS)) this.setProgram(name, script);
+    for (const name of ['rows', 'postgresql.conf', 'global/pg_control', 'pg_wal/status'])
+      this.write(`data/${name}`, 'old');
+    mkdirSync(side);
+    this.write('control', formatControl('7'));
+    this.write('source', 'f\n7|2|0/12C|');
+    this.setFacts({});
+    const flush = test.mock.method(fs, 'fsyncSync', (descriptor: number) =>
+      this.flushed.push(relative(this.folder, fs.readlinkSync(`/proc/self/fd/${descriptor}`))),
+    );
+    const measure = test.mock.method(fs, 'statfsSync', () => ({
+      bavail: this.freeBytes,
+      blocks: this.diskBytes,
+      bsize: 1,
+    }));
+    syncBuiltinESMExports();
+    test.after(async () => {
+      for (const { mock } of [flush, measure]) mock.restore();
+      syncBuiltinESMExports();
+      await endRepair(this.context);
+      await stopServer(this.context.instance, 1000);
+      rmSync(this.folder, { recursive: true });
+    });
+  }
+
+  locate(path: string): string {
+    return join(this.folder, path);
+  }
+
+  read(path: string): string | undefined {
+    return readText(this.locate(path))?.trim();
+  }
+
+  write(path: string, content: string | Uint8Array): void {
+    mkdirSync(dirname(this.locate(path)), { recursive: true });
+    writeFileSync(this.locate(path), content, { mode: 0o700 });
+  }
+
+  /** The writes of the record, and the calls of programs that change the data. */
+  get events(): readonly string[] {
+    return this.read('events')?.split('\n') ?? [];
+  }
+
+  setProgram(name: string, script: string): void {
+    this.write(`bin/${name}`, `#!/bin/sh\ncd '${this.folder}'\n${script}\n`);
+  }
+
+  setFacts(change: Partial<ServerFacts>): void {
+    const facts = { senders: [], idleSlots: [], standbyNames: '', source: '', pageBytes: 100, ...change };
+    this.write('facts', `${JSON.stringify(facts)}\n7|1|0/100|`);
+  }
+
+  #answer(request: ClientRequest): ClientReply {
+    if (request.kind === 'attribute') {
+      this.attributes.set(request.name, request.value);
+      const reports = this.peers.map(peer =>
+        element('attribute', { name: 'db-report', host: peer.node, value: JSON.stringify(peer) }),
+      );
+      return { ok: true, output: element('attributes', {}, reports) };
+    }
+    if (request.kind !== 'cib')
+      return { ok: true, output: element('controller', { quorate: this.isQuorate }) };
+    if (request.input !== undefined) {
+      this.record = attribute(request.input, 'value') ?? '';
+      appendFileSync(this.locate('events'), `${this.record.replace(/.* primary=/, 'record ')}\n`);
+      return this.writeReply;
+    }
+    if (request.xpath !== undefined)
+      return { ok: true, output: element('nvpair', { value: this.isManaged }) };
+    const pair = element('nvpair', { name: 'db_REPL_INFO', value: this.record });
+    return { ok: true, output: element('crm_config', {}, [element('cluster_property_set', {}, [pair])]) };
+  }
+}
