@@ -28,18 +28,13 @@ export function pairChildren(
     const single = pairSingle(oldChildren, newChildren, start);
     if (single !== undefined) return single;
   }
-  const hasChildWithoutId = [
-    ...oldChildren.slice(start, oldChildren.length - end),
-    ...newChildren.slice(start, newChildren.length - end),
-  ].some(element => idOf(element) === undefined);
-  // A child without an id can have the same name as a child in the common ends, so all children have to be compared.
-  return hasChildWithoutId
-    ? pairAll(oldChildren, newChildren, 0)
-    : pairAll(
-        oldChildren.slice(start, oldChildren.length - end),
-        newChildren.slice(start, newChildren.length - end),
-        start,
-      );
+  const oldMiddle = oldChildren.slice(start, oldChildren.length - end);
+  const newMiddle = newChildren.slice(start, newChildren.length - end);
+  const ids = new Set([...oldMiddle, ...newMiddle].map(idOf));
+  // The path of a child without an id, or with a repeated one, can select a child in the common ends.
+  const mayBeAmbiguous =
+    ids.has(undefined) || oldChildren.slice(0, start).some(child => ids.has(idOf(child)));
+  return mayBeAmbiguous ? pairAll(oldChildren, newChildren, 0) : pairAll(oldMiddle, newMiddle, start);
 }
 
 /** Fast path for the usual case: a single child changed and kept its name and id. */
@@ -52,9 +47,11 @@ function pairSingle(
   const newChild = newChildren[position] as XmlElement;
   if (oldChild.name === COMMENT || keyOf(oldChild) !== keyOf(newChild) || oldChild.text !== newChild.text)
     return undefined;
-  const isUnambiguous =
-    idOf(oldChild) !== undefined ||
-    oldChildren.every((element, index) => index === position || element.name !== oldChild.name);
+  const id = idOf(oldChild);
+  const isUnambiguous = oldChildren.every(
+    (element, index) =>
+      index === position || element.name !== oldChild.name || (id !== undefined && idOf(element) !== id),
+  );
   return isUnambiguous
     ? {
         removedPositions: [],

@@ -130,19 +130,23 @@ const documents = fc
     element('cib', { admin_epoch: 0, epoch: 1, num_updates: 0 }, [element('configuration', {}, children)]),
   );
 
+function assertPatchsetFits(source: XmlElement, target: XmlElement) {
+  const patchset = createPatchset(source, reuseEqualBranches(source, target));
+  if (patchset === undefined) return assert.ok(isEqualTree(source, target));
+  const result = applyPatchset(source, parseRoot(formatXml(patchset)));
+  assert.ok(!('refusal' in result), JSON.stringify(result));
+  assert.equal(formatXml(result), formatXml(target));
+}
+
 test('the patchset of two random documents turns the first into the second', () => {
-  fc.assert(
-    fc.property(documents, documents, (source, target) => {
-      const patchset = createPatchset(source, reuseEqualBranches(source, target));
-      if (patchset === undefined) {
-        assert.ok(isEqualTree(source, target));
-        return;
-      }
-      const read = parseRoot(formatXml(patchset));
-      const result = applyPatchset(source, read);
-      assert.ok(!('refusal' in result), JSON.stringify(result));
-      assert.equal(formatXml(result), formatXml(target));
-    }),
-    { numRuns: 2000 },
+  fc.assert(fc.property(documents, documents, assertPatchsetFits), { numRuns: 2000 });
+});
+
+test('a patchset changes the right one of several siblings with the same name or id', () => {
+  const children = ['', '<a/>', '<a id="1"/>', '<a id="1"><b/></a>'];
+  const lists = children.flatMap(first =>
+    children.flatMap(second => children.map(third => first + second + third)),
   );
+  const all = [...new Set(lists)].map(list => document(list));
+  for (const source of all) for (const target of all) assertPatchsetFits(source, target);
 });
