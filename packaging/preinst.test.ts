@@ -14,7 +14,14 @@ for (const [situation, isRefused, host] of [
   ['0.1.0 runs and does not answer', true, { cib: '' }],
   ['0.1.0 runs alone', false, { cib: NODE }],
   ['0.1.0 is stopped', false, { state: 'inactive' }],
-  ['0.2.0 runs', false, { release: '0.2.0' }],
+  ['0.2.0 runs', true, { release: '0.2.0' }],
+  [
+    'the DC has 0.2.0',
+    true,
+    { release: '0.3.0', cib: `${NODE}${NODE}<nvpair name="dc-version" value="pacemaker-ts 0.2.0"/>` },
+  ],
+  ['0.4.0 runs', false, { release: '0.4.0' }],
+  ['0.4.0 runs and does not answer', false, { release: '0.4.0', cib: '' }],
 ] as const)
   test(`the installation ${isRefused ? 'is refused' : 'continues'} if ${situation}`, context => {
     const { release, state, cib } = { release: '0.1.0', state: 'active', cib: NODE + NODE, ...host };

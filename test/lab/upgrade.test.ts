@@ -9,8 +9,8 @@ import { ScriptedServices } from './scripted-services.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
 /** The web server runs on node1, `db` on node2. The old release ignores `self-heal`, which must do no harm beside it. */
-async function startOldCluster(hosts: Hosts, release = '0.4.0') {
-  const oldPackage = sharePackage(hosts, buildReleasedPackage(release));
+async function startOldCluster(hosts: Hosts) {
+  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.4.0'));
   const newPackage = buildPresentPackage(hosts);
   const cluster = new Cluster(hosts);
   await cluster.start(oldPackage);
@@ -27,7 +27,7 @@ async function startOldCluster(hosts: Hosts, release = '0.4.0') {
   await services.waitUntilActive('db', { on: 'node2' });
   await settle(hosts, 'node1');
   assert.equal(await cluster.findNodeOf('web'), 'node1');
-  return { cluster, services, upgrade: (host: string) => upgradeHost(hosts, host, newPackage) };
+  return { cluster, services, oldPackage, upgrade: (host: string) => upgradeHost(hosts, host, newPackage) };
 }
 
 const settle = (hosts: Hosts, host: string) => hosts.execute(host, 'crm_resource --wait --timeout 120s');
@@ -108,34 +108,56 @@ for (const count of [3, 2]) {
   );
 }
 
-for (const version of ['0.2.0', '0.4.0'])
-  testOnHosts(`an upgrade from ${version} during a live migration lets it complete`, 2, async hosts => {
-    const { services, upgrade } = await startOldCluster(hosts, version);
-    const hold = `${hosts.sharedFolder}/services/hold-migration`;
-    // The migration lasts longer than a reload may.
-    await hosts.writeFile(
-      '/etc/systemd/system/pacemaker.service.d/test.conf',
-      '[Service]\nTimeoutStartSec=20\n',
-    );
+testOnHosts('an upgrade during a live migration lets it complete', 2, async hosts => {
+  const { services, upgrade } = await startOldCluster(hosts);
+  const hold = `${hosts.sharedFolder}/services/hold-migration`;
+  await hosts.execute(
+    'node1',
+    `touch ${hold}; crm_attribute -t op_defaults -n timeout -v 300s &&
+     crm_resource -r db --meta -p allow-migrate -v true && crm_resource --wait --timeout 120s`,
+  );
+  const earlierCount = services.readOperations().length;
+  await hosts.execute('node1', 'crm_resource -r db --move --node node1');
+  await waitUntil('db migrates', async () => services.readOperations().includes('db migrate_to node2'));
+  const release = `until journalctl -u pacemaker | grep -q 'Reloaded pacemaker'; do sleep 1; done; sleep 5; rm ${hold}`;
+  await Promise.all([upgrade('node2'), hosts.execute('node2', release)]);
+  assert.deepEqual(services.readOperations().slice(earlierCount), [
+    'db migrate_to node2',
+    'db migrate_from node1',
+    'db stop node2',
+  ]);
+  assert.deepEqual([services.findHost('db'), hosts.readFencedHosts()], ['node1', []]);
+});
+
+testOnHosts(
+  'two hosts go back to 0.4.0 without a restart of a service, and can still fail over',
+  2,
+  async hosts => {
+    const { cluster, services, oldPackage, upgrade } = await startOldCluster(hosts);
+    for (const host of hosts.names) await upgrade(host);
+    // This release writes all kinds of its files.
+    await services.add('new', { host: 'node2' });
+    await services.waitUntilActive('new');
     await hosts.execute(
       'node1',
-      `touch ${hold}; crm_attribute -t op_defaults -n timeout -v 300s &&
-     crm_resource -r db --meta -p allow-migrate -v true && crm_resource --wait --timeout 120s`,
+      'crm configure show >/root/cluster.crm && crm apply --yes /root/cluster.crm && attrd_updater -n pingd -U 200',
     );
-    const earlierCount = services.readOperations().length;
-    await hosts.execute('node1', 'crm_resource -r db --move --node node1');
-    await waitUntil('db migrates', async () => services.readOperations().includes('db migrate_to node2'));
-    const [line, seconds] =
-      version === '0.2.0' ? ['waits for a live migration', 25] : ['Reloaded pacemaker', 5];
-    const release = `until journalctl -u pacemaker | grep -q '${line}'; do sleep 1; done; sleep ${seconds}; rm ${hold}`;
-    await Promise.all([upgrade('node2'), hosts.execute('node2', release)]);
-    assert.deepEqual(services.readOperations().slice(earlierCount), [
-      'db migrate_to node2',
-      'db migrate_from node1',
-      'db stop node2',
-    ]);
-    assert.deepEqual([services.findHost('db'), hosts.readFencedHosts()], ['node1', []]);
-  });
+    await settle(hosts, 'node1');
+    const before = [services.readOperations(), await readConfiguration(hosts, 'node1')];
+    for (const host of hosts.names) {
+      await upgradeHost(hosts, host, oldPackage);
+      await cluster.waitUntilOnline();
+      assert.deepEqual([services.readOperations(), await readConfiguration(hosts, host)], before);
+      assert.equal(await hosts.execute(host, 'find /run/crm /run/resource-agents -path "*+refused/*"'), '');
+    }
+    assert.match(await hosts.execute('node2', 'attrd_updater -Q -n pingd -N node1'), /value="200"/);
+    await hosts.execute('node1', 'crm apply --check /root/cluster.crm && crm history story');
+    await hosts.control('kill', 'node2');
+    await services.waitUntilActive('new', { on: 'node1' });
+    await cluster.waitUntilOnline();
+    assert.deepEqual(hosts.readFencedHosts(), ['node2']);
+  },
+);
 
 testOnHosts('the last running node is upgraded: no fencing, and its ticket stays', 2, async hosts => {
   const { cluster, services, upgrade } = await startOldCluster(hosts);
@@ -162,14 +184,14 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
 });
 
 testOnHosts(
-  'the installation over a running 0.1.0 is refused, and succeeds after its stop',
+  'the installation over a running 0.2.0 is refused, and succeeds after its stop',
   2,
   async hosts => {
     const newPackage = buildPresentPackage(hosts);
     const cluster = new Cluster(hosts);
-    await cluster.start(sharePackage(hosts, buildReleasedPackage('0.1.0')));
-    await assert.rejects(hosts.execute('node1', `dpkg -i ${newPackage}`), /Install 0.2.0 on all nodes first/);
-    assert.match(await hosts.execute('node1', 'dpkg -l pacemaker-ts'), /^ii +pacemaker-ts +0\.1\.0 /m);
+    await cluster.start(sharePackage(hosts, buildReleasedPackage('0.2.0')));
+    await assert.rejects(hosts.execute('node1', `dpkg -i ${newPackage}`), /Install 0.3.0 on all nodes first/);
+    assert.match(await hosts.execute('node1', 'dpkg -l pacemaker-ts'), /^ii +pacemaker-ts +0\.2\.0 /m);
     await cluster.waitUntilOnline();
     await hosts.executeOnAll(`systemctl stop pacemaker && dpkg -i ${newPackage}`);
   },

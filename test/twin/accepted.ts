@@ -24,7 +24,7 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
   },
   {
     row: '`node_state` of a member',
-    fact: /node_state\[\w+\] (?:incarnation|features|stalled_actions)$/,
+    fact: /node_state\[\w+\] (?:incarnation|stalled_actions)$/,
     pacemaker: ABSENT,
   },
   {

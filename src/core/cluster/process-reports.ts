@@ -42,7 +42,13 @@ export function logRefused<Payload>(
   const [member] = compatible.values();
   if (member === undefined || greetings.size === compatible.size) return;
   const refused = new Set(turn.state.refused);
-  const unsupported = [...greetings.values()].find(({ isUnsupported }) => isUnsupported);
+  const outdated = [...greetings.values()].find(
+    ({ protocol }) => protocol.version < turn.env.protocol.oldest,
+  );
+  const remedy =
+    outdated === undefined
+      ? 'Install the same release on all nodes'
+      : `The release on ${outdated.node.name} is too old: stop Pacemaker there, and install this one`;
   for (const [key, { incarnation, node, protocol }] of greetings) {
     if (compatible.has(key) || refused.has(incarnation)) continue;
     refused.add(incarnation);
@@ -50,9 +56,7 @@ export function logRefused<Payload>(
     const reason =
       namesake !== undefined && namesake.id !== node.id
         ? `the nodes with the ids ${node.id} and ${namesake.id} have this name. Give each node its own name in corosync.conf`
-        : unsupported !== undefined
-          ? `${unsupported.node.name} has release 0.1.0, which cannot run beside this one. Upgrade it to 0.2.0 first, or stop Pacemaker there and install this release`
-          : `it uses protocol version ${protocol.version}, ${member.node.name} uses version ${member.protocol.version}. Install the same release on all nodes`;
+        : `it uses protocol version ${protocol.version}, ${member.node.name} uses version ${member.protocol.version}. ${remedy}`;
     log(turn, 'err', `${node.name} cannot join the cluster: ${reason}`);
   }
   updateState(turn, { refused });

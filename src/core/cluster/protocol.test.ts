@@ -9,6 +9,7 @@ function startReleases(...releases) {
   const cluster = new FakeCorosync();
   for (const [i, host] of cluster.hosts.entries()) {
     if (releases[i] === 'present') cluster.protocols.set(host.node.name, PROTOCOL);
+    if (releases[i] === '0.4.0') cluster.protocols.set(host.node.name, { version: 3, oldest: 1 });
     host.isUnsupported = releases[i] === '0.1.0';
     cluster.start(host);
     cluster.settle();
@@ -17,21 +18,25 @@ function startReleases(...releases) {
 }
 const listPeers = ({ hosts }) => hosts.map(({ membership }) => membership.peers.join(''));
 
-test('nodes of this release and of 0.2.0 are in one membership', () => {
-  assert.deepEqual(listPeers(startReleases('0.2.0', 'present', '0.2.0')), ['abc', 'abc', 'abc']);
+test('nodes of this release and of 0.4.0 are in one membership', () => {
+  assert.deepEqual(listPeers(startReleases('0.4.0', 'present', '0.4.0')), ['abc', 'abc', 'abc']);
 });
 
-test('a node of 0.1.0 is never a peer of this release, and the log has the way out', () => {
-  const cluster = startReleases('present', 'present', '0.1.0');
-  const [a, , c] = cluster.hosts;
-  assert.deepEqual(listPeers(cluster), ['ab', 'ab', 'c']);
-  assert.equal(c.membership.quorate, false);
-  assert.ok(a.memberships.every(({ peers }) => !peers.includes('c')));
-  assert.match(a.logs.join(), /^c cannot join the cluster: c has release 0.1.0.* Upgrade it to 0.2.0 first/);
-});
+for (const release of ['0.1.0', '0.2.0'])
+  test(`a node of ${release} is never a peer of this release, and the log has the way out`, () => {
+    const cluster = startReleases('present', 'present', release);
+    const [a, , c] = cluster.hosts;
+    assert.deepEqual(listPeers(cluster), ['ab', 'ab', 'c']);
+    assert.equal(c.membership.quorate, false);
+    assert.ok(a.memberships.every(({ peers }) => !peers.includes('c')));
+    assert.match(
+      a.logs.join(),
+      /^c cannot join the cluster: .* The release on c is too old: stop Pacemaker there/,
+    );
+  });
 
-test('a node of this release waits until a running cluster has no node of 0.1.0', () => {
-  const cluster = startReleases('0.2.0', '0.1.0', 'present');
+test('a node of this release waits until a running cluster has no node of 0.2.0', () => {
+  const cluster = startReleases('0.4.0', '0.2.0', 'present');
   assert.deepEqual(listPeers(cluster), ['ab', 'ab', 'c']);
   cluster.stop(cluster.hosts[1]);
   cluster.settle();
@@ -39,10 +44,10 @@ test('a node of this release waits until a running cluster has no node of 0.1.0'
 });
 
 test('an ability follows from the protocol, and an unknown peer has none', () => {
-  const env = { protocolOf: node => ({ a: 1, b: 2 })[node] };
+  const env = { protocolOf: node => ({ a: 2, b: 3 })[node] };
   assert.deepEqual(
-    tabulate(['a', 'b', 'c'], node => peerCan(env, node, 'owns-actions')),
+    tabulate(['a', 'b', 'c'], node => peerCan(env, node, 'keeps-parameters')),
     { a: false, b: true, c: false },
   );
-  assert.ok(peerCan({}, 'a', 'owns-actions'));
+  assert.ok(peerCan({}, 'a', 'keeps-parameters'));
 });

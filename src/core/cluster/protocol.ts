@@ -1,18 +1,11 @@
-/**
- * The protocol between the nodes. A release runs beside the one before it: protocol 1 is that of 0.2.0, 2 that of 0.3.0, and 3 that of 0.4.0.
- * Release 0.1.0 also announces protocol 1; `process-group.ts` refuses it.
- */
+/** The protocol between the nodes. docs/internals/formats.md has that of each release. */
 import type { NodeName } from '../model/names.ts';
 import type { Greeting, ProcessKey, Protocol } from './process-frames.ts';
 
-export const PROTOCOL: Protocol = { version: 4, oldest: 1 };
+export const PROTOCOL: Protocol = { version: 4, oldest: 2 };
 
 /** The first protocol with each ability. An entry is deleted, with the code for its absence, when `oldest` reaches it. */
 const ABILITIES = {
-  /** A joining node reports its running actions, and queues every action request of the DC. */
-  'owns-actions': 2,
-  /** A CIB manager whose disk fails saves the term under `/run`, and reports that. */
-  'saves-term': 2,
   /** A controller keeps the parameters of the services on remote nodes. */
   'keeps-parameters': 3,
   /** A fencer accepts the message `device-answers`. */

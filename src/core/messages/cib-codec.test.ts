@@ -74,7 +74,6 @@ const messages: readonly CibMessage[] = [
     sentAt: instant(5),
   },
   { kind: 'document', round: 'a.1.2', cib: element('cib', { epoch: 1 }, [element('status')]) },
-  { kind: 'patchset', round: 'a.1.2', patchset: element('diff', { format: 2 }) },
   { kind: 'check', round: 'a.1.2', applied: 8, fingerprint: 'ff' },
 ];
 

@@ -49,8 +49,6 @@ export function encodeCibMessage(message: CibMessage): XmlElement {
       return encodePosition(message);
     case 'document':
       return createCommand('cib_sync', { round: message.round }, message.cib);
-    case 'patchset':
-      return createCommand('cib_sync_one', { round: message.round }, message.patchset);
     case 'check': {
       const { round, applied, fingerprint } = message;
       return createCommand('cib_ping', { round, applied, digest: fingerprint });
@@ -103,8 +101,6 @@ function encodePosition(message: Extract<CibMessage, { readonly kind: 'position'
     nodes: message.nodes?.join(' '),
     chosen: message.isChosen,
     'term-request': message.termRequest,
-    // Without it, 0.2.0 would send each write in a message of its own.
-    batches: true,
     at: sentAt,
   });
 }
@@ -136,8 +132,6 @@ export function decodeCibMessage(xml: XmlElement): CibMessage | undefined {
       return { kind: 'position', round, ...decodePosition(xml) };
     case 'cib_sync':
       return data && { kind: 'document', round, cib: data };
-    case 'cib_sync_one':
-      return data && { kind: 'patchset', round, patchset: data };
     case 'cib_ping':
       return {
         kind: 'check',

@@ -78,9 +78,8 @@ export const CIB_MESSAGE = variants('kind', {
   /** Starts a round: all peers answer with their position. */
   round: record({ round: TEXT }),
   position: POSITION.extend({ round: TEXT }),
-  /** To a peer whose CIB did not win: the CIB of the winner, or from 0.2.0 a patchset that produces it. */
+  /** To a peer whose CIB did not win: the CIB of the winner. */
   document: record({ round: TEXT, cib: ELEMENT }),
-  patchset: record({ round: TEXT, patchset: ELEMENT }),
   /** Fingerprint of the sender's CIB after `applied` writes of the round. A peer with another one starts a round. */
   check: record({ round: TEXT, applied: COUNT, fingerprint: TEXT }),
 });

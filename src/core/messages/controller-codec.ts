@@ -1,7 +1,6 @@
 /** Encodes messages of the controllers as XML, with Pacemaker's names: `crm_task`, `join_id`, `election-owner` … */
 import { unreachable } from '../base/assert.ts';
 import { milliseconds } from '../base/time.ts';
-import { REMOTE_FEATURE } from '../cib/remote-support.ts';
 import type { LoadLevel } from '../cluster/load.ts';
 import { nodeId, nodeName, resourceId } from '../model/names.ts';
 import type { ExecutionStatus } from '../model/operation-status.ts';
@@ -81,13 +80,12 @@ function encodeContent(message: ControllerMessage): Content {
       };
     case 'join_confirm':
       return {
-        attributes: { join_id: message.join, incarnation: message.incarnation, features: REMOTE_FEATURE },
+        attributes: { join_id: message.join, incarnation: message.incarnation },
         payload: element('orders', {}, message.running.map(encodeOrder)),
       };
     case 'throttle': {
-      // Without `queues`, a DC of 0.2.0 would send each order in a message of its own.
       const limit = { 'crm-limit-mode': LOAD_LEVELS[message.level], 'crm-limit-max': message.actionLimit };
-      return { attributes: { ...limit, queues: true } };
+      return { attributes: limit };
     }
     case 'join_announce':
     case 'req_shutdown':

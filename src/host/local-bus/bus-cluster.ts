@@ -5,7 +5,7 @@ import type { Cluster, ClusterHandlers } from '../cluster-layer.ts';
 import type { Log } from '../log.ts';
 import { BusClient } from './bus-client.ts';
 
-/** The bus has no greetings. So each payload, a JSON text with XML, begins with the protocol in a comment, which 0.2.0 skips. */
+/** The bus has no greetings. So each payload, a JSON text with XML, begins with the protocol in a comment. */
 const addProtocol = (payload: string): string => `"<!--${PROTOCOL.version}-->${payload.slice(1)}`;
 const readProtocol = (payload: string): number => Number(/^"<!--(\d{1,6})-->/.exec(payload)?.[1] ?? 1);
 

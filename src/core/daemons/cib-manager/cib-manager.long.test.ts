@@ -12,7 +12,6 @@ import {
 } from '../../../../test/support/machines/cib-cluster.ts';
 import { instant } from '../../base/time.ts';
 import { emptyCib } from '../../cib/empty.ts';
-import { createPatchset } from '../../cib/patchset/create.ts';
 import { versionOf } from '../../cib/version.ts';
 import { element, withAttribute } from '../../xml/element.ts';
 import * as manager from './cib-manager.ts';
@@ -334,34 +333,3 @@ test('a peer answers the requests of all nodes for its progress with one report,
   }
   assert.deepEqual(sent, ['n1 progress']);
 });
-
-for (const isCorrect of [true, false]) {
-  test(`a node ${isCorrect ? 'applies the patchset of 0.2.0' : 'requests the full CIB after a wrong patchset'}`, () => {
-    const cluster = startCibCluster(9);
-    const [first, second, third] = cluster.nodes;
-    cluster.setPartitions([[first.name, second.name], [third.name]]);
-    cluster.request(first, 1, addNode('x'));
-    cluster.settle();
-    const patchset = isCorrect
-      ? createPatchset(third.state.cib, first.state.cib)
-      : element('diff', { format: 2 });
-    let documents = 0;
-    const perform = cluster.perform.bind(cluster);
-    cluster.perform = (node, effect) => {
-      const { kind, round } = effect.message?.body ?? {};
-      if (kind === 'document') documents += 1;
-      const isReplaced = kind === 'document' && documents === 1;
-      perform(
-        node,
-        isReplaced
-          ? { ...effect, message: { to: 'cib', body: { kind: 'patchset', round, patchset } } }
-          : effect,
-      );
-    };
-    cluster.setPartitions([cluster.nodes.map(({ name }) => name)]);
-    cluster.settle();
-    assertSameCib(cluster);
-    assert.equal(documents, isCorrect ? 1 : 2);
-    assert.equal(third.state.needsFullCib, false);
-  });
-}

@@ -219,7 +219,6 @@ function handleMessage(turn: Turn, from: NodeName, message: CibMessage): void {
       agreement.handlePosition(turn, from, message);
       break;
     case 'document':
-    case 'patchset':
       agreement.handlePeerCib(turn, message);
       break;
     case 'check':

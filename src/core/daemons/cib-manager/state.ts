@@ -23,8 +23,6 @@ export interface State {
   /** See `dropped-changes.ts`: ids of changed objects that no majority has, and a note that the CIB does not have yet. */
   readonly unshared: readonly string[] | undefined;
   readonly droppedChanges: { readonly note: string; readonly round?: string } | undefined;
-  /** The last patchset did not produce the expected CIB: request the full one. */
-  readonly needsFullCib: boolean;
   /** Writes of this node's clients and daemons that are not answered yet, by call number. */
   readonly pending: ReadonlyMap<number, PendingWrite>;
   /** Requests that wait for an agreement, or for earlier writes of this node. */
@@ -174,7 +172,6 @@ export const INITIAL_STATE: State = {
   agreement: { kind: 'none' },
   isRingChanging: false,
   isChosen: false,
-  needsFullCib: false,
   pending: new Map(),
   unsent: [],
   deferredWrites: [],

@@ -10,7 +10,6 @@ import {
   startCibCluster,
 } from '../../../../../test/support/machines/cib-cluster.ts';
 import { emptyCib } from '../../../cib/empty.ts';
-import { element } from '../../../xml/element.ts';
 import { parseXml } from '../../../xml/parse.ts';
 import { selectCandidates } from './identity.ts';
 import { concludeLineage } from './term.ts';
@@ -107,12 +106,11 @@ function awaitCib() {
   return { cluster, first, third, receive };
 }
 
-test('a CIB or a patchset of another round is ignored', () => {
+test('a CIB of another round is ignored', () => {
   const { cluster, first, third, receive } = awaitCib();
   for (const node of [first, third]) {
     take(node);
     receive(node, { kind: 'document', round: 'other', cib: emptyCib() });
-    receive(node, { kind: 'patchset', round: 'other', patchset: element('diff') });
     assert.deepEqual(take(node), []);
   }
   cluster.settle();
@@ -199,15 +197,6 @@ test('a CIB without an identity is foreign only if both are configured, and its 
   assert.ok(!isRefused(create(2, []), b));
   assert.ok(!isRefused(a, create(1, [])));
   assert.ok(!isRefused(create(2, ['a', 'b']), { ...b, lineage: { term: 1, writes: 0, cluster: 'x' } }));
-});
-
-test('after a wrong patchset a node has no fingerprint, so that it gets the full CIB', () => {
-  const { first, third, receive } = awaitCib();
-  third.inbox = [];
-  receive(third, { kind: 'patchset', round: first.state.agreement.round, patchset: element('diff') });
-  assert.match(third.log.at(-1), /requesting the full CIB/);
-  receive(third, { kind: 'round', round: 'next' });
-  assert.equal(third.inbox.at(-1).message.body.fingerprint, '');
 });
 
 test('no backup is kept of an empty CIB, or of one that differs only in its status', () => {

@@ -136,17 +136,3 @@ test('an applied write is refused when the nodes turn out to have the CIBs of di
   cluster.settle();
   assert.match(cluster.replies.get(1).message, /CIBs of different clusters/);
 });
-
-test('a node whose patchset has failed shows its fingerprint again after a round that its own CIB has won', () => {
-  const { cluster, third, listMessages } = start();
-  third.state = { ...third.state, needsFullCib: true };
-  cluster.setPartitions([['n1', 'n2'], ['n3']]);
-  cluster.settle();
-  cluster.setPartitions([['n1', 'n2', 'n3']]);
-  cluster.settle();
-  const positions = listMessages('position').filter(({ node }) => node === 'n3');
-  assert.deepEqual(
-    positions.map(({ message }) => message.body.fingerprint === ''),
-    [true, false],
-  );
-});

@@ -10,7 +10,6 @@ import { updateState } from '../../../base/turn.ts';
 import { isConfigured } from '../../../cib/configured.ts';
 import { fingerprintOf } from '../../../cib/digest.ts';
 import { type Lineage, rankOf } from '../../../cib/lineage.ts';
-import { applyPatchset } from '../../../cib/patchset/apply.ts';
 import { versionOf } from '../../../cib/version.ts';
 import type { CibMessage } from '../../../messages/cib.ts';
 import type { NodeName } from '../../../model/names.ts';
@@ -85,7 +84,7 @@ export function handleRound(turn: Turn, from: NodeName, round: string): void {
 
 /** Does nothing until the CIB has been read from disk; a round that started earlier waits for this node. */
 export function sendPosition(turn: Turn): void {
-  const { cib, agreement, lineage, isChosen, needsFullCib } = turn.state;
+  const { cib, agreement, lineage, isChosen } = turn.state;
   if (cib === undefined || agreement.kind !== 'collecting' || agreement.round === undefined) return;
   const termRequest = findTermRequest(turn);
   multicast(turn, {
@@ -93,7 +92,7 @@ export function sendPosition(turn: Turn): void {
     round: agreement.round,
     version: versionOf(cib),
     lineage,
-    fingerprint: needsFullCib ? '' : fingerprintOf(cib),
+    fingerprint: fingerprintOf(cib),
     isConfigured: hasConfiguration(cib, lineage),
     nodes: listNodes(cib),
     ...(isChosen ? { isChosen } : {}),
@@ -210,18 +209,11 @@ function sendCibToOthers(turn: Turn, round: string, holders: readonly NodeName[]
   else for (const name of receivers) send(turn, name, message);
 }
 
-/** Only 0.2.0 sends a patchset in the place of its CIB. */
-export function handlePeerCib(turn: Turn, message: Message<'document' | 'patchset'>): void {
+export function handlePeerCib(turn: Turn, message: Message<'document'>): void {
   const { agreement } = turn.state;
   if (agreement.kind !== 'awaiting-cib' || agreement.round !== message.round) return;
-  const peerCib = message.kind === 'document' ? message.cib : applyPatchset(getCib(turn), message.patchset);
+  const peerCib = message.cib;
   const isWinner = (cib: XmlElement) => fingerprintOf(cib) === agreement.fingerprint;
-  if ('refusal' in peerCib || (message.kind === 'patchset' && !isWinner(peerCib))) {
-    log(turn, 'err', 'a patchset did not produce the CIB of the other peers: requesting the full CIB');
-    updateState(turn, { needsFullCib: true });
-    startRound(turn);
-    return;
-  }
   if (losesConfiguration(turn, peerCib, agreement.isForeign)) keepBackup(turn);
   reportDroppedChanges(turn, peerCib);
   // Daemons find changes by reference, so equal branches keep their local objects, unless the order of their attributes
@@ -263,7 +255,7 @@ function startAgreement(turn: Turn, { round, lineage, hasOwnTerm }: RoundResult)
     awaitedReports: [],
     isReportInFlight: false,
   };
-  updateState(turn, { agreement, lineage, isChosen: false, needsFullCib: false, deferredWrites: [] });
+  updateState(turn, { agreement, lineage, isChosen: false, deferredWrites: [] });
   resetWriteTargets(turn);
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: true, hasTerm: hasOwnTerm } });
   applyWrites(turn, deferredWrites);

@@ -65,8 +65,7 @@ export function saveStatus(turn: Turn): void {
   if (saved === undefined) return;
   saveRemoteHistories(turn, saved.cib, cib);
   if (isEqualTree(saved.content, content)) return;
-  // `base` and `writes` are all that 0.2.0 reads.
-  const fields = { writes: lineage.writes, ranks: [...ranks].map(rank => rank.join('=')).join(' ') };
+  const fields = { ranks: [...ranks].map(rank => rank.join('=')).join(' ') };
   turn.effects.push({ kind: 'save-status', name: NAME, content: withAttributes(content, fields) });
 }
 
@@ -100,8 +99,7 @@ function selectPart(part: XmlElement, peers: readonly string[]): readonly XmlEle
   if (part.name !== 'node_state') return [part];
   const [id, uname, expected] = [idOf(part), attribute(part, 'uname'), attribute(part, 'expected')];
   if (expected === 'member') {
-    const [incarnation, features] = [attribute(part, 'incarnation'), attribute(part, 'features')];
-    return [element('node_state', { id, uname, ...PENDING, incarnation, features })];
+    return [element('node_state', { id, uname, ...PENDING, incarnation: attribute(part, 'incarnation') })];
   }
   if (isRemoteState(part)) {
     if (readRemoteState(part).holder !== undefined) return [withChildren(part, [])];
@@ -128,6 +126,7 @@ export function restoreStatus({ cib, lineage }: StoredCib, parts: readonly XmlEl
   // Of two CIBs that are equal otherwise, the one with a status wins over that of a rebooted node, by its `num_updates`.
   const updated = withStatus(cib, element('status', {}, states), 1);
   const restored = withAttribute(updated, 'have-quorum', attribute(saved, 'have-quorum') ?? '0');
+  // A file of 0.2.0 has only one rank.
   const ranks = attribute(saved, 'ranks') ?? `${attribute(saved, 'base')}=${attribute(saved, 'writes')}`;
   const rank = ranks.split(' ').find(text => text.startsWith(`${formatBase(cib, lineage)}=`));
   const writes = Number(rank?.split('=')[1]);

@@ -10,7 +10,6 @@
 import { withEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
-import { peerCan } from '../../../cluster/protocol.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
 import type { Progress } from '../../../messages/cib.ts';
 import type { NodeName } from '../../../model/names.ts';
@@ -71,13 +70,7 @@ export function scheduleReport(turn: Turn, origin: NodeName, target: Target): vo
 }
 
 export function recordProgress(turn: Turn, from: NodeName, report: Progress): void {
-  // Such a peer would hold back the term, and with it every recovery, until its disk works.
-  const isExcused = report.problem !== undefined && !peerCan(turn.env, from, 'saves-term');
-  const progress = withEntry(
-    expectAgreed(turn).progress,
-    from,
-    isExcused ? { ...report, isSaved: true } : report,
-  );
+  const progress = withEntry(expectAgreed(turn).progress, from, report);
   updateAgreed(turn, from === turn.env.node.name ? { isReportInFlight: false } : { progress });
 }
 

@@ -114,23 +114,6 @@ test('a ticket that was confirmed with full disks outranks the older status of a
   assert.ok(hasMatch(third.disk.cib, "//node[@id='x']"));
 });
 
-test('a peer of 0.2.0 with a full disk does not hold back the term', () => {
-  const { cluster, first, second, third } = start();
-  cluster.protocolOf = name => (name === second.name ? 1 : 2);
-  const perform = cluster.perform.bind(cluster);
-  cluster.perform = (node, effect) => {
-    const body = effect.message?.body;
-    if (node !== second || body?.kind !== 'progress') return perform(node, effect);
-    perform(node, { ...effect, message: { to: 'cib', body: { ...body, hasTerm: false, isSaved: false } } });
-  };
-  second.hasFullDisk = true;
-  cluster.stop(third);
-  cluster.writeAsDaemon(first, 1, addStatus('x'));
-  cluster.settle();
-  cluster.tick(200);
-  assert.deepEqual(cluster.daemonReplies.get(1), { ok: true });
-});
-
 for (const [title, next] of [
   ['a new term', ({ cluster, third }) => cluster.crash(third)],
   ['a change', ({ cluster, first }) => cluster.writeAsDaemon(first, 2, addNode('y'))],

@@ -93,7 +93,6 @@ export interface Join {
   readonly isDeferred?: true;
   /** Present once the join is confirmed. */
   readonly incarnation?: string;
-  readonly ownsActions?: boolean;
 }
 
 interface FencingRequest {

@@ -33,8 +33,9 @@ function isDone({ state }: Turn): boolean {
 }
 
 test('the DC waits for a result as long as the action may take, its start delay and cluster-delay', () => {
-  const start = createAction(1, b, 'start');
-  const withAttributes = (attributes: GraphAction['attributes']): GraphAction => ({ ...start, attributes });
+  // A migration never waits in the queue of its node.
+  const action = createAction(1, b, 'migrate_from');
+  const withAttributes = (attributes: GraphAction['attributes']): GraphAction => ({ ...action, attributes });
   assert.equal(timeoutOf(dispatch(withAttributes([]))), 80_000);
   assert.equal(timeoutOf(dispatch(withAttributes([['CRM_meta_timeout', '5000']]))), 65_000);
   assert.equal(timeoutOf(dispatch(withAttributes([['CRM_meta_start_delay', '7000']]))), 87_000);

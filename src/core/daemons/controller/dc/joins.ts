@@ -14,7 +14,6 @@ import { withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, hasTimedOut, type Instant, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { compareFeatureSets } from '../../../cluster/election.ts';
-import { peerCan } from '../../../cluster/protocol.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
@@ -82,13 +81,12 @@ export function handleJoinRequest(turn: Turn, from: NodeName, message: Message<'
 export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'join_confirm'>): void {
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
-  const ownsActions = peerCan(turn.env, from, 'owns-actions');
-  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation: message.incarnation, ownsActions });
+  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation: message.incarnation });
   updateState(turn, { joinLimits: withoutEntry(turn.state.joinLimits, from) });
   if (join.awaitedUntil === undefined) requestTransition(turn, `${from} has joined`);
   countRecordedFailures(turn, from);
   clearFencingFailures(turn, from);
-  replaceRunningActions(turn, from, ownsActions ? message.running : listRecordedOrders(turn.state, from));
+  replaceRunningActions(turn, from, message.running);
 }
 
 /** The executor of a member continues while its `pacemakerd` is away. The actions of other nodes have failed. */

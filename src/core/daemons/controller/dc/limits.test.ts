@@ -138,8 +138,9 @@ test('without quorum nothing starts on a node that joined after the quorum was l
 
 const probes = (node: string, ...ids: readonly number[]) => ids.map(id => action(id, node, 'monitor'));
 
-test('a node gets as many actions at the same time as its load allows', () => {
-  const activeTransition = transitionOf(...probes('a', 1, 2, 3, 4, 5), ...probes('b', 6, 7));
+test('under a batch limit, a node gets as many actions at the same time as its load allows', () => {
+  const { graph } = transitionOf(...probes('a', 1, 2, 3, 4, 5), ...probes('b', 6, 7));
+  const activeTransition = beginTransition({ ...graph, settings: { 'batch-limit': '99' } });
   const reports: readonly LoadReport[] = [
     { level: 'low', actionLimit: 6 },
     { level: 'medium', actionLimit: 4 },

@@ -16,7 +16,6 @@ const ONLINE = {
   crmd: 'online',
   join: 'member',
   expected: 'member',
-  features: 'remote-nodes',
 };
 
 const FENCED = { unrecordedFencings: new Map([[b, { incarnation: '0/1', isManual: false }]]) };

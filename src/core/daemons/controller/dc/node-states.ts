@@ -21,7 +21,6 @@ import {
   MANUAL_ORIGIN,
 } from '../../../cib/node-state.ts';
 import { isRemoteNode } from '../../../cib/remote-nodes.ts';
-import { REMOTE_FEATURE } from '../../../cib/remote-support.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
 import { nodeId } from '../../../model/names.ts';
 import { attribute, child, element, type XmlElement } from '../../../xml/element.ts';
@@ -52,8 +51,6 @@ interface MembershipFields {
   readonly join: 'member' | 'down' | 'banned' | undefined;
   readonly expected: 'member' | 'down' | undefined;
   readonly incarnation?: string | undefined;
-  /** See `cib/remote-support.ts`. */
-  readonly features?: string | undefined;
   readonly 'crm-debug-origin'?: typeof MANUAL_ORIGIN | typeof FENCING_ORIGIN;
 }
 
@@ -164,7 +161,6 @@ function computePeerFields({ shutdownOrders, joins }: DcState, { name, nodeState
       join: 'member',
       expected: expected ?? 'member',
       incarnation,
-      features: REMOTE_FEATURE,
     };
   const isMember = nodeState !== undefined && attribute(nodeState, 'join') === 'member';
   return { ...online, join: isMember ? undefined : 'down', expected: undefined };

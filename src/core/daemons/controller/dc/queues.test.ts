@@ -20,9 +20,9 @@ import { requestTransition } from './transition-requests.ts';
 const createSynapse = (action, ...inputs) => ({ priority: 0, actions: [action], inputs });
 
 /** Sends all that the limits allow. `b` may run two actions at the same time. */
-function dispatch(actions, { ownsActions = true, settings = {} } = {}) {
+function dispatch(actions, { settings = {} } = {}) {
   const turn = createDcTurn({
-    joins: new Map([[b, { id: 1, phase: 'confirmed', ownsActions }]]),
+    joins: new Map([[b, { id: 1, phase: 'confirmed' }]]),
     loads: new Map([[b, { level: 'normal', actionLimit: 2 }]]),
     transitionRequest: undefined,
   });
@@ -51,13 +51,9 @@ test('under a batch limit, a node gets no more orders than it can start', () =>
     '0 at once, 2 queued',
   ]));
 
-test('the DC counts migrations, actions on remote nodes, and those on a node of 0.2.0', () => {
+test('the DC counts migrations, and actions on remote nodes', () => {
   const remote = create('stop', { node: { name: 'far', uuid: 'far' }, routerNode: 'b' });
-  for (const turn of [
-    dispatch(create('migrate_from')),
-    dispatch(remote),
-    dispatch(create('stop'), { ownsActions: false }),
-  ])
+  for (const turn of [dispatch(create('migrate_from')), dispatch(remote)])
     assert.deepEqual(countOrders(turn), ['2 at once, 0 queued']);
 });
 

@@ -33,7 +33,7 @@ const MAX_QUEUED_ORDERS = 4096;
 
 export function isQueued({ dcState }: ControllerState, action: GraphAction): boolean {
   if (isMigration(action) || action.routerNode !== undefined) return false;
-  return dcState?.joins.get(nodeName(action.node?.name ?? ''))?.ownsActions === true;
+  return dcState?.joins.get(nodeName(action.node?.name ?? ''))?.phase === 'confirmed';
 }
 
 export function findBatchLimit({ dcState, view }: ControllerState, transition: ActiveTransition): number {

@@ -122,15 +122,11 @@ test('a pending migrate_from is adopted only if it was ordered', () => {
   assert.deepEqual(adopt(record('migrate_to', 1, 0), record('migrate_from', 2)), ['r_migrate_from_0 b']);
 });
 
-test('at the join of a node of 0.2.0, its pending records replace the report', () => {
-  const join = (protocol: number) => {
-    const turn = createTurnWithRecords({ b: record('stop', 1) });
-    turn.env.protocolOf = () => protocol;
-    updateDcState(turn, { joins: new Map([[b, { id: 1, phase: 'accepted' }]]) });
-    handleJoinConfirm(turn, b, { kind: 'join_confirm', join: 1, incarnation: 'boot/1', running: [] });
-    return listRunning(turn);
-  };
-  assert.deepEqual([join(1), join(2)], [['r_stop_0 b'], []]);
+test('at a join, the report of the node counts, and not its pending records', () => {
+  const turn = createTurnWithRecords({ b: record('stop', 1) });
+  updateDcState(turn, { joins: new Map([[b, { id: 1, phase: 'accepted' }]]) });
+  handleJoinConfirm(turn, b, { kind: 'join_confirm', join: 1, incarnation: 'boot/1', running: [] });
+  assert.deepEqual(listRunning(turn), []);
 });
 
 test('a new DC starts a resource only after the stop that the previous DC has ordered', () => {

@@ -109,7 +109,7 @@ test('the target deletes the result of a probe during a failed migration when th
   const bench = createBench();
   bench.startTransition(migrateTo);
   bench.run(2000);
-  // A new DC of 0.2.0 does not hold the probe.
+  // The DC would hold this probe back.
   const order = { ...probe('c'), node: { name: 'c', id: '3' }, attributes: {}, transitionKey: '1:1:7:other' };
   const message = { to: 'controller', body: { kind: 'lrm_invoke', order } };
   bench.stepSupervisor(bench.node('c'), { kind: 'message', from: 'a', message });
