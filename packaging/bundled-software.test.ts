@@ -37,3 +37,9 @@ test('the .rpm declares the same software, with versions that rpm accepts', { sk
   assert.ok(provides.includes(`bundled(npm(@noble/hashes)) = ${version}`));
   for (const line of provides) assert.match(line, / = \d[\w.~]*$/);
 });
+
+test('both lists name libxml2 if a package has it as WebAssembly', { skip }, () => {
+  const folders = ['node_modules/libxml2-wasm'];
+  assert.ok(listBundledProvides(folders).includes('bundled(libxml2)'));
+  assert.match(formatSbom({ name: 'a', version: '1', date: new Date(0) }, folders), /"name": "libxml2"/);
+});

@@ -26,7 +26,7 @@ const CPE_NAMES: Readonly<Record<string, string>> = {
 
 interface Software {
   readonly name: string;
-  readonly version: string;
+  readonly version?: string | undefined;
 }
 
 interface LockFile {
@@ -36,22 +36,24 @@ interface LockFile {
 const readJson = (path: string): unknown => JSON.parse(readFileSync(join(ROOT, path), 'utf8'));
 const readManifest = (folder: string): Software => readJson(`${folder}/package.json`) as Software;
 
-/** Node.js, the libraries in it, and the C library in our static programs. The build runs with the Node.js that it packs. */
-function listNativeSoftware(): readonly Software[] {
+/** Node.js, the libraries in it, libxml2, and the C library in our static programs. The build runs with the Node.js that it packs. */
+function listNativeSoftware(folders: readonly string[]): readonly Software[] {
   const parts = Object.entries(process.versions)
     .filter(([name, version]) => version && !NO_LIBRARIES.has(name))
     .map(([name, version = '']) => ({
       name: USUAL_NAMES[name] ?? name,
       version: version.replace(/[-+].*/, ''),
     }));
-  return [...parts, { name: 'glibc', version: findStaticLibcVersion() }];
+  // The npm package does not reveal which version it has compiled.
+  const compiled = folders.includes('node_modules/libxml2-wasm') ? [{ name: 'libxml2' }] : [];
+  return [...parts, ...compiled, { name: 'glibc', version: findStaticLibcVersion() }];
 }
 
 /** `folders`: those of npm packages, relative to the project. The names are in Fedora's form. */
 export function listBundledProvides(folders: readonly string[]): readonly string[] {
   const libraries = folders.map(readManifest).map(({ name, version }) => ({ name: `npm(${name})`, version }));
-  return [...listNativeSoftware(), ...libraries].map(
-    ({ name, version }) => `bundled(${name}) = ${version.replaceAll('-', '~')}`,
+  return [...listNativeSoftware(folders), ...libraries].map(({ name, version }) =>
+    version === undefined ? `bundled(${name})` : `bundled(${name}) = ${version.replaceAll('-', '~')}`,
   );
 }
 
@@ -83,6 +85,7 @@ function describeNpmPackage(folder: string, lockFile: LockFile): Models.Componen
 
 function describeNativeSoftware({ name, version }: Software): Models.Component {
   const component = describeManifest({ name, version });
+  if (version === undefined) return component;
   component.purl = `pkg:generic/${name}@${version}`;
   if (name in CPE_NAMES) component.cpe = `cpe:2.3:a:${CPE_NAMES[name]}:${version}:*:*:*:*:*:*:*`;
   return component;
@@ -101,7 +104,7 @@ export function formatSbom(
   );
   for (const component of [
     ...[NODE_PACKAGE, ...folders].map(folder => describeNpmPackage(folder, lockFile)),
-    ...listNativeSoftware().map(describeNativeSoftware),
+    ...listNativeSoftware(folders).map(describeNativeSoftware),
   ]) {
     bom.components.add(component);
     product.dependencies.add(component.bomRef);
