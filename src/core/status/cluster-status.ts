@@ -7,6 +7,7 @@ import type { OperationRecord } from '../operation-history/operation-record.ts';
 import type { XmlElement } from '../xml/element.ts';
 import type { RuleReader } from './configuration/attribute-sets.ts';
 import type { NodeSet } from './node-set.ts';
+import type { Migration } from './migration.ts';
 
 export interface ClusterStatusInput {
   /** A CIB of any schema version. */
@@ -34,7 +35,7 @@ export interface ClusterStatus {
   readonly timeZone: TimeZone;
   readonly options: ClusterOptions;
   readonly quorate: boolean;
-  /** The daemons of this project have written the status. For one of Pacemaker, the decisions stay those of Pacemaker. */
+  /** The daemons of this project have written the status. See `own-rules.ts`. */
   readonly hasOwnStatus: boolean;
   readonly dc?: NodeStatus | undefined;
   /** All nodes, also guest and remote nodes, sorted by name (`node2` before `node10`). */
@@ -213,13 +214,8 @@ export interface ResourceStatus {
   readonly allowedNodes: ReadonlyMap<string, NodePreference>;
   readonly pendingAction?: string | undefined;
   readonly pendingNode?: NodeStatus | undefined;
-  readonly partialMigration?: { readonly source: NodeStatus; readonly target: NodeStatus } | undefined;
-  /** Sources of migrations that did not complete. The resource may still be active there. */
-  readonly danglingMigrations: readonly NodeStatus[];
-  /** A `migrate_to` has no success, and its source is not stopped yet: the resource can still arrive on the target. */
-  readonly openMigration?: { readonly source: NodeStatus; readonly target: NodeStatus } | undefined;
-  /** The holder of this connection has run `migrate_to`, and that node expects its `migrate_from`. */
-  readonly nextHolder?: NodeStatus | undefined;
+  /** The one that was read last comes first. */
+  readonly migrations: readonly Migration[];
   readonly flags: ResourceFlags;
   readonly priority: number;
   readonly stickiness: number;

@@ -38,6 +38,7 @@ import type { RuleReader } from './configuration/attribute-sets.ts';
 import { InstanceMetaAttributes } from './configuration/meta-attributes.ts';
 import { NodeSet } from './node-set.ts';
 import { Flags } from './resource-flags.ts';
+import type { Migration } from './migration.ts';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -139,10 +140,7 @@ export class ResourceDraft implements ResourceStatus {
   sharesAllowedNodes = true;
   pendingAction: string | undefined = undefined;
   pendingNode: NodeDraft | undefined = undefined;
-  partialMigration: { source: NodeDraft; target: NodeDraft } | undefined = undefined;
-  readonly danglingMigrations: NodeDraft[] = [];
-  openMigration: { source: NodeDraft; target: NodeDraft } | undefined = undefined;
-  nextHolder: NodeDraft | undefined = undefined;
+  readonly migrations: Migration[] = [];
   readonly flags: Flags;
   readonly priority: number;
   readonly stickiness: number;

@@ -10,6 +10,7 @@ import {
   type RuleSubject,
   readAttributeSets,
 } from './configuration/attribute-sets.ts';
+import { followsRule } from './own-rules.ts';
 
 /** Reactions to a failed operation, mildest first. `ban` is the value `migrate` of the option `on-fail`. */
 const ON_FAIL = [
@@ -164,9 +165,9 @@ function setStartDelay(context: OperationContext, meta: Map<string, string>, int
 const isPromotedRole = (role: string | undefined): boolean =>
   equalsIgnoringCase(role, 'Promoted') || equalsIgnoringCase(role, 'Master');
 
-/** After an ignored failure of a demotion, a second instance would be promoted. A simulation on a status of Pacemaker has its result. */
+/** After an ignored failure of a demotion, a second instance would be promoted. */
 const isInheritedByDemote = (context: OperationContext, onFail: string): boolean =>
-  onFail.toLowerCase() !== 'demote' && !(context.hasOwnStatus && /^(?:ignore|nothing)$/i.test(onFail));
+  onFail.toLowerCase() !== 'demote' && !(followsRule(context, 'failed-demotion-counts') && /^(?:ignore|nothing)$/i.test(onFail));
 
 /** Removes invalid values of `on-fail`. Without a value, `demote` has that of the monitor of the promoted role. */
 function correctOnFail(

@@ -22,6 +22,7 @@ import { applyNodeHistory } from './history/apply-history.ts';
 import { awaitsReconnection, readNodeState, readRemoteNodeState, updateRemoteNode } from './node-state.ts';
 import { createNode, readNodes } from './nodes.ts';
 import { readTickets } from './tickets.ts';
+import { followsRule } from './own-rules.ts';
 
 /** Derives the status of a cluster from its CIB. Does not throw: `problems` lists the errors in the configuration. */
 export function readClusterStatus(input: ClusterStatusInput): ClusterStatus {
@@ -30,7 +31,7 @@ export function readClusterStatus(input: ClusterStatusInput): ClusterStatus {
   const resources = sectionOf(cib, 'resources');
   readNodes(draft, sectionOf(cib, 'nodes'));
   readResources(draft, resources, createRemoteNodes(draft, resources));
-  if (draft.hasOwnStatus) allowGuestHandovers(draft);
+  if (followsRule(draft, 'guests-hand-over')) allowGuestHandovers(draft);
   readTags(draft, sectionOf(cib, 'tags'));
   readStatus(draft, sectionOf(cib, 'status'), input.previousHistories);
   applyFencedFailures(draft);

@@ -13,6 +13,7 @@ import { getTopResource, isAnonymousClone } from '../model/tree.ts';
 import { ensureClusterAction } from './cluster-actions.ts';
 import { canFence, ensureFencing } from './fencing.ts';
 import { notifyAfterFencing } from './notifications.ts';
+import { followsRule } from '../../status/own-rules.ts';
 
 /** Orders starts after the fencing of a node, and replaces the stops on that node by the fencing. */
 function orderActionsAroundFencing(cluster: Cluster, fencing: Action): void {
@@ -59,7 +60,7 @@ function orderStarts(resource: Resource, fencing: Action): void {
  */
 function continuesBesideGuest({ flags, cluster }: Resource, start: Action, target: Node): boolean {
   const isHarmless = is(start, ACTION.optional) || flags.remoteConnection || flags.fenceDevice;
-  return isHarmless && isGuestNode(target) && cluster.status.hasOwnStatus;
+  return isHarmless && isGuestNode(target) && followsRule(cluster.status, 'continues-beside-guest');
 }
 
 function orderStops(resource: Resource, fencing: Action): void {
@@ -190,7 +191,7 @@ function scheduleGuestFencing(cluster: Cluster, node: Node): void {
 /** The actions after which the host resource of a guest has ended. Pacemaker waits for one stop only. */
 function listProofsOfEnd(launcher: Resource): Readonly<Record<'stops' | 'probes', readonly Action[]>> {
   const newest = findNewestAction(launcher, 'stop');
-  if (!launcher.cluster.status.hasOwnStatus)
+  if (!followsRule(launcher.cluster.status, 'guest-ends-everywhere'))
     return { stops: newest === undefined ? [] : [newest], probes: [] };
   // After an incomplete migration, it can be active on either node.
   const isStop = (action: Action): boolean =>

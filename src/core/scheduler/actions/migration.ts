@@ -7,12 +7,13 @@ import { orderTasks } from '../model/ordering.ts';
 import { relate } from '../model/relation.ts';
 import type { Resource } from '../model/resource.ts';
 import { ensureStart, ensureStop, ensureTask } from './resource-actions.ts';
+import { findMigration } from '../../status/migration.ts';
 
 export function canMigrate(resource: Resource, current: Node | undefined): boolean {
   const { flags, assignedNode } = resource;
   if (!flags.migratable || !flags.managed || flags.failed || flags.startPending) return false;
   if (current === undefined || current.unclean || assignedNode === undefined) return false;
-  if (resource.status.openMigration !== undefined) return false;
+  if (findMigration(resource.status, 'uncertain') !== undefined) return false;
   return !assignedNode.unclean && !isEndingGuest(assignedNode);
 }
 
@@ -32,7 +33,7 @@ function isEndingGuest(node: Node): boolean {
 export function scheduleMigration(resource: Resource, current: Node): void {
   const target = resource.assignedNode;
   if (target === undefined) return;
-  const isPartial = resource.partialMigration !== undefined || resource.status.nextHolder === target.status;
+  const isPartial = resource.partialMigration !== undefined || findMigration(resource.status, 'leaving')?.target === target.status;
   const start = ensureStart(resource, target, 'optional');
   const stop = ensureStop(resource, current, 'optional');
   const migrateTo = isPartial ? undefined : ensureTask(resource, 'migrate_to', current, 'optional');
@@ -69,8 +70,9 @@ export function scheduleMigration(resource: Resource, current: Node): void {
 /** The resource can arrive on the target until the source is stopped or fenced. An earlier stop there would prove nothing. */
 export function orderStopsOfOpenMigration(resource: Resource): void {
   const { cluster, status, flags } = resource;
-  if (status.openMigration === undefined || !flags.managed) return;
-  const { source, target } = status.openMigration;
+  const migration = findMigration(status, 'uncertain');
+  if (migration === undefined || !flags.managed) return;
+  const { source, target } = migration;
   const [first, second] = [source, target].map(({ id }) => {
     const node = cluster.nodeById.get(id);
     return node && ensureStop(resource, node, 'migration-failed');

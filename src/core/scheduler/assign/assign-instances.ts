@@ -16,6 +16,7 @@ import {
   saveCandidates,
   setAllowed,
 } from './node-scores.ts';
+import { followsRule } from '../../status/own-rules.ts';
 
 export interface InstanceLimits {
   readonly total: number;
@@ -44,8 +45,7 @@ export function assignInstances(
     }
   }
   // Even beyond `total`: otherwise another instance would get the node, the place or the promoted role of such an instance.
-  // A simulation on a status of Pacemaker has Pacemaker's result.
-  for (const instance of collective.cluster.status.hasOwnStatus ? instances : []) {
+  for (const instance of followsRule(collective.cluster.status, 'blocked-instance-stays') ? instances : []) {
     if (instance.isAssigned || !cannotStop(instance)) continue;
     if (assignInstance(instance, undefined, perNode) !== undefined) assigned += 1;
   }

@@ -8,6 +8,7 @@ import type { Cluster } from '../model/cluster.ts';
 import { isOnlineAndClean, type Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
 import { addNodeScore, setScore } from './node-scores.ts';
+import { followsRule } from '../../status/own-rules.ts';
 
 export interface Arrival {
   readonly resource: Resource;
@@ -16,7 +17,7 @@ export interface Arrival {
 
 /** The healthy migrations that are half done. Call it before the actions are scheduled. */
 export const listArrivals = ({ status, resources }: Cluster): readonly Arrival[] =>
-  status.hasOwnStatus ? resources.flatMap(listArrivalsOf) : [];
+  followsRule(status, 'migration-completes') ? resources.flatMap(listArrivalsOf) : [];
 
 function listArrivalsOf(resource: Resource): readonly Arrival[] {
   const { partialMigration, danglingMigrations, activeOn, flags, children, launcher } = resource;

@@ -11,6 +11,7 @@ import type { Resource } from '../model/resource.ts';
 import { belongsInGraph, isInputInGraph } from '../order/inputs.ts';
 import { waitForProbes } from '../order/wait-for-probes.ts';
 import { describeAction, describeInput, findMaintenanceChanges } from './describe-action.ts';
+import { followsRule } from '../../status/own-rules.ts';
 
 /** Adds the actions of a resource and its children to the graph. */
 export function addResourceActions(resource: Resource, graph: GraphSink): void {
@@ -26,8 +27,8 @@ export function selectActions(cluster: Cluster): readonly Action[] {
     setFlag(ensurePseudoAction(cluster, 'maintenance_nodes'), ACTION.alwaysInGraph);
   }
   for (let i = cluster.actions.length - 1; i >= 0; i -= 1) graph.add(cluster.actions[i] as Action);
-  if (!cluster.status.hasOwnStatus) return graph.actions;
-  addLateInputs(graph.actions);
+  if (followsRule(cluster.status, 'waits-for-late-notifications')) addLateInputs(graph.actions);
+  if (!followsRule(cluster.status, 'waits-for-probes')) return graph.actions;
   const completion = waitForProbes(cluster, graph.actions);
   return completion === undefined ? graph.actions : [...graph.actions, completion];
 }

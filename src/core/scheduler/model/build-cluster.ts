@@ -10,6 +10,7 @@ import { type Candidate, NODE_NAME_ATTRIBUTE, type Node, PROMOTION_SCORE_PREFIX 
 import type { Addend, ScoreRule } from './origins.ts';
 import type { Replica, Resource } from './resource.ts';
 import { parseInstanceNumber } from './tree.ts';
+import { findMigration } from '../../status/migration.ts';
 
 /** Builds the scheduler's working model from the cluster status. */
 export function buildCluster(
@@ -164,7 +165,7 @@ function buildResource(
     stickiness: status.stickiness,
     promotionPriority: 0,
     partialMigration: readPartialMigration(context, status),
-    danglingMigrations: getNodes(context, status.danglingMigrations),
+    danglingMigrations: getNodes(context, listSourcesToStop(status)),
     shutdownLock: readShutdownLock(context, status),
     launcher: undefined,
     launched: NONE,
@@ -203,13 +204,13 @@ function readUtilization({ utilization }: ResourceStatus): Resource['utilization
   return [...utilization].map(([name, text]) => ({ name, amount: parseInteger(text) ?? 0 }));
 }
 
-const readPartialMigration = (
-  context: BuildContext,
-  { partialMigration: migration }: ResourceStatus,
-): Resource['partialMigration'] =>
-  migration === undefined
-    ? undefined
-    : { source: getNode(context, migration.source), target: getNode(context, migration.target) };
+function readPartialMigration(context: BuildContext, status: ResourceStatus): Resource['partialMigration'] {
+  const migration = findMigration(status, 'arriving');
+  return migration && { source: getNode(context, migration.source), target: getNode(context, migration.target) };
+}
+
+const listSourcesToStop = ({ migrations }: ResourceStatus): readonly NodeStatus[] =>
+  migrations.filter(({ needsStopOnSource }) => needsStopOnSource).map(({ source }) => source);
 
 const readShutdownLock = (
   context: BuildContext,

@@ -30,6 +30,8 @@ import { addActiveNode, blockResource } from './active-nodes.ts';
 import { applyRecord } from './apply-record.ts';
 import type { FailureState } from './evaluated-result.ts';
 import { findInstance } from './find-instance.ts';
+import { findMigration } from '../migration.ts';
+import { followsRule } from '../own-rules.ts';
 
 /** Derives the state of all resources on a node from the node's history. */
 export function applyNodeHistory(draft: Draft, node: NodeDraft, nodeState: XmlElement): void {
@@ -193,7 +195,7 @@ function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKno
   if (
     resource.role === 'Stopped' &&
     resource.activeOn.length > 0 &&
-    resource.partialMigration?.source === node
+    findMigration(resource, 'arriving')?.source === node
   ) {
     resource.role = 'Started';
   }
@@ -201,7 +203,7 @@ function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKno
 
 /** The fencing replaces every reaction. But a new connection revokes the fencing of a remote node, and the failure remains. */
 function getReactionBeforeFencing(draft: Draft, node: NodeDraft, onFail: OnFail): OnFail {
-  const isRevocable = node.kind === 'remote' && !node.seen && draft.hasOwnStatus;
+  const isRevocable = node.kind === 'remote' && !node.seen && followsRule(draft, 'remote-fencing-is-revocable');
   return isRevocable && onFail !== 'block' && isMoreSevere(onFail, 'demote') ? 'restart' : 'ignore';
 }
 

@@ -52,12 +52,12 @@ import { blocksOnFailure, getFailCount } from './fail-counts.ts';
 import {
   endsCompletedMigration,
   failedToArrive,
-  failedToLeave,
+  applyDeparture,
   hasChangedSince,
   isTargetUnresolved,
   mayHaveArrived,
-  migratedAway,
 } from './migrations.ts';
+import { followsRule } from '../own-rules.ts';
 
 const isBelow = (left: Role, right: Role): boolean => compareRoles(left, right) < 0;
 
@@ -109,7 +109,7 @@ const isFailedHandover = ({ draft, resource, record }: EvaluatedResult): boolean
   record.operation === 'migrate_from' &&
   isFailure(record) &&
   draft.nodeByName.get(resource.id)?.kind === 'remote' &&
-  draft.hasOwnStatus;
+  followsRule(draft, 'failed-handover-keeps-holder');
 
 /** The holder still has the connection. As after a failed start, this node gets it only after `reconnect_interval` or a cleanup. */
 function applyFailedHandover(result: EvaluatedResult): void {
@@ -192,7 +192,7 @@ function applyFailure(result: EvaluatedResult, onFail: OnFail, role: Role): void
       addNodeScore(draft, resource, node, MINUS_INFINITY);
       break;
     case 'migrate_to':
-      failedToLeave(result);
+      applyDeparture(result, 'failed');
       break;
     case 'migrate_from':
       failedToArrive(result);
@@ -237,14 +237,13 @@ function applySuccess(result: EvaluatedResult, exitStatus: number): void {
     cancelsFailures = failures.lastFailure?.operationKey === record.operationKey;
     if (isBelow(resource.role, 'Started')) setActive(resource);
   } else if (operation === 'migrate_to') {
-    migratedAway(result);
+    applyDeparture(result, 'succeeded');
   } else if (operation === 'demote') {
     cancelsFailures = failures.onFail === 'demote';
     resource.role = 'Unpromoted';
   } else {
-    // A simulation on a status of Pacemaker has Pacemaker's result.
     const role =
-      result.draft.hasOwnStatus && isReloadOfPromoted(record) ? 'Promoted' : lookUp(ROLE_AFTER, operation);
+      followsRule(result.draft, 'reload-keeps-role') && isReloadOfPromoted(record) ? 'Promoted' : lookUp(ROLE_AFTER, operation);
     cancelsFailures = role !== undefined;
     if (role !== undefined) resource.role = role;
     else if (isBelow(resource.role, 'Started')) setActive(resource);
@@ -287,7 +286,7 @@ function applyPending(result: EvaluatedResult): void {
     resource.role = 'Promoted';
   } else if ((operation === 'stop' || operation === 'demote') && lacksHolder(result)) {
     // No result will follow. Starts wait for the fencing of a lost cluster node, but a remote node need not be fenced.
-    if (operation === 'stop' && endsCompletedMigration(result)) resource.danglingMigrations.unshift(node);
+    if (operation === 'stop' && endsCompletedMigration(result)) resource.migrations.unshift({ state: 'arrived', source: node, needsStopOnSource: true });
     else setActive(resource);
     if (operation === 'demote') resource.role = 'Promoted';
   } else if (operation === 'migrate_to' && node.unclean) {
@@ -302,8 +301,8 @@ function applyPending(result: EvaluatedResult): void {
 function applyLostSource({ draft, resource, node, record }: EvaluatedResult): void {
   const target = draft.nodeByName.get(record.migrationTarget ?? '');
   if (target === undefined || wasFenced(draft, target)) return;
-  if (draft.hasOwnStatus) {
-    resource.openMigration = { source: node, target };
+  if (followsRule(draft, 'source-stops-first')) {
+    resource.migrations.unshift({ state: 'uncertain', source: node, target, needsStopOnSource: false });
     // `addStop` would have the node fenced before its history is read, or its connection is assigned.
     if (target.kind === 'remote') return;
   }
@@ -354,7 +353,7 @@ function hasExpired(result: EvaluatedResult): boolean {
 
 /** A probe takes the place of an expired record. It cannot judge a running action, or reach a node without a holder. */
 const mayHideService = (result: EvaluatedResult): boolean =>
-  lacksHolder(result) || (result.draft.hasOwnStatus && result.executionStatus === EXECUTION.pending);
+  lacksHolder(result) || (followsRule(result.draft, 'pending-never-expires') && result.executionStatus === EXECUTION.pending);
 
 /** Another probe would fail again. If the node's clock is behind, that failure would expire at once, and so on. */
 const needsStop = ({ record }: EvaluatedResult): boolean =>

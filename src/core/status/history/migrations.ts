@@ -12,12 +12,14 @@ import type { Draft } from '../draft.ts';
 import { markFailed } from '../fencing.ts';
 import { addActiveNode } from './active-nodes.ts';
 import type { EvaluatedResult } from './evaluated-result.ts';
+import { judgeMigration, type MigrationFacts } from './migration-state.ts';
+import { followsRule } from '../own-rules.ts';
 
 /**
  * A live migration has two records: `migrate_to` on the source and `migrate_from` on the target. Where the resource is
  * afterwards follows from both, and from later operations on either node.
  */
-interface Migration {
+interface Route {
   readonly source: string;
   readonly target: string;
 }
@@ -43,13 +45,13 @@ function findOnlyRecord(
   return found.length === 1 ? found[0] : undefined;
 }
 
-const findMigrateTo = (draft: Draft, resource: string, { source, target }: Migration) =>
+const findMigrateTo = (draft: Draft, resource: string, { source, target }: Route) =>
   findOnlyRecord(
     recordsOn(draft, resource, source),
     ({ operation, migrationTarget }) => operation === 'migrate_to' && isSameNodeName(migrationTarget, target),
   );
 
-const findMigrateFrom = (draft: Draft, resource: string, { source, target }: Migration) =>
+const findMigrateFrom = (draft: Draft, resource: string, { source, target }: Route) =>
   findOnlyRecord(
     recordsOn(draft, resource, target),
     ({ operation, migrationSource }) => operation === 'migrate_from' && migrationSource === source,
@@ -105,7 +107,7 @@ function isSupersededOn(
 }
 
 /** The nodes of a migration; `undefined` if the record is not on the node that it names as its own. */
-function migrationOf({ record, node }: EvaluatedResult, end: 'source' | 'target'): Migration | undefined {
+function routeOf({ record, node }: EvaluatedResult, end: 'source' | 'target'): Route | undefined {
   const { migrationSource: source, migrationTarget: target } = record;
   if (source === undefined || target === undefined) return undefined;
   return equalsIgnoringCase(end === 'source' ? source : target, node.name) ? { source, target } : undefined;
@@ -114,7 +116,7 @@ function migrationOf({ record, node }: EvaluatedResult, end: 'source' | 'target'
 /** The target deletes its record of the migration only for a probe or a stop. With two clocks, that can have the same second. */
 function wasResolvedOn({ draft, resource, record }: EvaluatedResult, target: string): boolean {
   return (
-    draft.hasOwnStatus &&
+    followsRule(draft, 'target-resolves-migration') &&
     recordsOn(draft, resource.id, target).some(
       later =>
         (isProbe(later) || later.operation === 'stop') &&
@@ -124,95 +126,65 @@ function wasResolvedOn({ draft, resource, record }: EvaluatedResult, target: str
   );
 }
 
-/** After a successful `migrate_to`: the resource has left this node. The target's history shows the result. */
-export function migratedAway(result: EvaluatedResult): void {
-  const { draft, resource } = result;
-  const migration = migrationOf(result, 'source');
-  if (migration === undefined) return;
-  const remote = findConnectedNode(draft, resource);
-  if (remote !== undefined) connectionMigratedAway(result, remote, migration);
-  else if (resource.historyId !== undefined && draft.hasOwnStatus)
-    instanceMigratedAway(result, resource.historyId, migration);
-  else resourceMigratedAway(result, migration);
+type Outcome = 'succeeded' | 'failed';
+
+/** Applies the result of a `migrate_to`, together with the history of its target. */
+export function applyDeparture(result: EvaluatedResult, outcome: Outcome): void {
+  const { draft, resource, node } = result;
+  const route = routeOf(result, 'source');
+  if (route === undefined) return;
+  const verdict = judgeMigration(readFacts(result, route, outcome));
+  const { role, onSource, onTarget } = verdict;
+  const target = draft.nodeByName.get(route.target);
+  if (role !== undefined) resource.role = role;
+  if (onSource === 'restart') requireRestart(result);
+  if (onTarget !== undefined && target !== undefined) addActiveNode(draft, resource, target, { failed: onTarget === 'failed' });
+  const state = verdict.state === 'uncertain' && !followsRule(draft, 'source-stops-first') ? 'ended' : verdict.state;
+  const needsStopOnSource = onSource === 'stop';
+  if (state !== 'ended' || needsStopOnSource) resource.migrations.unshift({ state, source: node, target, needsStopOnSource });
 }
 
-function resourceMigratedAway(result: EvaluatedResult, migration: Migration): void {
+function readFacts(result: EvaluatedResult, route: Route, outcome: Outcome): MigrationFacts {
   const { draft, resource, node, record } = result;
-  const hasSourceChanged = hasChangedSince(draft, resource.id, migration.source, record);
-  const from = findMigrateFrom(draft, resource.id, migration);
-  // An earlier arrival on this node is still recorded, and the final stop may have no result yet.
-  if (from !== undefined && hasResult(from, OCF.ok)) resource.role = 'Stopped';
-  if (hasSourceChanged && (from !== undefined || wasResolvedOn(result, migration.target))) return;
-  const exitStatus = from?.exitStatus ?? OCF.ok;
-  const executionStatus = from?.executionStatus ?? EXECUTION.pending;
-  const hasTargetChanged = isSupersededOn(draft, resource.id, migration.target, { to: record, from });
-  if (hasSourceChanged && hasTargetChanged) return;
-  if (exitStatus === OCF.ok && executionStatus === EXECUTION.done) {
-    // The source has not been stopped yet.
-    resource.danglingMigrations.unshift(node);
-    return;
-  }
-  applyIncompleteMigration(result, migration, {
-    hasFailed: executionStatus !== EXECUTION.pending,
-    hasSourceChanged,
-    hasTargetChanged,
-  });
+  const kind = readKind(result, outcome);
+  const id = kind === 'instance' ? (resource.historyId ?? resource.id) : resource.id;
+  const hasFailed = outcome === 'failed';
+  const from = findMigrateFrom(draft, hasFailed ? resource.id : id, route);
+  const arrival = readArrival(record, from);
+  const records = { to: record, from: hasFailed && arrival !== 'succeeded' ? undefined : from };
+  const target = draft.nodeByName.get(route.target);
+  return {
+    kind,
+    departure: hasFailed && isOpen(result) ? 'open' : outcome,
+    arrival,
+    isSourceUp: readPresence(draft, draft.nodeByName.get(route.source)) !== 'down',
+    isSourceHolder: findConnectedNode(draft, resource)?.holder === node,
+    hasSourceChanged: hasChangedSince(draft, id, route.source, record),
+    hasTargetChanged: isSupersededOn(draft, resource.id, route.target, records),
+    target: readPresence(draft, target),
+    isTargetOnline: target?.online === true,
+    isTargetUnknown: isUnknownOn(draft, resource.id, route.target),
+    isTargetResolved: wasResolvedOn(result, route.target),
+  };
 }
 
-type Progress = Readonly<Record<'hasFailed' | 'hasSourceChanged' | 'hasTargetChanged', boolean>>;
-
-/** `migrate_to` has succeeded, and `migrate_from` has failed or has no result. */
-function applyIncompleteMigration(
-  result: EvaluatedResult,
-  migration: Migration,
-  { hasFailed, hasSourceChanged, hasTargetChanged }: Progress,
-): void {
-  const { draft, resource } = result;
-  resource.role = 'Started';
-  const target = draft.nodeByName.get(migration.target);
-  const isTargetUp = target !== undefined && mayRunServices(draft, target);
-  const isOnTarget = isTargetUp && !hasTargetChanged;
-  if (hasFailed) {
-    if (isOnTarget) addActiveNode(draft, resource, target, { failed: true });
-    else requireRestart(result);
-    return;
-  }
-  const awaitsProbe = isTargetUp && (hasSourceChanged || getConnectionState(target) !== 'unheld');
-  if (awaitsProbe && isUnknownOn(draft, resource.id, migration.target)) return;
-  if (isOnTarget) {
-    const source = draft.nodeByName.get(migration.source);
-    addActiveNode(draft, resource, target, { failed: false });
-    if (source !== undefined && mayRunServices(draft, source)) resource.partialMigration = { source, target };
-  } else if (!hasSourceChanged) {
-    requireRestart(result);
-  }
+/** After a success, a connection or an instance in a status of Pacemaker counts as an ordinary resource. */
+function readKind({ draft, resource }: EvaluatedResult, outcome: Outcome): MigrationFacts['kind'] {
+  const hasFailed = outcome === 'failed';
+  if (hasFailed ? resource.flags.remoteConnection : findConnectedNode(draft, resource) !== undefined) return 'connection';
+  if (resource.historyId === undefined) return 'resource';
+  return hasFailed || followsRule(draft, 'instance-leaves-source') ? 'instance' : 'resource';
 }
 
-/** The `migrate_to` of a connection ends only the monitors. The source keeps it until it has a successor. */
-function connectionMigratedAway(result: EvaluatedResult, { holder }: NodeStatus, migration: Migration): void {
-  const { draft, resource, node, record } = result;
-  const from = findMigrateFrom(draft, resource.id, migration);
-  const hasLeft = holder !== node || (from !== undefined && hasResult(from, OCF.ok));
-  resource.role = hasLeft ? 'Stopped' : 'Started';
-  if (hasChangedSince(draft, resource.id, migration.source, record)) return;
-  if (hasLeft) resource.danglingMigrations.unshift(node);
-  else if (from !== undefined && isPending(from))
-    resource.nextHolder = draft.nodeByName.get(migration.target);
+function readArrival(to: OperationRecord, from: OperationRecord | undefined): MigrationFacts['arrival'] {
+  if (from === undefined) return 'none';
+  if (isPending(from)) return from.transitionKey === to.transitionKey ? 'awaited' : 'pending';
+  return hasResult(from, OCF.ok) ? 'succeeded' : 'failed';
 }
 
-/**
- * An anonymous clone has another instance for the history of the target, so the migration cannot continue. The source
- * needs its stop in any case: as a healthy instance it could stay, or get a second `migrate_to`.
- */
-function instanceMigratedAway(result: EvaluatedResult, id: string, migration: Migration): void {
-  const { draft, resource, node, record } = result;
-  const from = findMigrateFrom(draft, id, migration);
-  const hasArrived = from !== undefined && hasResult(from, OCF.ok);
-  const isResolved = hasChangedSince(draft, id, migration.source, record);
-  resource.role = hasArrived && !isResolved ? 'Stopped' : 'Started';
-  if (isResolved) return;
-  if (hasArrived) resource.danglingMigrations.unshift(node);
-  else requireRestart(result);
+function readPresence(draft: Draft, node: NodeStatus | undefined): MigrationFacts['target'] {
+  if (node === undefined || !mayRunServices(draft, node)) return 'down';
+  return getConnectionState(node) === 'unheld' ? 'unheld' : 'up';
 }
 
 /**
@@ -220,11 +192,11 @@ function instanceMigratedAway(result: EvaluatedResult, id: string, migration: Mi
  * deleted or the source has stopped the resource since. Then only the target shows that the resource may be there.
  */
 function sourceMovedOn(result: EvaluatedResult): boolean {
-  const migration = migrationOf(result, 'target');
-  if (migration === undefined) return true;
+  const route = routeOf(result, 'target');
+  if (route === undefined) return true;
   const { draft, resource } = result;
-  const to = findMigrateTo(draft, resource.id, migration);
-  return to === undefined || hasChangedSince(draft, resource.id, migration.source, to);
+  const to = findMigrateTo(draft, resource.id, route);
+  return to === undefined || hasChangedSince(draft, resource.id, route.source, to);
 }
 
 /**
@@ -239,8 +211,8 @@ export function endsCompletedMigration({ draft, resource, node, record }: Evalua
   };
   const id = resource.historyId ?? resource.id;
   const to = recordsOn(draft, id, node.name).find(({ operation }) => operation === 'migrate_to');
-  const migration = { source: node.name, target: to?.migrationTarget ?? '' };
-  return hasSucceeded(to) && hasSucceeded(findMigrateFrom(draft, id, migration));
+  const route = { source: node.name, target: to?.migrationTarget ?? '' };
+  return hasSucceeded(to) && hasSucceeded(findMigrateFrom(draft, id, route));
 }
 
 /** For a pending `migrate_from`. A connection arrives only by the result. */
@@ -261,20 +233,20 @@ export function isTargetUnresolved(result: EvaluatedResult): boolean {
   const { draft, resource, record } = result;
   if (record.operation === 'migrate_from')
     return record.executionStatus === EXECUTION.pending ? sourceMovedOn(result) : isLoneFailure(result);
-  const migration = record.operation === 'migrate_to' ? migrationOf(result, 'source') : undefined;
-  const from = migration && findMigrateFrom(draft, resource.historyId ?? resource.id, migration);
-  if (migration !== undefined && !isPending(record) && isOpen(result)) return true;
-  return from?.executionStatus === EXECUTION.pending && from.transitionKey === record.transitionKey;
+  const route = record.operation === 'migrate_to' ? routeOf(result, 'source') : undefined;
+  const from = route && findMigrateFrom(draft, resource.historyId ?? resource.id, route);
+  if (route !== undefined && !isPending(record) && isOpen(result)) return true;
+  return readArrival(record, from) === 'awaited';
 }
 
 /** A failed `migrate_from` that no stop has followed, and whose source has lost its history. */
 function isLoneFailure(result: EvaluatedResult): boolean {
   const { draft, resource, record } = result;
-  const migration = hasResult(record, OCF.ok) ? undefined : migrationOf(result, 'target');
+  const route = hasResult(record, OCF.ok) ? undefined : routeOf(result, 'target');
   return (
-    migration !== undefined &&
-    findMigrateTo(draft, resource.id, migration) === undefined &&
-    !hasChangedSince(draft, resource.id, migration.target, record)
+    route !== undefined &&
+    findMigrateTo(draft, resource.id, route) === undefined &&
+    !hasChangedSince(draft, resource.id, route.target, record)
   );
 }
 
@@ -294,54 +266,19 @@ function requireRestart({ draft, resource, node, record }: EvaluatedResult): voi
 const isOpen = ({ draft, resource, node }: EvaluatedResult): boolean =>
   findOpenMigration(recordsOn(draft, resource.historyId ?? resource.id, node.name)) !== undefined;
 
-/** After a failed `migrate_to`: the resource may be active on both nodes. */
-export function failedToLeave(result: EvaluatedResult): void {
-  const { draft, resource, node, record } = result;
-  const migration = migrationOf(result, 'source');
-  if (migration === undefined) return;
-  resource.role = 'Started';
-  const from = findMigrateFrom(draft, resource.id, migration);
-  const target = draft.nodeByName.get(migration.target);
-  const isTargetUp = target !== undefined && mayRunServices(draft, target);
-  if (isTargetUp && isOpen(result) && draft.hasOwnStatus) resource.openMigration = { source: node, target };
-  // The target keeps its pending record until it has a result from after the stop on the source.
-  const isAwaited = from !== undefined && isPending(from) && from.transitionKey === record.transitionKey;
-  if (isAwaited || (isOpen(result) && resource.historyId === undefined)) {
-    if (isTargetUp && !resource.flags.remoteConnection)
-      addActiveNode(draft, resource, target, { failed: false });
-    return;
-  }
-  const hasSourceChanged = hasChangedSince(
-    draft,
-    resource.historyId ?? resource.id,
-    migration.source,
-    record,
-  );
-  const records = { to: record, from: from !== undefined && hasResult(from, OCF.ok) ? from : undefined };
-  if (
-    !isUnknownOn(draft, resource.id, migration.target) &&
-    !isSupersededOn(draft, resource.id, migration.target, records) &&
-    !(hasSourceChanged && wasResolvedOn(result, migration.target))
-  ) {
-    if (target?.online === true) addActiveNode(draft, resource, target, { failed: false });
-  } else if (!hasSourceChanged) {
-    resource.danglingMigrations.unshift(node);
-  }
-}
-
 /** After a failed `migrate_from`: the resource may still be active on the source. */
 export function failedToArrive(result: EvaluatedResult): void {
   const { draft, resource, record } = result;
-  const migration = migrationOf(result, 'target');
-  if (migration === undefined) return;
+  const route = routeOf(result, 'target');
+  if (route === undefined) return;
   resource.role = 'Started';
-  const to = findMigrateTo(draft, resource.id, migration);
+  const to = findMigrateTo(draft, resource.id, route);
   const records = { to: to !== undefined && hasResult(to, OCF.ok) ? to : undefined, from: record };
   if (
-    !isUnknownOn(draft, resource.id, migration.source) &&
-    !isSupersededOn(draft, resource.id, migration.source, records)
+    !isUnknownOn(draft, resource.id, route.source) &&
+    !isSupersededOn(draft, resource.id, route.source, records)
   ) {
-    const source = draft.nodeByName.get(migration.source);
+    const source = draft.nodeByName.get(route.source);
     if (source !== undefined && mayRunServices(draft, source))
       addActiveNode(draft, resource, source, { failed: true });
   }

@@ -1,0 +1,44 @@
+/**
+ * The rules that hold only for a status that the daemons of this project have written. So a simulation on a status of Pacemaker has
+ * Pacemaker's result. docs/internals/records-and-races.md has the reasons.
+ */
+type OwnRule =
+  /** A healthy migration that is half done continues to its target. */
+  | 'migration-completes'
+  /** After a `migrate_to` without a success, the source is stopped before the target. */
+  | 'source-stops-first'
+  /** A probe or a stop on the target ends a migration, even within the same second. */
+  | 'target-resolves-migration'
+  /** An instance of an anonymous clone is always stopped on the source of its migration. */
+  | 'instance-leaves-source'
+  /** A migration to a remote node waits for the connection. */
+  | 'connection-before-migration'
+  /** The connection of a guest moves without a stop. */
+  | 'guests-hand-over'
+  /** After a failed `migrate_from`, a connection stays with its holder. */
+  | 'failed-handover-keeps-holder'
+  /** A failure on a remote node still counts if a new connection revokes the fencing. */
+  | 'remote-fencing-is-revocable'
+  /** A running resource, a connection and a fence device do not wait for the fencing of a guest. */
+  | 'continues-beside-guest'
+  /** A guest counts as fenced after all stops and probes of its virtual machine. */
+  | 'guest-ends-everywhere'
+  /** A node is unfenced only after its join. */
+  | 'join-before-unfencing'
+  /** An instance that cannot stop keeps its node and its role. */
+  | 'blocked-instance-stays'
+  /** A promoted instance is still promoted after a reload. */
+  | 'reload-keeps-role'
+  /** `demote` does not inherit `on-fail=ignore`. */
+  | 'failed-demotion-counts'
+  /** The failure of a resource whose stop is blocked is not cleared. */
+  | 'keeps-last-failure'
+  /** The record of a running action does not expire. */
+  | 'pending-never-expires'
+  /** Healthy resources leave their nodes only after the probes. */
+  | 'waits-for-probes'
+  /** An action also waits for a notification that has entered the graph after it. */
+  | 'waits-for-late-notifications';
+
+/** All rules hold together. The name is for the reader of the calling code. */
+export const followsRule = (status: { readonly hasOwnStatus: boolean }, _rule: OwnRule): boolean => status.hasOwnStatus;
