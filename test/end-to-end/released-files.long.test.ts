@@ -110,6 +110,7 @@ test(
 const LINEAGES = [
   { commit: '19510635', cluster: '64eda0eb46f802a0', term: 1798351309067, writes: 42, changedAt: 42 },
   { commit: '046eacae', cluster: '449ef3e9e7de2aee', term: 1798474307394, writes: 54, changedAt: 53 },
+  { commit: 'c8cba41c', cluster: 'd43d485d08f4ff4b', term: 1798626157843, writes: 55, changedAt: 55 },
 ];
 
 for (const { commit, cluster, term, writes, changedAt } of LINEAGES) {
@@ -146,20 +147,24 @@ for (const { commit, cluster, term, writes, changedAt } of LINEAGES) {
   );
 }
 
-test(
-  '046eacae: the processes of a service open',
-  withSample('046eacae', node => {
-    const records = new ServiceRecords(pathsOf(node).agentStateFolder, assert.fail);
-    assert.deepEqual(records.get('res-Web'), {
-      processes: [{ pid: 28990, startTime: '1594073' }],
-      borrowed: [],
-      foreign: [],
-      foreignObjects: [],
-      main: [],
-      objects: [],
-    });
-  }),
-);
+for (const [commit, server] of [
+  ['046eacae', { pid: 28990, startTime: '1594073' }],
+  ['c8cba41c', { pid: 5964, startTime: '5214378', image: '7626752 140735486948576 494051328' }],
+])
+  test(
+    `${commit}: the processes of a service open`,
+    withSample(commit, node => {
+      const records = new ServiceRecords(pathsOf(node).agentStateFolder, assert.fail);
+      assert.deepEqual(records.get('res-Web'), {
+        processes: [server],
+        borrowed: [],
+        foreign: [],
+        foreignObjects: [],
+        main: [],
+        objects: [],
+      });
+    }),
+  );
 
 test(
   '046eacae: the logouts and the saved CIBs of pacemaker-web open',

@@ -6,8 +6,8 @@ import type { NodeHistory } from '../operation-history/node-history.ts';
 import type { OperationRecord } from '../operation-history/operation-record.ts';
 import type { XmlElement } from '../xml/element.ts';
 import type { RuleReader } from './configuration/attribute-sets.ts';
-import type { NodeSet } from './node-set.ts';
 import type { Migration } from './migration.ts';
+import type { NodeSet } from './node-set.ts';
 
 export interface ClusterStatusInput {
   /** A CIB of any schema version. */

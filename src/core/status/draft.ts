@@ -36,9 +36,9 @@ import type {
 } from './cluster-status.ts';
 import type { RuleReader } from './configuration/attribute-sets.ts';
 import { InstanceMetaAttributes } from './configuration/meta-attributes.ts';
+import type { Migration } from './migration.ts';
 import { NodeSet } from './node-set.ts';
 import { Flags } from './resource-flags.ts';
-import type { Migration } from './migration.ts';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 

@@ -167,7 +167,8 @@ const isPromotedRole = (role: string | undefined): boolean =>
 
 /** After an ignored failure of a demotion, a second instance would be promoted. */
 const isInheritedByDemote = (context: OperationContext, onFail: string): boolean =>
-  onFail.toLowerCase() !== 'demote' && !(followsRule(context, 'failed-demotion-counts') && /^(?:ignore|nothing)$/i.test(onFail));
+  onFail.toLowerCase() !== 'demote' &&
+  !(followsRule(context, 'failed-demotion-counts') && /^(?:ignore|nothing)$/i.test(onFail));
 
 /** Removes invalid values of `on-fail`. Without a value, `demote` has that of the monitor of the promoted role. */
 function correctOnFail(

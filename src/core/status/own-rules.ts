@@ -41,4 +41,5 @@ type OwnRule =
   | 'waits-for-late-notifications';
 
 /** All rules hold together. The name is for the reader of the calling code. */
-export const followsRule = (status: { readonly hasOwnStatus: boolean }, _rule: OwnRule): boolean => status.hasOwnStatus;
+export const followsRule = (status: { readonly hasOwnStatus: boolean }, _rule: OwnRule): boolean =>
+  status.hasOwnStatus;

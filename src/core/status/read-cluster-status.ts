@@ -21,8 +21,8 @@ import { addActiveNode } from './history/active-nodes.ts';
 import { applyNodeHistory } from './history/apply-history.ts';
 import { awaitsReconnection, readNodeState, readRemoteNodeState, updateRemoteNode } from './node-state.ts';
 import { createNode, readNodes } from './nodes.ts';
-import { readTickets } from './tickets.ts';
 import { followsRule } from './own-rules.ts';
+import { readTickets } from './tickets.ts';
 
 /** Derives the status of a cluster from its CIB. Does not throw: `problems` lists the errors in the configuration. */
 export function readClusterStatus(input: ClusterStatusInput): ClusterStatus {

@@ -1,4 +1,5 @@
 import { isTrue } from '../../model/boolean.ts';
+import { followsRule } from '../../status/own-rules.ts';
 import type { Action } from '../model/action.ts';
 import { findActions, findNewestAction } from '../model/action-index.ts';
 import { is, isRecurring, requireAction, setFlag } from '../model/action-state.ts';
@@ -13,7 +14,6 @@ import { getTopResource, isAnonymousClone } from '../model/tree.ts';
 import { ensureClusterAction } from './cluster-actions.ts';
 import { canFence, ensureFencing } from './fencing.ts';
 import { notifyAfterFencing } from './notifications.ts';
-import { followsRule } from '../../status/own-rules.ts';
 
 /** Orders starts after the fencing of a node, and replaces the stops on that node by the fencing. */
 function orderActionsAroundFencing(cluster: Cluster, fencing: Action): void {

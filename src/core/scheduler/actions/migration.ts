@@ -1,4 +1,5 @@
 import { getConnectionState } from '../../status/connection-state.ts';
+import { findMigration } from '../../status/migration.ts';
 import type { Action } from '../model/action.ts';
 import { setFlag } from '../model/action-state.ts';
 import { ACTION, ORDER } from '../model/flags.ts';
@@ -7,7 +8,6 @@ import { orderTasks } from '../model/ordering.ts';
 import { relate } from '../model/relation.ts';
 import type { Resource } from '../model/resource.ts';
 import { ensureStart, ensureStop, ensureTask } from './resource-actions.ts';
-import { findMigration } from '../../status/migration.ts';
 
 export function canMigrate(resource: Resource, current: Node | undefined): boolean {
   const { flags, assignedNode } = resource;
@@ -33,7 +33,9 @@ function isEndingGuest(node: Node): boolean {
 export function scheduleMigration(resource: Resource, current: Node): void {
   const target = resource.assignedNode;
   if (target === undefined) return;
-  const isPartial = resource.partialMigration !== undefined || findMigration(resource.status, 'leaving')?.target === target.status;
+  const isPartial =
+    resource.partialMigration !== undefined ||
+    findMigration(resource.status, 'leaving')?.target === target.status;
   const start = ensureStart(resource, target, 'optional');
   const stop = ensureStop(resource, current, 'optional');
   const migrateTo = isPartial ? undefined : ensureTask(resource, 'migrate_to', current, 'optional');

@@ -1,5 +1,6 @@
 import { getConnectionState, hasShutDown, isKnownToBeEmpty } from '../../status/connection-state.ts';
 import { healsItself } from '../../status/fenced-failures.ts';
+import { followsRule } from '../../status/own-rules.ts';
 import type { Action } from '../model/action.ts';
 import { is, isRecurring } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -10,7 +11,6 @@ import { addOrdering } from '../model/ordering.ts';
 import type { Resource } from '../model/resource.ts';
 import { findCurrentNode } from '../model/tree.ts';
 import { fenceNode } from './fencing.ts';
-import { followsRule } from '../../status/own-rules.ts';
 
 /** The effect of the transition on a connection. `resting`: its host has failed or the connection is migrating. */
 type Outlook = 'unknown' | 'alive' | 'resting' | 'failed' | 'stopped';
@@ -76,7 +76,11 @@ function orderStopsAfterConnection(resource: Resource, node: Node, connection: R
 
 /** The source refuses a migration to a node without a holder. That would abort each transition before the connection starts. */
 function orderMigrationAfterConnection(resource: Resource, connection: Resource): void {
-  if (connection.activeOn.some(host => host.online) || !followsRule(resource.cluster.status, 'connection-before-migration')) return;
+  if (
+    connection.activeOn.some(host => host.online) ||
+    !followsRule(resource.cluster.status, 'connection-before-migration')
+  )
+    return;
   const first = { resource: connection, task: 'start' };
   addOrdering(resource.cluster, first, { resource, task: 'migrate_to' }, ORDER.ordered, 'connection-first');
 }

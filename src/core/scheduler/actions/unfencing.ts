@@ -1,3 +1,4 @@
+import { followsRule } from '../../status/own-rules.ts';
 import type { Action } from '../model/action.ts';
 import { ORDER } from '../model/flags.ts';
 import type { Node } from '../model/node.ts';
@@ -5,7 +6,6 @@ import { addOrdering } from '../model/ordering.ts';
 import { relate } from '../model/relation.ts';
 import type { Resource } from '../model/resource.ts';
 import { ensureFencing } from './fencing.ts';
-import { followsRule } from '../../status/own-rules.ts';
 
 const isUnfenced = (node: Node): boolean => (node.attributes.get('#node-unfenced') ?? '0') !== '0';
 
@@ -30,7 +30,8 @@ export function triggerUnfencing(
   const cluster = device?.cluster ?? node?.cluster;
   if (cluster?.status.options.unfencing !== true) return;
   // A node that has not joined can keep no record of its unfencing, and may be a fenced one that has not rebooted.
-  const mustJoin = (node: Node): boolean => node.status.pending && followsRule(cluster.status, 'join-before-unfencing');
+  const mustJoin = (node: Node): boolean =>
+    node.status.pending && followsRule(cluster.status, 'join-before-unfencing');
   const isUp = (node: Node): boolean => node.online && !node.unclean && !node.shutdown && !mustJoin(node);
   if (node !== undefined && isUp(node)) {
     ensureFencing(cluster, node, { action: 'on', optional: false, reason });

@@ -1,4 +1,5 @@
 import { INFINITY, MINUS_INFINITY } from '../../model/score.ts';
+import { followsRule } from '../../status/own-rules.ts';
 import { CandidateTable } from '../model/candidates.ts';
 import { type Candidate, isAvailable, type Node } from '../model/node.ts';
 import type { ScoreRule } from '../model/origins.ts';
@@ -16,7 +17,6 @@ import {
   saveCandidates,
   setAllowed,
 } from './node-scores.ts';
-import { followsRule } from '../../status/own-rules.ts';
 
 export interface InstanceLimits {
   readonly total: number;

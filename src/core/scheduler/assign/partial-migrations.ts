@@ -3,12 +3,12 @@
  * So a second pass of the scheduler completes the migration, and the next transition can migrate the resource again.
  */
 import { MINUS_INFINITY } from '../../model/score.ts';
+import { followsRule } from '../../status/own-rules.ts';
 import type { Action } from '../model/action.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { isOnlineAndClean, type Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
 import { addNodeScore, setScore } from './node-scores.ts';
-import { followsRule } from '../../status/own-rules.ts';
 
 export interface Arrival {
   readonly resource: Resource;

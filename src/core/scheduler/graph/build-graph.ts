@@ -1,3 +1,4 @@
+import { followsRule } from '../../status/own-rules.ts';
 import type { Synapse, TransitionGraph } from '../../transition/graph.ts';
 import { ensurePseudoAction } from '../actions/cluster-actions.ts';
 import type { Action } from '../model/action.ts';
@@ -11,7 +12,6 @@ import type { Resource } from '../model/resource.ts';
 import { belongsInGraph, isInputInGraph } from '../order/inputs.ts';
 import { waitForProbes } from '../order/wait-for-probes.ts';
 import { describeAction, describeInput, findMaintenanceChanges } from './describe-action.ts';
-import { followsRule } from '../../status/own-rules.ts';
 
 /** Adds the actions of a resource and its children to the graph. */
 export function addResourceActions(resource: Resource, graph: GraphSink): void {

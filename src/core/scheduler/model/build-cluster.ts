@@ -2,6 +2,7 @@ import { parseInteger } from '../../base/integer.ts';
 import { hasPlainNvpairs } from '../../cib/nvpairs.ts';
 import { NodeNameMap } from '../../model/names.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../status/cluster-status.ts';
+import { findMigration } from '../../status/migration.ts';
 import { Flags } from '../../status/resource-flags.ts';
 import { CandidateTable } from './candidates.ts';
 import type { Cluster } from './cluster.ts';
@@ -10,7 +11,6 @@ import { type Candidate, NODE_NAME_ATTRIBUTE, type Node, PROMOTION_SCORE_PREFIX 
 import type { Addend, ScoreRule } from './origins.ts';
 import type { Replica, Resource } from './resource.ts';
 import { parseInstanceNumber } from './tree.ts';
-import { findMigration } from '../../status/migration.ts';
 
 /** Builds the scheduler's working model from the cluster status. */
 export function buildCluster(
@@ -206,7 +206,9 @@ function readUtilization({ utilization }: ResourceStatus): Resource['utilization
 
 function readPartialMigration(context: BuildContext, status: ResourceStatus): Resource['partialMigration'] {
   const migration = findMigration(status, 'arriving');
-  return migration && { source: getNode(context, migration.source), target: getNode(context, migration.target) };
+  return (
+    migration && { source: getNode(context, migration.source), target: getNode(context, migration.target) }
+  );
 }
 
 const listSourcesToStop = ({ migrations }: ResourceStatus): readonly NodeStatus[] =>

@@ -1,10 +1,10 @@
+import { followsRule } from '../../status/own-rules.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
 import { ACTION, has, ORDER } from '../model/flags.ts';
 import { isGuestNode } from '../model/node.ts';
 import type { Relation } from '../model/relation.ts';
 import { isShieldedAction } from '../model/shield.ts';
-import { followsRule } from '../../status/own-rules.ts';
 
 /** Whether an action belongs in the transition graph. */
 export function belongsInGraph(action: Action): boolean {
@@ -29,7 +29,11 @@ function isLastSignOfFailure({ resource, node, outputs }: Action): boolean {
     other.node === node &&
     !is(other, ACTION.optional) &&
     !is(other, ACTION.runnable);
-  return node.online && followsRule(resource.cluster.status, 'keeps-last-failure') && resource.actions.some(isBlockedStop);
+  return (
+    node.online &&
+    followsRule(resource.cluster.status, 'keeps-last-failure') &&
+    resource.actions.some(isBlockedStop)
+  );
 }
 
 const GRAPH_ONLY_FLAGS = ORDER.thenImpliesFirstGraphed | ORDER.firstImpliesThenGraphed | ORDER.ordered;

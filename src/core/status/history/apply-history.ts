@@ -25,13 +25,13 @@ import {
   type ResourceOnNode,
 } from '../draft.ts';
 import { addStop, fenceNode, isGuestNode, markFailed } from '../fencing.ts';
+import { findMigration } from '../migration.ts';
 import { isMoreSevere, type OnFail } from '../operations.ts';
+import { followsRule } from '../own-rules.ts';
 import { addActiveNode, blockResource } from './active-nodes.ts';
 import { applyRecord } from './apply-record.ts';
 import type { FailureState } from './evaluated-result.ts';
 import { findInstance } from './find-instance.ts';
-import { findMigration } from '../migration.ts';
-import { followsRule } from '../own-rules.ts';
 
 /** Derives the state of all resources on a node from the node's history. */
 export function applyNodeHistory(draft: Draft, node: NodeDraft, nodeState: XmlElement): void {
@@ -203,7 +203,8 @@ function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKno
 
 /** The fencing replaces every reaction. But a new connection revokes the fencing of a remote node, and the failure remains. */
 function getReactionBeforeFencing(draft: Draft, node: NodeDraft, onFail: OnFail): OnFail {
-  const isRevocable = node.kind === 'remote' && !node.seen && followsRule(draft, 'remote-fencing-is-revocable');
+  const isRevocable =
+    node.kind === 'remote' && !node.seen && followsRule(draft, 'remote-fencing-is-revocable');
   return isRevocable && onFail !== 'block' && isMoreSevere(onFail, 'demote') ? 'restart' : 'ignore';
 }
 

@@ -38,6 +38,7 @@ import {
   readOperationMeta,
   resolveOnFail,
 } from '../operations.ts';
+import { followsRule } from '../own-rules.ts';
 import { compareDigests } from './digests.ts';
 import {
   addFailure,
@@ -50,14 +51,13 @@ import {
 } from './evaluated-result.ts';
 import { blocksOnFailure, getFailCount } from './fail-counts.ts';
 import {
+  applyDeparture,
   endsCompletedMigration,
   failedToArrive,
-  applyDeparture,
   hasChangedSince,
   isTargetUnresolved,
   mayHaveArrived,
 } from './migrations.ts';
-import { followsRule } from '../own-rules.ts';
 
 const isBelow = (left: Role, right: Role): boolean => compareRoles(left, right) < 0;
 
@@ -243,7 +243,9 @@ function applySuccess(result: EvaluatedResult, exitStatus: number): void {
     resource.role = 'Unpromoted';
   } else {
     const role =
-      followsRule(result.draft, 'reload-keeps-role') && isReloadOfPromoted(record) ? 'Promoted' : lookUp(ROLE_AFTER, operation);
+      followsRule(result.draft, 'reload-keeps-role') && isReloadOfPromoted(record)
+        ? 'Promoted'
+        : lookUp(ROLE_AFTER, operation);
     cancelsFailures = role !== undefined;
     if (role !== undefined) resource.role = role;
     else if (isBelow(resource.role, 'Started')) setActive(resource);
@@ -286,7 +288,8 @@ function applyPending(result: EvaluatedResult): void {
     resource.role = 'Promoted';
   } else if ((operation === 'stop' || operation === 'demote') && lacksHolder(result)) {
     // No result will follow. Starts wait for the fencing of a lost cluster node, but a remote node need not be fenced.
-    if (operation === 'stop' && endsCompletedMigration(result)) resource.migrations.unshift({ state: 'arrived', source: node, needsStopOnSource: true });
+    if (operation === 'stop' && endsCompletedMigration(result))
+      resource.migrations.unshift({ state: 'arrived', source: node, needsStopOnSource: true });
     else setActive(resource);
     if (operation === 'demote') resource.role = 'Promoted';
   } else if (operation === 'migrate_to' && node.unclean) {
@@ -353,7 +356,8 @@ function hasExpired(result: EvaluatedResult): boolean {
 
 /** A probe takes the place of an expired record. It cannot judge a running action, or reach a node without a holder. */
 const mayHideService = (result: EvaluatedResult): boolean =>
-  lacksHolder(result) || (followsRule(result.draft, 'pending-never-expires') && result.executionStatus === EXECUTION.pending);
+  lacksHolder(result) ||
+  (followsRule(result.draft, 'pending-never-expires') && result.executionStatus === EXECUTION.pending);
 
 /** Another probe would fail again. If the node's clock is behind, that failure would expire at once, and so on. */
 const needsStop = ({ record }: EvaluatedResult): boolean =>

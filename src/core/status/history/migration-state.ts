@@ -46,8 +46,10 @@ function judgeResource(facts: MigrationFacts): MigrationVerdict {
   const { arrival, hasSourceChanged, hasTargetChanged, target } = facts;
   // An earlier arrival on the source is still recorded, and the final stop may have no result yet.
   if (arrival === 'succeeded') return hasSourceChanged ? GONE : ARRIVED;
-  if (hasSourceChanged && (arrival !== 'none' || facts.isTargetResolved || hasTargetChanged)) return { state: 'ended' };
-  if (arrival === 'failed') return target === 'down' || hasTargetChanged ? BROKEN : { ...STAYED, onTarget: 'failed' };
+  if (hasSourceChanged && (arrival !== 'none' || facts.isTargetResolved || hasTargetChanged))
+    return { state: 'ended' };
+  if (arrival === 'failed')
+    return target === 'down' || hasTargetChanged ? BROKEN : { ...STAYED, onTarget: 'failed' };
   return judgeMissingArrival(facts);
 }
 
@@ -75,7 +77,8 @@ function judgeInstance({ arrival, hasSourceChanged }: MigrationFacts): Migration
 /** The resource may be active on both nodes. */
 function judgeFailedDeparture(facts: MigrationFacts): MigrationVerdict {
   const { kind, departure, target, hasSourceChanged } = facts;
-  const verdict: MigrationVerdict = departure === 'open' && target !== 'down' ? { state: 'uncertain', role: 'Started' } : STAYED;
+  const verdict: MigrationVerdict =
+    departure === 'open' && target !== 'down' ? { state: 'uncertain', role: 'Started' } : STAYED;
   // The target keeps its pending record until it has a result from after the stop on the source.
   if (facts.arrival === 'awaited' || (departure === 'open' && kind !== 'instance'))
     return target === 'down' || kind === 'connection' ? verdict : { ...verdict, onTarget: 'active' };

@@ -10,10 +10,10 @@ import type { NodeStatus } from '../cluster-status.ts';
 import { findConnectedNode, getConnectionState, mayRunServices } from '../connection-state.ts';
 import type { Draft } from '../draft.ts';
 import { markFailed } from '../fencing.ts';
+import { followsRule } from '../own-rules.ts';
 import { addActiveNode } from './active-nodes.ts';
 import type { EvaluatedResult } from './evaluated-result.ts';
 import { judgeMigration, type MigrationFacts } from './migration-state.ts';
-import { followsRule } from '../own-rules.ts';
 
 /**
  * A live migration has two records: `migrate_to` on the source and `migrate_from` on the target. Where the resource is
@@ -138,10 +138,13 @@ export function applyDeparture(result: EvaluatedResult, outcome: Outcome): void 
   const target = draft.nodeByName.get(route.target);
   if (role !== undefined) resource.role = role;
   if (onSource === 'restart') requireRestart(result);
-  if (onTarget !== undefined && target !== undefined) addActiveNode(draft, resource, target, { failed: onTarget === 'failed' });
-  const state = verdict.state === 'uncertain' && !followsRule(draft, 'source-stops-first') ? 'ended' : verdict.state;
+  if (onTarget !== undefined && target !== undefined)
+    addActiveNode(draft, resource, target, { failed: onTarget === 'failed' });
+  const state =
+    verdict.state === 'uncertain' && !followsRule(draft, 'source-stops-first') ? 'ended' : verdict.state;
   const needsStopOnSource = onSource === 'stop';
-  if (state !== 'ended' || needsStopOnSource) resource.migrations.unshift({ state, source: node, target, needsStopOnSource });
+  if (state !== 'ended' || needsStopOnSource)
+    resource.migrations.unshift({ state, source: node, target, needsStopOnSource });
 }
 
 function readFacts(result: EvaluatedResult, route: Route, outcome: Outcome): MigrationFacts {
@@ -171,7 +174,8 @@ function readFacts(result: EvaluatedResult, route: Route, outcome: Outcome): Mig
 /** After a success, a connection or an instance in a status of Pacemaker counts as an ordinary resource. */
 function readKind({ draft, resource }: EvaluatedResult, outcome: Outcome): MigrationFacts['kind'] {
   const hasFailed = outcome === 'failed';
-  if (hasFailed ? resource.flags.remoteConnection : findConnectedNode(draft, resource) !== undefined) return 'connection';
+  if (hasFailed ? resource.flags.remoteConnection : findConnectedNode(draft, resource) !== undefined)
+    return 'connection';
   if (resource.historyId === undefined) return 'resource';
   return hasFailed || followsRule(draft, 'instance-leaves-source') ? 'instance' : 'resource';
 }
