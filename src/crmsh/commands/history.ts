@@ -15,7 +15,7 @@ import { listAgentMessages } from '../history/agent-messages.ts';
 import { createChronicle, type JoinedChronicle } from '../history/chronicle.ts';
 import { listEvents } from '../history/events.ts';
 import { formatLocalTime } from '../history/local-time.ts';
-import { queryRecord, readReportRecord } from '../history/record.ts';
+import { lacksQuorum, queryRecord, readReportRecord } from '../history/record.ts';
 import {
   collectHistory,
   createLastHour,
@@ -72,7 +72,10 @@ async function loadChronicle(session: Session): Promise<JoinedChronicle | undefi
     const events = session.accept(await queryRecord(session));
     const readLogs = async (gaps: Period) =>
       session.accept(await collectHistory(session, gaps, { omitsInputs: true }))?.lines ?? [];
-    return events && createChronicle(events, period ?? createLastHour(), readLogs);
+    if (events === undefined) return undefined;
+    return createChronicle(events, period ?? createLastHour(), readLogs, {
+      lacksQuorum: await lacksQuorum(session),
+    });
   }
   const history = await loadHistory(session);
   if (history === undefined) return undefined;

@@ -34,7 +34,7 @@ Dec 17 03:00:00 a pacemaker-controld  [1] (handle) 	notice: Node c state is now 
 Dec 17 03:00:02 b pacemaker-controld  [2] (log) 	notice: Result of start operation for db on b: ok
 Dec 17 03:00:03 a pacemaker-controld  [1] (run) 	notice: Transition 12 (Complete=3, Pending=0, Source=x): Complete`;
 
-async function read(events, log, from, to) {
+async function read(events, log, from, to, options) {
   let hasReadLogs = false;
   const chronicle = await createChronicle(
     events,
@@ -44,6 +44,7 @@ async function read(events, log, from, to) {
       const lines = log.split('\n').flatMap(line => parseLogLine(line, at('23:00')) ?? []);
       return lines.filter(({ time }) => time >= period.from && time <= period.to);
     },
+    options,
   );
   const resources = chronicle.lines.flatMap(({ subjects }) => subjects.filter(name => /db|web/.test(name)));
   return { ...chronicle, resources, hasReadLogs };
@@ -104,8 +105,18 @@ test('a failure that is the first event of the record is not repeated from the l
   assert.deepEqual((await read([failure('09:00')], log, '00:00')).resources, ['web']);
 });
 
-test('a node without quorum may lack events', async () => {
-  assert.match((await read([...ADOPTED, settled('09:30', false)], '', '10:00')).notes.join(), /no quorum/);
+test('a node without quorum may lack the events since the cluster has last settled with quorum', async () => {
+  const events = [...ADOPTED, settled('09:30', false), settled('11:00', false)];
+  const readNotes = async to => (await read(events, '', '08:30', to, { lacksQuorum: true })).notes.join();
+  assert.match(await readNotes(undefined), /no quorum/);
+  assert.match(await readNotes('10:00'), /no quorum/);
+  assert.equal(await readNotes('09:00'), '');
+});
+
+test('a node with quorum has no note, although the last event is of a partition without quorum', async () => {
+  const boot = event('09:30', { kind: 'quorum', hasQuorum: false, members: ['c'], missing: ['a', 'b'] });
+  for (const last of [boot, settled('09:30', false)])
+    assert.deepEqual((await read([...ADOPTED, { ...last, author: 'c' }], '', '10:00')).notes, []);
 });
 
 test('the record of a simulated cluster shows its creation', () => {

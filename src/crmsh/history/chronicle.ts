@@ -13,11 +13,15 @@ export interface JoinedChronicle extends Chronicle {
   readonly notes: readonly string[];
 }
 
-/** `readLogs` is called only if the record has a gap in the period. It returns the lines sorted by time. */
+/**
+ * `readLogs` is called only if the record has a gap in the period. It returns the lines sorted by time.
+ * Only the node can report `lacksQuorum`: its record also has the events of other partitions, and one of these can be the last.
+ */
 export async function createChronicle(
   events: readonly ClusterEvent[],
   period: Period,
   readLogs: (period: Period) => Promise<readonly LogLine[]>,
+  { lacksQuorum = false }: { readonly lacksQuorum?: boolean } = {},
 ): Promise<JoinedChronicle> {
   const gaps = listGaps(events, period, instant(Date.now()));
   const lastGap = gaps.at(-1);
@@ -45,7 +49,11 @@ export async function createChronicle(
       parts.flatMap(({ incidents }) => incidents),
       ({ begin }) => begin,
     ),
-    notes: [...parts.map(({ note }) => note), ...listRecordNotes(events, period)],
+    notes: [
+      ...parts.map(({ note }) => note),
+      ...listCreationNotes(events, period),
+      ...(lacksQuorum ? listQuorumNotes(events, period) : []),
+    ],
   };
 }
 
@@ -99,12 +107,17 @@ function formatGapNote({ from, to }: Gap, [first]: readonly LogLine[]): string {
     : `the record has no events ${when}; those are from the logs, whose first line in the period is of ${formatTime(first.time)}`;
 }
 
-function listRecordNotes(events: readonly ClusterEvent[], { to }: Period): readonly string[] {
+function listCreationNotes(events: readonly ClusterEvent[], { to }: Period): readonly string[] {
   const creation = findCreationTime(events);
-  if (creation !== undefined && to !== undefined && to < creation)
-    return [`the cluster was created later, on ${formatTime(creation)}`];
-  const quorum = events.findLast(event => event.kind === 'quorum' || event.kind === 'settled');
-  return quorum?.hasQuorum === false && quorum.time <= (to ?? quorum.time)
-    ? ['this node has no quorum, so its record can lack the events of other nodes']
+  return creation !== undefined && to !== undefined && to < creation
+    ? [`the cluster was created later, on ${formatTime(creation)}`]
     : [];
+}
+
+/** The record is complete up to the last time at which a partition with quorum has settled. */
+function listQuorumNotes(events: readonly ClusterEvent[], { to }: Period): readonly string[] {
+  const settled = events.findLast(event => event.kind === 'settled' && event.hasQuorum);
+  return settled !== undefined && to !== undefined && to <= settled.time
+    ? []
+    : ['this node has no quorum, so its record can lack the events of other nodes'];
 }
