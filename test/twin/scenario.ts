@@ -35,7 +35,10 @@ export interface Scenario {
 
 /** Accepts the differences for which all given patterns match. A fact that one side lacks has the value `(absent)`. */
 export interface AcceptedDifference {
-  /** The first cell of a row in docs/reference/differences.md or docs/internals/records-and-races.md. Against an own release, a heading. */
+  /**
+   * The first cell of a row in docs/reference/differences.md or docs/internals/records-and-races.md, or a key of
+   * `MINOR_DIFFERENCES`. Against an own release, a heading.
+   */
   readonly row: string;
   /** Matches `SCENARIO/STEP`, in which STEP is the number of the step. */
   readonly step?: RegExp;

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { ACCEPTED } from './accepted.ts';
+import { ACCEPTED, MINOR_DIFFERENCES } from './accepted.ts';
 import { loadTopics } from './scenario.ts';
 
 const topics = [...(await loadTopics()).values()];
 const scenarios = topics.flatMap(topic => topic.scenarios);
 
-test('each accepted difference has a row with its reason in the manual', () => {
+test('each accepted difference has its reason either in the manual or among the minor differences', () => {
   const manual = [
     'reference/differences',
     'internals/records-and-races',
@@ -18,8 +18,8 @@ test('each accepted difference has a row with its reason in the manual', () => {
     .join('');
   const rows = [...ACCEPTED, ...topics.flatMap(topic => topic.accepted ?? [])].map(({ row }) => row);
   assert.deepEqual(
-    rows.filter(row => !manual.includes(`\n| ${row} |`) && !manual.includes(`\n## ${row}\n`)),
-    [],
+    new Set(rows.filter(row => !manual.includes(`\n| ${row} |`) && !manual.includes(`\n## ${row}\n`))),
+    new Set(Object.keys(MINOR_DIFFERENCES)),
   );
 });
 
