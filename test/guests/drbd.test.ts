@@ -20,7 +20,7 @@ const HAS_CONSTRAINT = 'grep -q drbd-fence-by-handler-r0-mirror /var/lib/pacemak
 const ROWS_PER_PHASE = 20;
 
 const waitForAddress = (guests: Guests, node: string): Promise<void> =>
-  waitForAnswer(`${node} has the address`, () => guests.execute(node, 'ip address | grep 10.77.0.100/'));
+  waitForAnswer(`${node} has the address`, () => guests.execute(node, 'ip address | grep 10.77.0.140/'));
 
 const waitForMirror = (guests: Guests): Promise<void> =>
   waitForAnswer('both disks are current, and both nodes may be promoted', () =>
@@ -43,7 +43,7 @@ async function setUpDatabase(guests: Guests): Promise<string> {
   await guests.execute('node1', copyData);
   await startTwoNodes(guests);
   await guests.execute('node1', configure);
-  await waitForAnswer('the address answers', () => guests.execute('router', 'ping -c 1 10.77.0.100'));
+  await waitForAnswer('the address answers', () => guests.execute('router', 'ping -c 1 10.77.0.140'));
   const primary = await findNode(guests, 'mariadb');
   await guests.execute(primary, createTable);
   return primary;

@@ -55,7 +55,7 @@ testOnHosts(
     const waitForHealth = (host: string, pattern: RegExp) =>
       waitForOutput(host, 'crm_mon -1 --exclude=all --include=health', pattern);
     const waitForStandbySite = async ([host]: readonly string[]) => {
-      await waitForHealth(host, new RegExp(`The site 10.77.0.${EAST.includes(host) ? 102 : 101} has ticket`));
+      await waitForHealth(host, new RegExp(`The site 10.77.0.${EAST.includes(host) ? 152 : 151} has ticket`));
       await waitForOutput(host, 'crm_mon -s', /CLUSTER OK: 2 nodes/);
     };
     const cutOff = (site: readonly string[]) =>
@@ -141,7 +141,7 @@ testOnHosts(
       await run(['node3'], 'crm_resource --wait');
       await waitForLedger(WEST, 'a revocation and a grant by the API');
       assert.match(refusal, /"code":"booth".*granting a granted ticket/);
-      assert.match(remedy, /booth grant -s 10.77.0.102/);
+      assert.match(remedy, /booth grant -s 10.77.0.152/);
     });
 
     await run(['node1', 'node3'], 'crm configure set ledger-ticket.loss-policy fence');
@@ -150,7 +150,7 @@ testOnHosts(
     assert.deepEqual(hosts.readFencedHosts(), [writer]);
 
     await context.test('a manual ticket, for which booth writes a past end, has not expired', async () => {
-      await run(['node1'], 'booth grant -w -s 10.77.0.101 by-hand; sleep 2');
+      await run(['node1'], 'booth grant -w -s 10.77.0.151 by-hand; sleep 2');
       assert.doesNotMatch(await hosts.execute('node1', 'crm_mon -1 --include=health'), /expired/);
     });
     await testNoEffect('the loss of the arbitrator', async () => {

@@ -2,24 +2,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../../src/core/base/time.ts';
-import { fillTemplate, TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
+import { fillTemplate } from '../../src/core/crm-language/recipes/templates.ts';
 import { judgeFailovers } from '../../src/core/healing/node-losses.ts';
 import { createOverview } from '../../src/core/health/overview.ts';
 import { readClusterStatus } from '../../src/core/status/read-cluster-status.ts';
-import { createStatements } from '../../src/crmsh/commands/script.ts';
-import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
 import { applyChange } from '../../src/planning/change.ts';
 import { assumeStarted } from '../../src/planning/paper-start.ts';
 import { createPlan } from '../../src/planning/plan.ts';
 import { createCib } from '../../src/playground/example.ts';
-import { readFile } from './pages.ts';
+import { formatNodes, RECIPES, readGuide } from './guides.ts';
 
 const now = instant(Date.UTC(2030, 0, 1));
 const POWER = 'primitive power stonith:fence_apc';
 
 function setUp(nodeCount: number, changes: readonly string[]): void {
-  const nodes = Array.from({ length: nodeCount }, (_, i) => `node ${i + 1}: node${i + 1}\n`).join('');
-  let input = assumeStarted({ cib: createCib(`${nodes}rsc_defaults resource-stickiness=1`), now });
+  let input = assumeStarted({ cib: createCib(formatNodes(nodeCount)), now });
   for (const update of changes.join().includes('stonith:') ? changes : [POWER, ...changes]) {
     const { cib, problems } = applyChange(input.cib, { update }, now);
     const plan = createPlan(input, cib, { effort: 'thorough' });
@@ -34,7 +31,7 @@ function setUp(nodeCount: number, changes: readonly string[]): void {
   assert.deepEqual(createOverview(status, [], { failovers: judgeFailovers(status) }).problems, []);
 }
 
-for (const [name, template] of Object.entries({ ...TEMPLATES, postgresql: SETUP }))
+for (const [name, template] of Object.entries(RECIPES))
   test(`the recipe ${name} gives a healthy cluster`, () => {
     const values = Object.entries(template.parameters).map(([key, parameter]) => [
       key,
@@ -45,22 +42,12 @@ for (const [name, template] of Object.entries({ ...TEMPLATES, postgresql: SETUP 
     for (const count of [2, 3]) setUp(count, ['primitive site Dummy op monitor interval=10s', filled.text]);
   });
 
-test('the recipes of the guide operating/nfs give a healthy cluster together', () => {
-  const commands = readFile('docs/operating/nfs.md').match(/(?<=^crm script run ).*/gm);
-  setUp(
-    2,
-    commands.map(words => createStatements(words.split(' '))),
-  );
-});
-
-const CHANGE =
-  /^crm configure (?:load update - <<END\n([\s\S]*?)^END|load update \S+\/(docs\/\S+)|((?:primitive|group|clone|location|colocation|order|property|fencing_topology) .*))$/gm;
-
-/** The other guides run a recipe. */
+/** The other guides run one recipe. */
 const GUIDES = {
   'start/three-servers': 3,
   'operating/drbd': 2,
   'operating/fencing': 3,
+  'operating/nfs': 2,
   'operating/pgsqlms': 3,
   'operating/shared-storage': 2,
   'operating/systemd-services': 2,
@@ -70,9 +57,7 @@ const GUIDES = {
 
 for (const [page, count] of Object.entries(GUIDES))
   test(`the guide ${page} gives a healthy cluster`, () => {
-    const changes = [...readFile(`docs/${page}.md`).matchAll(CHANGE)].map(([, text, file, line]) =>
-      file === undefined ? (text ?? line).replaceAll('\\$', '$') : readFile(file),
-    );
+    const changes = readGuide(page);
     assert.notEqual(changes.length, 0);
     setUp(count, changes);
   });

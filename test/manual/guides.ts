@@ -1,0 +1,32 @@
+/** The configurations that the pages of the manual create. */
+import assert from 'node:assert/strict';
+import { TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
+import { createStatements } from '../../src/crmsh/commands/script.ts';
+import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
+import { readFile } from './pages.ts';
+
+export const RECIPES = { ...TEMPLATES, postgresql: SETUP };
+
+const CHANGE =
+  /^crm (?:script run (.*)(?<!--plan)|configure (?:load update - <<END\n([\s\S]*?)^END|load update \S+\/(docs\/\S+)|((?:primitive|group|clone|location|colocation|order|property|fencing_topology) .*)))$/gm;
+
+function fillRecipe(words: string): string {
+  const text = createStatements(words.split(' '), RECIPES);
+  return typeof text === 'string' ? text : assert.fail(text.message);
+}
+
+/** The statements of each command in the `sh` blocks of a page, in crm syntax. */
+export function listChanges(page: string): readonly string[] {
+  return [...page.matchAll(CHANGE)].map(([, recipe, text, file, line]) => {
+    if (recipe !== undefined) return fillRecipe(recipe);
+    return file === undefined ? (text ?? line).replaceAll('\\$', '$') : readFile(file);
+  });
+}
+
+export const readGuide = (name: string): readonly string[] => listChanges(readFile(`docs/${name}.md`));
+
+/** A new cluster. */
+export function formatNodes(count: number): string {
+  const nodes = Array.from({ length: count }, (_, i) => `node ${i + 1}: node${i + 1}\n`);
+  return `${nodes.join('')}rsc_defaults resource-stickiness=1`;
+}
