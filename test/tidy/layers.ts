@@ -9,7 +9,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'core/cib': ['core/base', 'core/xml', 'core/model'],
   'core/operation-history': ['core/base', 'core/xml', 'core/model', 'core/cib'],
   'core/status': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/operation-history'],
-  'core/transition': ['core/base', 'core/xml', 'core/model', 'core/cib'],
+  'core/transition': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/operation-history'],
   'core/scheduler': [
     'core/base',
     'core/xml',

@@ -13,7 +13,7 @@ import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getPlaceId } from '../status/fenced-failures.ts';
-import { isProbe } from '../transition/active-transition.ts';
+import { isProbe } from '../transition/actions.ts';
 import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
 import { child, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
 import { listClearings } from './choices.ts';

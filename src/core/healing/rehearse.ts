@@ -20,7 +20,7 @@ import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
 import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getPlaceId } from '../status/fenced-failures.ts';
-import { getFencingAction } from '../transition/active-transition.ts';
+import { getFencingAction } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import { identifyAction } from '../transition/held-actions.ts';
 import { idOf, type XmlElement } from '../xml/element.ts';

@@ -28,7 +28,7 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluste
 import { isBarredFromPromotion } from '../status/failed-promotions.ts';
 import { getPlaceId, healsItself, isConfined } from '../status/fenced-failures.ts';
 import { getFailCount, hasFailures } from '../status/history/fail-counts.ts';
-import { getActionAttribute } from '../transition/active-transition.ts';
+import { getActionAttribute } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
 import { Families } from '../transition/families.ts';
 import type { GraphAction } from '../transition/graph.ts';

@@ -10,7 +10,7 @@ import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
 import { getXmlId } from '../scheduler/model/tree.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
-import { getActionAttribute } from '../transition/active-transition.ts';
+import { getActionAttribute } from '../transition/actions.ts';
 import type { GraphAction, TransitionGraph } from '../transition/graph.ts';
 import { idOf, withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
 import { getExecutedGraph } from './executed-graph.ts';

@@ -6,7 +6,7 @@ import { extendTimeout, readExecutorOptions } from '../model/executor-options.ts
 import { parseInterval } from '../model/interval.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
-import { getActionAttribute } from '../transition/active-transition.ts';
+import { getActionAttribute } from '../transition/actions.ts';
 import type { GraphAction, Synapse } from '../transition/graph.ts';
 import { getExecutedGraph } from './executed-graph.ts';
 

@@ -5,11 +5,15 @@ import {
   type ActiveTransition,
   abortActions,
   beginTransition,
+  getRunningActions,
   type Limits,
   recordResult,
+  returnActions,
   selectActions,
 } from './active-transition.ts';
+import { addRunningActions } from './continuation.ts';
 import type { ActionKind, TransitionGraph } from './graph.ts';
+import { getPhase } from './progress.ts';
 
 /**
  * A graph from lines of an action's number, its inputs, and flags: `p` for a pseudo event, `f` for fencing, `!` for
@@ -209,3 +213,57 @@ test('a resource whose history is deleted for a new agent starts only in the nex
   assert.equal(deleting.started, '1');
   assert.equal(select(succeed(deleting.next, 1)).started, '');
 });
+
+test('the ready list and the counts agree with the phases, after any results, returns and aborts', () => {
+  const lines = fc.array(
+    fc.tuple(fc.array(fc.nat(12), { maxLength: 2 }), fc.constantFrom('', 'p', 'f', '!')),
+    { minLength: 12 },
+  );
+  const changes = fc.constantFrom<(transition: ActiveTransition, id: number) => ActiveTransition>(
+    (transition, id) => select(transition, { ...UNLIMITED, batch: id % 4 }).next,
+    succeed,
+    (transition, id) => recordResult(transition, id, { failed: true }),
+    (transition, id) => returnActions(transition, [id]),
+    (transition, id) => abortActions(transition, { priority: 10 * id, completion: 'restart', reason: '' }),
+    transition =>
+      addRunningActions(transition, graph(`${100 + transition.index.actions.length} -`).synapses[0].actions),
+  );
+  fc.assert(
+    fc.property(lines, fc.array(fc.tuple(changes, fc.nat(12))), (drawn, steps) => {
+      const versions = [
+        beginTransition(graph(drawn.map(([inputs, flag], id) => `${id} -,${inputs} ${flag}`).join('\n'))),
+      ];
+      for (const [change, id] of steps) versions.push(change(versions.at(-1), id));
+      for (const transition of versions) {
+        const { index, ready, abortPriority } = transition;
+        const due = index.synapses.filter(
+          ({ synapse, actions, inputs }) =>
+            synapse.priority >= abortPriority &&
+            getPhase(transition, actions[0]) === 'waiting' &&
+            inputs.every(position => getPhase(transition, position) === 'confirmed'),
+        );
+        assert.deepEqual(new Set(ready.flatMap(list => list.listValues())), new Set(due));
+        const running = index.actions.filter((_, position) => getPhase(transition, position) === 'running');
+        assert.deepEqual(getRunningActions(transition), running);
+        assert.equal(transition.runningCount, running.length);
+        assert.equal(transition.batchSize, running.filter(({ kind }) => kind === 'rsc_op').length);
+      }
+    }),
+  );
+});
+
+test('a result reads as many synapses in a large graph as in a small one', () => {
+  const [small, large] = [20, 2000].map(length => {
+    const pairs = Array.from({ length }, (_, i) => `${2 * i} -\n${2 * i + 1} ${2 * i}`);
+    const limits = { ...UNLIMITED, batch: length / 2 };
+    const { next } = select(beginTransition(graph(pairs.join('\n'))), limits);
+    const reads: unknown[] = [];
+    const synapses = new Proxy(next.index.synapses, { get: (list, key) => reads.push(key) && list[key] });
+    assert.equal(select(succeed({ ...next, index: { ...next.index, synapses } }, 4), limits).started, '5');
+    return reads.length;
+  });
+  assert.equal(large, small);
+});
+
+test('an action after a pseudo event keeps its place before the actions that were ready earlier', () =>
+  assert.equal(select(beginTransition(graph('1 - p\n2 1\n3 -')), { ...UNLIMITED, batch: 1 }).started, '2'));

@@ -17,41 +17,33 @@
 
 import { assert } from '../base/assert.ts';
 import { memoize } from '../base/memoize.ts';
+import { SparseArray } from '../base/sparse-array.ts';
 import { OCF } from '../model/operation-status.ts';
+import { countsForBatch, getActionAttribute, isProbe } from './actions.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
-import { assignLanes, NO_LANE } from './lanes.ts';
+import { type IndexedSynapse, indexGraph, MIXED_LANE } from './graph-index.ts';
 import { breakLoops } from './loops.ts';
+import {
+  createProgress,
+  getPhase,
+  isEnded,
+  isRegular,
+  type Phase,
+  type Progress,
+  type ProgressDraft,
+  setAbortPriority,
+  setPhase,
+} from './progress.ts';
 
 /** The step after the end of the transition: nothing, waiting for an event, or another run of the scheduler. */
 type Completion = 'done' | 'wait' | 'restart';
 
-export interface ActiveTransition {
+export interface ActiveTransition extends Progress {
   readonly graph: TransitionGraph;
-  readonly index: GraphIndex;
-  /** The phase of each action in `index.actions`, by position. */
-  readonly phases: Uint8Array;
-  /** 0 if the transition was not aborted. */
-  readonly abortPriority: number;
   readonly completion: Completion;
   /** Reason of the first abort. */
   readonly reason?: string;
 }
-
-/** The graph with its references resolved to positions in `actions`. */
-interface GraphIndex {
-  readonly positions: ReadonlyMap<number, number>;
-  readonly actions: readonly GraphAction[];
-  readonly synapses: readonly {
-    readonly synapse: Synapse;
-    readonly actions: readonly number[];
-    readonly inputs: readonly number[];
-  }[];
-  /** By the place in `synapses`: the position of the first action, and the lane (`lanes.ts`). */
-  readonly heads: Uint32Array;
-  readonly lanes: Uint32Array;
-}
-
-const PHASE = { waiting: 0, running: 1, confirmed: 2, failed: 3 } as const;
 
 export const INFINITE_PRIORITY = 1_000_000;
 
@@ -73,31 +65,18 @@ export function beginTransition(
   running: readonly number[] = [],
 ): ActiveTransition {
   const actions = graph.synapses.flatMap(synapse => synapse.actions);
-  const positions = new Map(actions.map((action, position) => [action.id, position]));
-  const synapses = prioritize(breakLoops(graph.synapses)).map(synapse => ({
-    synapse,
-    actions: synapse.actions.map(({ id }) => positions.get(id) ?? 0),
-    inputs: synapse.inputs.flatMap(({ id }) => positions.get(id) ?? []),
-  }));
-  const phases = new Uint8Array(actions.length);
+  const draft = createProgress(indexGraph(actions, prioritize(breakLoops(graph.synapses))));
+  const { positions } = draft.index;
   const deletions = new Set(actions.filter(({ operation }) => operation === 'delete').map(({ id }) => id));
   for (const { inputs, actions } of graph.synapses) {
     if (inputs.every(({ id }) => positions.has(id) && !deletions.has(id))) continue;
     for (const { id, operation } of actions) {
-      if (ACTIVATING_OPERATIONS.has(operation)) phases[positions.get(id) ?? 0] = PHASE.failed;
+      if (ACTIVATING_OPERATIONS.has(operation)) setPhase(draft, positions.get(id) ?? 0, 'failed');
     }
   }
-  for (const { id } of findPrematureMonitors(actions)) phases[positions.get(id) ?? 0] = PHASE.failed;
-  for (const id of running) phases[positions.get(id) ?? 0] = PHASE.running;
-  const heads = Uint32Array.from(synapses, ({ actions }) => actions[0] ?? 0);
-  const lanes = assignLanes(synapses.map(({ synapse }) => synapse));
-  return {
-    graph,
-    index: { positions, actions, synapses, heads, lanes },
-    phases,
-    abortPriority: 0,
-    completion: 'done',
-  };
+  for (const { id } of findPrematureMonitors(actions)) setPhase(draft, positions.get(id) ?? 0, 'failed');
+  for (const id of running) setPhase(draft, positions.get(id) ?? 0, 'running');
+  return { ...draft, graph, completion: 'done' };
 }
 
 /** A stopped service is more urgent than the recurring monitor of an active one. */
@@ -128,8 +107,8 @@ const getTarget = ({ resource, node }: GraphAction): string => `${resource?.id} 
 export interface Limits {
   /** Maximum number of actions that run at the same time, without fencing; unlimited if 0 or less. */
   readonly batch: number;
-  /** Whether the action may start now, in addition to the running actions and those selected before it. */
-  readonly hasRoom: (action: GraphAction, running: readonly GraphAction[]) => boolean;
+  /** Whether the action may start now. In `progress`, the actions that were selected before it are running. */
+  readonly hasRoom: (action: GraphAction, progress: Progress) => boolean;
   /** Whether no action of this one's lane has room, until a running action ends. */
   readonly isLaneFull?: Limits['hasRoom'];
 }
@@ -144,129 +123,73 @@ export interface Selection {
 
 /** Fires all synapses that can fire, and returns their actions. */
 export function selectActions(activeTransition: ActiveTransition, limits: Limits): Selection {
-  const phases = activeTransition.phases.slice();
-  const running = [...getRunningActions(activeTransition)];
+  const draft = { ...activeTransition };
   const selected: GraphAction[] = [];
-  let pass = fireSynapses(activeTransition, phases, running, selected, limits);
-  const isUnchanged = !pass.hasConfirmedPseudo && selected.length === 0;
-  while (pass.hasConfirmedPseudo) pass = fireSynapses(activeTransition, phases, running, selected, limits);
+  for (let hasFiredEvent = true; hasFiredEvent; ) {
+    const fired = fireReadySynapses(draft, limits);
+    for (const action of fired) if (action.kind !== 'pseudo_event') selected.push(action);
+    hasFiredEvent = fired.some(({ kind }) => kind === 'pseudo_event');
+  }
   for (const { id } of selected)
     assert(getActionPhase(activeTransition, id) === 'waiting', 'an action starts once');
-  const next = isUnchanged ? activeTransition : { ...activeTransition, phases };
-  const isBusy = running.length > 0 || pass.isHeldByLimit;
-  return { activeTransition: next, actions: selected, verdict: getVerdict(next, isBusy) };
+  const next = draft.phases === activeTransition.phases ? activeTransition : draft;
+  return { activeTransition: next, actions: selected, verdict: getVerdict(next) };
 }
 
-interface Pass {
-  /** A pseudo event was confirmed, so that further synapses may be able to fire. */
-  readonly hasConfirmedPseudo: boolean;
-  /** A synapse waits only for a limit. */
-  readonly isHeldByLimit: boolean;
-}
-
-function fireSynapses(
-  { index, abortPriority }: ActiveTransition,
-  phases: Uint8Array,
-  running: GraphAction[],
-  selected: GraphAction[],
-  { batch, hasRoom, isLaneFull }: Limits,
-): Pass {
-  let hasConfirmedPseudo = false;
-  let isHeldByLimit = false;
-  let batchSize = batch > 0 ? running.filter(countsForBatch).length : 0;
-  const fullLanes = new Uint8Array(index.lanes.length + 1);
-  for (let place = 0; place < index.lanes.length; place += 1) {
-    const lane = index.lanes[place] as number;
-    if (fullLanes[lane] || phases[index.heads[place] as number] !== PHASE.waiting) continue;
-    const entry = index.synapses[place] as GraphIndex['synapses'][number];
-    const { synapse, actions, inputs } = entry;
-    const isRegular = synapse.priority >= abortPriority && isDue(index, phases, actions, inputs);
-    if (!isRegular && !leadsToNotification(entry, phases, abortPriority)) continue;
-    // An event that fires only for the notifications counts as failed, so that no other action follows it.
-    const eventPhase = isRegular ? PHASE.confirmed : PHASE.failed;
-    const isLimited = batch > 0 && batchSize >= batch && synapse.actions.some(countsForBatch);
-    if (
-      isLimited ||
-      !synapse.actions.every(action => action.kind === 'pseudo_event' || hasRoom(action, running))
-    ) {
-      isHeldByLimit = true;
-      if (lane !== NO_LANE && (isLimited || isLaneFull?.(synapse.actions[0] as GraphAction, running)))
-        fullLanes[lane] = 1;
-      continue;
-    }
-    for (const position of actions) {
-      const action = index.actions[position] as GraphAction;
-      if (action.kind === 'pseudo_event') {
-        phases[position] = eventPhase;
-        hasConfirmedPseudo = true;
-        continue;
-      }
-      phases[position] = PHASE.running;
-      running.push(action);
-      selected.push(action);
-      batchSize += Number(countsForBatch(action));
-    }
+/** One pass in the order of the places. Returns the fired actions. A pseudo event can make an earlier place ready. */
+function fireReadySynapses(draft: ProgressDraft, limits: Limits): readonly GraphAction[] {
+  const { synapses, successors } = draft.index;
+  const fired: GraphAction[] = [];
+  let agenda = SparseArray.ofLength<true>(synapses.length);
+  const addNextOfLane = (lane: number, start: number): void => {
+    const place = draft.ready[lane]?.findNext(start);
+    if (place !== undefined) agenda = agenda.with(place, true);
+  };
+  for (const lane of draft.ready.keys()) addNextOfLane(lane, 0);
+  for (let place = agenda.findNext(0); place !== undefined; place = agenda.findNext(place + 1)) {
+    const entry = synapses[place] as IndexedSynapse;
+    const obstacle = findObstacle(draft, entry, limits);
+    if (obstacle !== 'full-lane') addNextOfLane(entry.lane, place + 1);
+    if (obstacle !== undefined) continue;
+    fireSynapse(draft, entry);
+    fired.push(...entry.synapse.actions);
+    for (const position of entry.actions.filter(position => isEnded(getPhase(draft, position))))
+      for (const { lane } of successors[position] ?? []) addNextOfLane(lane, place + 1);
   }
-  return { hasConfirmedPseudo, isHeldByLimit };
+  return fired;
 }
 
-/** The pseudo events at the end of the actions of a group or clone. */
-const CLOSING_EVENTS: ReadonlySet<string> = new Set(['running', 'stopped', 'promoted', 'demoted']);
+function findObstacle(
+  progress: Progress,
+  { synapse: { actions }, lane }: IndexedSynapse,
+  { batch, hasRoom, isLaneFull }: Limits,
+): 'full-lane' | 'other' | undefined {
+  const isBatchFull = batch > 0 && progress.batchSize >= batch && actions.some(countsForBatch);
+  if (!isBatchFull && actions.every(action => action.kind === 'pseudo_event' || hasRoom(action, progress)))
+    return undefined;
+  if (lane === MIXED_LANE) return 'other';
+  return isBatchFull || isLaneFull?.(actions[0] as GraphAction, progress) ? 'full-lane' : 'other';
+}
 
-/** After an abort: whether a waiting synapse is a notification after actions that have ended in any way, or an event between the two. */
-function leadsToNotification(
-  { synapse, actions, inputs }: GraphIndex['synapses'][number],
-  phases: Uint8Array,
-  abortPriority: number,
-): boolean {
-  const [action] = synapse.actions;
-  if (abortPriority === 0 || action === undefined) return false;
-  const isOnTheWay =
-    action.operation === 'notify'
-      ? getActionAttribute(action, 'CRM_meta_notify_type') === 'post'
-      : CLOSING_EVENTS.has(action.operation);
-  return (
-    isOnTheWay &&
-    actions.every(position => phases[position] === PHASE.waiting) &&
-    inputs.every(position => isEnded(phases[position]))
+function fireSynapse(draft: ProgressDraft, entry: IndexedSynapse): void {
+  // An event that fires only for the notifications counts as failed, so that no other action follows it.
+  const eventPhase = isRegular(draft, entry) ? 'confirmed' : 'failed';
+  for (const position of entry.actions)
+    setPhase(
+      draft,
+      position,
+      draft.index.actions[position]?.kind === 'pseudo_event' ? eventPhase : 'running',
+    );
+}
+
+function getVerdict(progress: Progress): Selection['verdict'] {
+  const { index, ready, runningCount, abortPriority } = progress;
+  if (runningCount > 0 || ready.some(list => list.findNext(0) !== undefined)) return 'active';
+  const phases = index.synapses.flatMap(({ actions }) =>
+    actions.map(position => getPhase(progress, position)),
   );
-}
-
-/** Fencing never waits for the end of other actions: the services of the lost node are away until then. */
-const countsForBatch = ({ kind, operation }: GraphAction): boolean =>
-  kind !== 'pseudo_event' && operation !== 'stonith';
-
-/** Called for each synapse of a large graph, so it creates no function. */
-function isDue(
-  index: GraphIndex,
-  phases: Uint8Array,
-  actions: readonly number[],
-  inputs: readonly number[],
-): boolean {
-  for (let i = 0; i < actions.length; i += 1)
-    if (phases[actions[i] as number] !== PHASE.waiting) return false;
-  for (let i = 0; i < inputs.length; i += 1)
-    if (!isSatisfied(index, phases, inputs[i] as number)) return false;
-  return true;
-}
-
-const isSatisfied = ({ actions }: GraphIndex, phases: Uint8Array, position: number): boolean =>
-  phases[position] === PHASE.confirmed ||
-  (phases[position] === PHASE.failed && canFail(actions[position] as GraphAction));
-
-export const canFail = ({ attributes }: GraphAction): boolean =>
-  attributes.some(([name, value]) => name === 'CRM_meta_can_fail' && value === 'true');
-
-function getVerdict(
-  { index, phases, abortPriority }: ActiveTransition,
-  isBusy: boolean,
-): Selection['verdict'] {
-  if (isBusy) return 'active';
-  const isComplete = !index.synapses.some(({ actions }) =>
-    actions.some(position => phases[position] === PHASE.waiting),
-  );
-  if (isComplete) return 'complete';
-  return abortPriority > 0 || phases.includes(PHASE.failed) ? 'incomplete' : 'terminated';
+  if (!phases.includes('waiting')) return 'complete';
+  return abortPriority > 0 || phases.includes('failed') ? 'incomplete' : 'terminated';
 }
 
 /** Records the end of an action. A second result of the same action has no effect. */
@@ -276,23 +199,22 @@ export function recordResult(
   { failed }: { readonly failed: boolean },
 ): ActiveTransition {
   const position = activeTransition.index.positions.get(id);
-  if (position === undefined || isEnded(activeTransition.phases[position])) return activeTransition;
-  const phases = activeTransition.phases.slice();
-  phases[position] = failed ? PHASE.failed : PHASE.confirmed;
-  return { ...activeTransition, phases };
+  if (position === undefined || isEnded(getPhase(activeTransition, position))) return activeTransition;
+  const draft = { ...activeTransition };
+  setPhase(draft, position, failed ? 'failed' : 'confirmed');
+  return draft;
 }
 
 /** Running actions that have not started are waiting again. */
 export function returnActions(activeTransition: ActiveTransition, ids: readonly number[]): ActiveTransition {
-  const phases = activeTransition.phases.slice();
+  const draft = { ...activeTransition };
   for (const id of ids) {
     const position = activeTransition.index.positions.get(id);
-    if (position !== undefined && phases[position] === PHASE.running) phases[position] = PHASE.waiting;
+    if (position !== undefined && getPhase(draft, position) === 'running')
+      setPhase(draft, position, 'waiting');
   }
-  return { ...activeTransition, phases };
+  return draft;
 }
-
-const isEnded = (phase: number | undefined): boolean => phase === PHASE.confirmed || phase === PHASE.failed;
 
 const STRENGTH: Readonly<Record<Completion, number>> = { done: 0, wait: 1, restart: 2 };
 
@@ -311,12 +233,9 @@ export function abortActions(
   const { abortPriority, completion: current, reason: firstReason = reason } = activeTransition;
   const isStronger = STRENGTH[completion] > STRENGTH[current];
   if (priority <= abortPriority && !isStronger) return activeTransition;
-  return {
-    ...activeTransition,
-    abortPriority: Math.max(priority, abortPriority),
-    completion: isStronger ? completion : current,
-    reason: firstReason,
-  };
+  const draft = { ...activeTransition, completion: isStronger ? completion : current, reason: firstReason };
+  if (priority > abortPriority) setAbortPriority(draft, priority);
+  return draft;
 }
 
 export function findAction({ index }: ActiveTransition, id: number): GraphAction | undefined {
@@ -327,32 +246,13 @@ export function findAction({ index }: ActiveTransition, id: number): GraphAction
 export const findSynapse = ({ graph }: ActiveTransition, id: number): Synapse | undefined =>
   graph.synapses.find(({ actions }) => actions.some(action => action.id === id));
 
-export type ActionPhase = 'unknown' | keyof typeof PHASE;
+export type ActionPhase = 'unknown' | Phase;
 
-const PHASE_NAMES: readonly (keyof typeof PHASE)[] = ['waiting', 'running', 'confirmed', 'failed'];
-
-export function getActionPhase({ index, phases }: ActiveTransition, id: number): ActionPhase {
-  const position = index.positions.get(id);
-  return position === undefined ? 'unknown' : (PHASE_NAMES[phases[position] ?? 0] ?? 'unknown');
+export function getActionPhase(progress: Progress, id: number): ActionPhase {
+  const position = progress.index.positions.get(id);
+  return position === undefined ? 'unknown' : getPhase(progress, position);
 }
 
-export const getRunningActions = memoize(({ index, phases }: ActiveTransition): readonly GraphAction[] => {
-  const running: GraphAction[] = [];
-  for (let i = phases.indexOf(PHASE.running); i >= 0; i = phases.indexOf(PHASE.running, i + 1))
-    running.push(index.actions[i] as GraphAction);
-  return running;
-});
+const listRunning = memoize((running: Progress['running']) => running.listValues());
 
-/** An attribute of the action, such as `CRM_meta_timeout`. */
-export const getActionAttribute = ({ attributes }: GraphAction, name: string): string | undefined =>
-  attributes.find(([key]) => key === name)?.[1];
-
-export const isProbe = (action: GraphAction): boolean =>
-  action.operation === 'monitor' && Number(getActionAttribute(action, 'CRM_meta_interval') ?? 0) === 0;
-
-/** The fencing action of a graph action `stonith`. */
-export function getFencingAction(action: GraphAction): 'on' | 'off' | 'reboot' {
-  const value =
-    getActionAttribute(action, 'CRM_meta_stonith_action') ?? getActionAttribute(action, 'stonith_action');
-  return value === 'on' || value === 'off' ? value : 'reboot';
-}
+export const getRunningActions = ({ running }: Progress): readonly GraphAction[] => listRunning(running);

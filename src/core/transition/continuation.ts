@@ -1,13 +1,14 @@
 /** Joins the rest of a running transition and the independent part of a new graph to one transition. */
+
 import { assert } from '../base/assert.ts';
 import {
   type ActiveTransition,
   beginTransition,
-  canFail,
   getActionPhase,
   putMonitorsLast,
 } from './active-transition.ts';
 import type { GraphAction, Synapse } from './graph.ts';
+import { getPhase, isSatisfied, setAbortPriority, setPhase } from './progress.ts';
 
 /**
  * The synapses that are running, and those that can still fire: after an abort, for example, the notifications about
@@ -17,7 +18,9 @@ export function listOpenSynapses(transition: ActiveTransition): readonly Synapse
   const { index, abortPriority } = transition;
   const hasPhase = ({ actions }: Synapse, phase: string): boolean =>
     actions.some(({ id }) => getActionPhase(transition, id) === phase);
-  const unmet = new Set(index.actions.filter(action => !isSatisfied(transition, action)).map(({ id }) => id));
+  const unmet = new Set(
+    index.actions.filter((_, position) => !isSatisfied(transition, position)).map(({ id }) => id),
+  );
   const synapses = index.synapses
     .map(({ synapse }) => synapse)
     .filter(
@@ -44,11 +47,6 @@ export function listOpenSynapses(transition: ActiveTransition): readonly Synapse
     }
   }
   return open;
-}
-
-function isSatisfied(transition: ActiveTransition, action: GraphAction): boolean {
-  const phase = getActionPhase(transition, action.id);
-  return phase === 'confirmed' || (phase === 'failed' && canFail(action));
 }
 
 export const listActions = (synapses: readonly Synapse[]): readonly GraphAction[] =>
@@ -78,13 +76,17 @@ export function addRunningActions(
     actions: [action],
     inputs: [],
   }));
-  const { graph, index, phases } = beginTransition(
-    { ...transition.graph, synapses: [...synapses, ...added] },
-    putMonitorsLast,
-    actions.map(({ id }) => id),
-  );
-  phases.set(transition.phases);
-  return { ...transition, graph, index, phases };
+  const graph = { ...transition.graph, synapses: [...synapses, ...added] };
+  const ids = actions.map(({ id }) => id);
+  const draft = {
+    ...transition,
+    ...beginTransition(graph, putMonitorsLast, ids),
+    completion: transition.completion,
+  };
+  for (const position of transition.index.actions.keys())
+    setPhase(draft, position, getPhase(transition, position));
+  setAbortPriority(draft, transition.abortPriority);
+  return draft;
 }
 
 /** The open actions keep their ids, because these are in their transition keys. New actions with the same ids get others. */

@@ -17,7 +17,7 @@
 import { assert, expectDefined } from '../base/assert.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { XmlElement } from '../xml/element.ts';
-import { getActionAttribute, getFencingAction, isProbe } from './active-transition.ts';
+import { getActionAttribute, getFencingAction, isProbe } from './actions.ts';
 import { Families } from './families.ts';
 import type { GraphAction, Synapse } from './graph.ts';
 import { NodeLinks } from './node-links.ts';

@@ -4,9 +4,9 @@
  * step that would follow it could. None depends on the content of a message or of the CIB, which others can change at any time.
  */
 import { assert } from '../../base/assert.ts';
+import { nodeOf } from '../../transition/actions.ts';
 import { getActionPhase } from '../../transition/active-transition.ts';
 import type { GraphAction } from '../../transition/graph.ts';
-import { nodeOf } from './dc/queues.ts';
 import type { ControllerState } from './state.ts';
 import type { Turn } from './turn.ts';
 

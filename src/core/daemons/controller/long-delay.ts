@@ -5,7 +5,7 @@
 
 import { seconds } from '../../base/time.ts';
 import { isPending } from '../../operation-history/operation-record.ts';
-import { getActionAttribute } from '../../transition/active-transition.ts';
+import { getActionAttribute } from '../../transition/actions.ts';
 import type { GraphAction } from '../../transition/graph.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { nodeStateOf, readRecords } from './node/history.ts';

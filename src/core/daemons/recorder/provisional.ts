@@ -4,12 +4,8 @@
  */
 import { memoize } from '../../base/memoize.ts';
 import type { Decision } from '../../events/event.ts';
-import {
-  type ActiveTransition,
-  getActionPhase,
-  getRunningActions,
-  isProbe,
-} from '../../transition/active-transition.ts';
+import { isProbe } from '../../transition/actions.ts';
+import { type ActiveTransition, getActionPhase } from '../../transition/active-transition.ts';
 import { listActions } from '../../transition/continuation.ts';
 import type { GraphAction, TransitionGraph } from '../../transition/graph.ts';
 
@@ -21,19 +17,19 @@ const isChange = ({ kind, operation }: GraphAction): boolean =>
 export const hasProbes = ({ synapses }: TransitionGraph): boolean => listActions(synapses).some(isProbe);
 
 /** The ids of the running actions that change a resource or fence a node. */
-export const listRunningChanges = memoize((transition: ActiveTransition): readonly number[] =>
-  getRunningActions(transition)
+export const listRunningChanges = (transition: ActiveTransition): readonly number[] =>
+  listChanges(transition.runningExceptMonitors);
+
+const listChanges = memoize((actions: ActiveTransition['running']): readonly number[] =>
+  actions
+    .listValues()
     .filter(isChange)
     .map(({ id }) => id),
 );
 
 /** Whether all probes have ended with the result that the scheduler has expected. */
 export const isConfirmed = (transition: ActiveTransition): boolean =>
-  transition.abortPriority === 0 &&
-  !getRunningActions(transition).some(isProbe) &&
-  !transition.index.actions.some(
-    action => getActionPhase(transition, action.id) === 'waiting' && isProbe(action),
-  );
+  transition.abortPriority === 0 && transition.openProbes === 0;
 
 const groupChanges = memoize(({ synapses }: TransitionGraph) =>
   Map.groupBy(listActions(synapses).filter(isChange), ({ resource }) => resource?.id),

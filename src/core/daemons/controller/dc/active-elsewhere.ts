@@ -21,7 +21,7 @@ import {
   type OperationRecord,
   readOperationRecords,
 } from '../../../operation-history/operation-record.ts';
-import { getActionAttribute } from '../../../transition/active-transition.ts';
+import { getActionAttribute } from '../../../transition/actions.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { attribute, type XmlElement } from '../../../xml/element.ts';
 import { listHistories } from '../node/history.ts';

@@ -13,13 +13,13 @@ import { assert } from '../../../base/assert.ts';
 import { lookUp } from '../../../base/table.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { parseTransitionKey } from '../../../operation-history/transition-key.ts';
+import { getFencingAction } from '../../../transition/actions.ts';
 import {
   type ActiveTransition,
   abortActions,
   beginTransition,
   findAction,
   getActionPhase,
-  getFencingAction,
   getRunningActions,
   putMonitorsLast,
 } from '../../../transition/active-transition.ts';

@@ -13,7 +13,8 @@ import { extendTimeout, findExecutorOptions } from '../../../model/executor-opti
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { formatTransitionKey } from '../../../operation-history/transition-key.ts';
-import { getActionAttribute, returnActions } from '../../../transition/active-transition.ts';
+import { getActionAttribute } from '../../../transition/actions.ts';
+import { returnActions } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { assertCurrentCib, assertDispatch } from '../assertions.ts';
 import { isWaitingForFirstRun } from '../long-delay.ts';

@@ -19,7 +19,7 @@ import {
   readOperationRecords,
 } from '../../../operation-history/operation-record.ts';
 import { OUTSIDE_TRANSITION, parseTransitionKey } from '../../../operation-history/transition-key.ts';
-import { getActionAttribute } from '../../../transition/active-transition.ts';
+import { getActionAttribute } from '../../../transition/actions.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import type { Member } from '../../contract.ts';
 import { listHistories, nodeStateOf } from '../node/history.ts';

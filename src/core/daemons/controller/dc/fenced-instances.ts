@@ -8,7 +8,7 @@ import { findNodeState } from '../../../cib/node-state.ts';
 import { stripInstanceNumber } from '../../../model/names.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { mayBeActive, readOperationRecords } from '../../../operation-history/operation-record.ts';
-import { getActionAttribute } from '../../../transition/active-transition.ts';
+import { getActionAttribute } from '../../../transition/actions.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { idOf } from '../../../xml/element.ts';
 import { type Turn, updateDcState } from '../turn.ts';

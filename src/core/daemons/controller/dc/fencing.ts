@@ -14,12 +14,8 @@ import { isRemoteState, readRemoteState } from '../../../cib/remote-states.ts';
 import { CONTROLLER_CLIENT } from '../../../messages/fencer.ts';
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
-import {
-  findAction,
-  getActionAttribute,
-  getFencingAction,
-  INFINITE_PRIORITY,
-} from '../../../transition/active-transition.ts';
+import { getActionAttribute, getFencingAction } from '../../../transition/actions.ts';
+import { findAction, INFINITE_PRIORITY } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 import type { FenceOutcome, FencingEnded } from '../../daemon-messages.ts';

@@ -180,7 +180,8 @@ test('a migration counts as an action of both nodes', () => {
 
 test('a failure is cleared after the stop of its resource on that node', () => {
   const clear = action(1, 'a', 'clear_failcount', { kind: 'crm_event' });
-  const hasRoom = (transition: ActiveTransition) => limitsFor(dc(), transition, true).hasRoom(clear, []);
+  const hasRoom = (transition: ActiveTransition) =>
+    limitsFor(dc(), transition, true).hasRoom(clear, transition);
   const stopping = transitionOf(clear, action(2, 'a', 'stop'));
   assert.equal(hasRoom(stopping), false);
   assert.equal(hasRoom(recordResult(stopping, 2, { failed: false })), true);

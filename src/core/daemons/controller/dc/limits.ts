@@ -15,12 +15,8 @@
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
 import { type NodeName, nodeName, stripInstanceNumber } from '../../../model/names.ts';
-import {
-  type ActiveTransition,
-  getActionAttribute,
-  isProbe,
-  type Limits,
-} from '../../../transition/active-transition.ts';
+import { getActionAttribute, isProbe, nodeOf } from '../../../transition/actions.ts';
+import type { ActiveTransition, Limits } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { findMigrationsTo } from '../migration/protocol.ts';
 import { waitsForConnection } from '../remote/conditions.ts';
@@ -28,15 +24,15 @@ import type { ControllerState } from '../state.ts';
 import { hasJoined, type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
 import { isOpen } from './carried-actions.ts';
-import { createCapacityCheck, findBatchLimit, findRecipient, nodeOf } from './queues.ts';
+import { createCapacityCheck, findBatchLimit, findRecipient } from './queues.ts';
 
 /** `ready`: the CIB has the present state of the cluster, see `transitions.ts`. */
 export function limitsFor(state: ControllerState, transition: ActiveTransition, ready: boolean): Limits {
   const hasCapacity = createCapacityCheck(state, transition);
   return {
     batch: findBatchLimit(state, transition),
-    isLaneFull: (action, running) => !ready || !hasCapacity(action, running),
-    hasRoom: (action, running) => {
+    isLaneFull: (action, progress) => !ready || !hasCapacity(action, progress),
+    hasRoom: (action, progress) => {
       if (!ready) return false;
       const node = nodeOf(action);
       if (action.operation === 'do_shutdown') {
@@ -49,9 +45,9 @@ export function limitsFor(state: ControllerState, transition: ActiveTransition, 
         return false;
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
       return (
-        hasCapacity(action, running) &&
+        hasCapacity(action, progress) &&
         // After an abort no connection starts. The order is rejected, which ends it.
-        (transition.abortPriority > 0 || !waitsForConnection(state, action, running)) &&
+        (transition.abortPriority > 0 || !waitsForConnection(state, action, progress)) &&
         !(action.operation === 'promote' && hasOpenProbe(state, transition, action)) &&
         !precedesFencingOfHolder(state, transition, action) &&
         !mayBeActiveElsewhere(state, action) &&

@@ -3,11 +3,7 @@
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
 import { findAttempt } from '../../../cib/healing-notes.ts';
-import {
-  type ActiveTransition,
-  getActionPhase,
-  getRunningActions,
-} from '../../../transition/active-transition.ts';
+import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
 import { Families } from '../../../transition/families.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import type { XmlElement } from '../../../xml/element.ts';
@@ -49,14 +45,14 @@ export function findEarlyRun(
   transition: ActiveTransition,
   now: Instant,
 ): 'change' | 'follow-up' | undefined {
-  if ((findLongAt(dcState) ?? now) > now || getRunningActions(transition).length === 0) return undefined;
+  if ((findLongAt(dcState) ?? now) > now || transition.runningCount === 0) return undefined;
   const { carried, recheckAt, followUps, plannedConfiguration } = dcState;
   if (transition.completion === 'restart' || (recheckAt !== undefined && recheckAt <= now)) return 'change';
   for (const [id, { isAwaited }] of carried) if (isAwaited && !isOpen(transition, id)) return 'change';
   if (followUps >= MAX_EARLY_FOLLOW_UPS || transition.abortPriority > 0 || plannedConfiguration === undefined)
     return undefined;
   // An undisturbed transition runs as it was planned and shown to the administrator.
-  if (carried.size === 0 || getRunningActions(transition).length > MAX_RUNNING_AT_FOLLOW_UP) return undefined;
+  if (carried.size === 0 || transition.runningCount > MAX_RUNNING_AT_FOLLOW_UP) return undefined;
   return hasFinishedFamily(plannedConfiguration)(transition) ? 'follow-up' : undefined;
 }
 

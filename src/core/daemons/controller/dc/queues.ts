@@ -15,14 +15,14 @@ import { getBatchLimit, getNodeLimit, leaveRoom, UNKNOWN_LOAD } from '../../../c
 import type { QueuedOrder } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { isMigration } from '../../../operation-history/operation-record.ts';
+import { findBusyNodes, isProbe, nodeOf } from '../../../transition/actions.ts';
 import {
   type ActiveTransition,
-  getActionAttribute,
   getRunningActions,
-  isProbe,
   type Limits,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import { getNodeWork } from '../../../transition/progress.ts';
 import { findServingPeer } from '../remote/conditions.ts';
 import type { ControllerState } from '../state.ts';
 import { getDcState, hasJoined, send, type Turn, updateDcState } from '../turn.ts';
@@ -45,66 +45,30 @@ export function findBatchLimit({ dcState, view }: ControllerState, transition: A
   return leaveRoom(getBatchLimit(configured, levels, view.peers.size), { carried, configured });
 }
 
-/** Returns a function that checks the limits of the action's nodes. It requires that `running` only grows. */
+/** Returns a function that checks the limits of the action's nodes. */
 export function createCapacityCheck(state: ControllerState, transition: ActiveTransition): Limits['hasRoom'] {
   const migrationLimit = Number(transition.graph.settings['migration-limit'] ?? -1);
   // Under a batch limit, the queue of a busy node would take the places of the other nodes.
   const hasBatchLimit = findBatchLimit(state, transition) > 0;
   const share = hasBatchLimit ? 0 : Math.ceil(MAX_QUEUED_ORDERS / Math.max(1, state.view.peers.size));
-  const carried = listCarriedAgents(state.dcState, transition).flatMap(findBusyNodes);
-  const counts = new Map<NodeName, { actions: number; migrations: number; readonly limit: number }>();
+  const carried = Map.groupBy(
+    listCarriedAgents(state.dcState, transition).flatMap(findBusyNodes),
+    node => node,
+  );
   const findLimit = (node: NodeName) =>
-    getNodeLimit(
-      state.dcState?.loads.get(node) ?? UNKNOWN_LOAD,
-      carried.filter(name => name === node).length,
-    );
-  const countOn = (node: NodeName) => {
-    const known = counts.get(node);
-    if (known !== undefined) return known;
-    const count = { actions: 0, migrations: 0, limit: findLimit(node) };
-    counts.set(node, count);
-    return count;
-  };
-  let counted = 0;
-  return (action, running) => {
-    for (; counted < running.length; counted += 1) {
-      const other = running[counted] as GraphAction;
-      if (other.kind !== 'rsc_op') continue;
-      for (const node of findBusyNodes(other)) {
-        const count = countOn(node);
-        count.actions += 1;
-        count.migrations += Number(isMigration(other));
-      }
-    }
+    getNodeLimit(state.dcState?.loads.get(node) ?? UNKNOWN_LOAD, carried.get(node)?.length ?? 0);
+  return (action, progress) => {
     // Probes leave room for the starts that become due meanwhile.
     const queued = isQueued(state, action) ? share * (action.operation === 'monitor' ? 1 : 2) : 0;
     return findBusyNodes(action).every(node => {
-      const { actions, migrations, limit } = countOn(node);
+      const { actions, migrations } = getNodeWork(progress, node);
       return (
-        actions < limit + queued &&
+        actions < findLimit(node) + queued &&
         (migrationLimit <= 0 || !isMigration(action) || migrations < migrationLimit)
       );
     });
   };
 }
-
-/** The nodes that have work with the action: for a migration both. */
-function findBusyNodes(action: GraphAction): readonly NodeName[] {
-  if (isMigration(action) && action.routerNode === undefined) {
-    const partners = ['CRM_meta_migrate_source', 'CRM_meta_migrate_target'].flatMap(
-      name => getActionAttribute(action, name) ?? [],
-    );
-    if (partners.length > 0) return partners.map(nodeName);
-  }
-  const node = nodeOf(action);
-  return node === undefined ? [] : [node];
-}
-
-/** The node that executes the action: for a resource on a remote node, the node with its connection. */
-export const nodeOf = ({ node, routerNode }: GraphAction): NodeName | undefined => {
-  const name = routerNode ?? node?.name;
-  return name === undefined ? undefined : nodeName(name);
-};
 
 /** The peer that gets the order. While a connection moves, that is its present holder, and not the planned one. */
 export const findRecipient = (state: ControllerState, action: GraphAction): NodeName | undefined =>

@@ -19,12 +19,11 @@ import {
   parseTransitionMagic,
   type TransitionKey,
 } from '../../../operation-history/transition-key.ts';
+import { getActionAttribute, getFencingAction, nodeOf } from '../../../transition/actions.ts';
 import {
   findAction,
   findSynapse,
-  getActionAttribute,
   getActionPhase,
-  getFencingAction,
   getRunningActions,
   recordResult,
 } from '../../../transition/active-transition.ts';
@@ -37,7 +36,7 @@ import type { DcState } from './dc-state.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
 import { confirmClearings, handleChangedNotes } from './healing.ts';
 import { deleteOutdatedScores } from './outdated-scores.ts';
-import { dependsOn, nodeOf } from './queues.ts';
+import { dependsOn } from './queues.ts';
 import { abortTransition, requestTransition } from './transition-requests.ts';
 
 export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): void {

@@ -19,7 +19,6 @@ import {
   type ActiveTransition,
   beginTransition,
   getActionPhase,
-  getRunningActions,
   putMonitorsLast,
   selectActions,
 } from '../../../transition/active-transition.ts';
@@ -146,7 +145,7 @@ const STALL_TIMEOUT = seconds(60);
 
 function checkForStall(turn: Turn, ready: boolean): void {
   const { stallDeadline } = getDcState(turn);
-  if (getRunningActions(getTransition(turn)).length > 0) {
+  if (getTransition(turn).runningCount > 0) {
     updateDcState(turn, { stallDeadline: undefined });
     return;
   }
@@ -163,7 +162,7 @@ function checkForStall(turn: Turn, ready: boolean): void {
 
 function finishTransition(turn: Turn, verdict: 'complete' | 'incomplete' | 'terminated'): void {
   const activeTransition = getTransition(turn);
-  assert(getRunningActions(activeTransition).length === 0, 'a transition ends after its running actions');
+  assert(activeTransition.runningCount === 0, 'a transition ends after its running actions');
   const { carried, computing } = getDcState(turn);
   const hasHeldActions = computing !== undefined || [...carried].some(([, { isAwaited }]) => isAwaited);
   updateDcState(turn, NO_TRANSITION);

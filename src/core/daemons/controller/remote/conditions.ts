@@ -5,8 +5,13 @@ import { readRemoteStates } from '../../../cib/remote-states.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
-import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
+import {
+  type ActiveTransition,
+  getActionPhase,
+  getRunningActions,
+} from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import type { Progress } from '../../../transition/progress.ts';
 import type { ControllerState } from '../state.ts';
 import { getServedNode } from './served-node.ts';
 
@@ -44,18 +49,19 @@ export const isOutdatedHandover = (state: ControllerState, { resource, operation
  * a daemon may refuse the orders of its holder once the next one has connected. If it was planned for the last holder, it then waits
  * for the next transition, which the change of the holder causes.
  */
-export function waitsForConnection(
-  state: ControllerState,
-  action: GraphAction,
-  running: readonly GraphAction[],
-): boolean {
+export function waitsForConnection(state: ControllerState, action: GraphAction, progress: Progress): boolean {
   const isMoveOf = (move: GraphAction, { routerNode, node }: GraphAction) =>
     move.operation === 'migrate_from' && routerNode !== undefined && move.resource?.id === node?.name;
   if (action.routerNode === undefined)
-    return action.operation === 'migrate_from' && running.some(other => isMoveOf(action, other));
+    return (
+      action.operation === 'migrate_from' &&
+      getRunningActions(progress).some(other => isMoveOf(action, other))
+    );
   return (
     findServingPeer(state, nodeName(action.node?.name ?? '')) === undefined ||
-    running.some(other => isMoveOf(other, action)) ||
+    listMoves(progress.index).some(
+      move => isMoveOf(move, action) && getActionPhase(progress, move.id) === 'running',
+    ) ||
     listEndedMoves(state).some(move => isMoveOf(move, action) && move.node?.name !== action.routerNode)
   );
 }

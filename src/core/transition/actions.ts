@@ -1,0 +1,43 @@
+/** The properties of an action of the graph. */
+import { type NodeName, nodeName } from '../model/names.ts';
+import { isMigration } from '../operation-history/operation-record.ts';
+import type { GraphAction } from './graph.ts';
+
+/** An attribute of the action, such as `CRM_meta_timeout`. */
+export const getActionAttribute = ({ attributes }: GraphAction, name: string): string | undefined =>
+  attributes.find(([key]) => key === name)?.[1];
+
+export const isProbe = (action: GraphAction): boolean =>
+  action.operation === 'monitor' && Number(getActionAttribute(action, 'CRM_meta_interval') ?? 0) === 0;
+
+/** The fencing action of a graph action `stonith`. */
+export function getFencingAction(action: GraphAction): 'on' | 'off' | 'reboot' {
+  const value =
+    getActionAttribute(action, 'CRM_meta_stonith_action') ?? getActionAttribute(action, 'stonith_action');
+  return value === 'on' || value === 'off' ? value : 'reboot';
+}
+
+export const canFail = ({ attributes }: GraphAction): boolean =>
+  attributes.some(([name, value]) => name === 'CRM_meta_can_fail' && value === 'true');
+
+/** Fencing never waits for the end of other actions: the services of the lost node are away until then. */
+export const countsForBatch = ({ kind, operation }: GraphAction): boolean =>
+  kind !== 'pseudo_event' && operation !== 'stonith';
+
+/** The nodes that have work with the action: for a migration both. */
+export function findBusyNodes(action: GraphAction): readonly NodeName[] {
+  if (isMigration(action) && action.routerNode === undefined) {
+    const partners = ['CRM_meta_migrate_source', 'CRM_meta_migrate_target'].flatMap(
+      name => getActionAttribute(action, name) ?? [],
+    );
+    if (partners.length > 0) return partners.map(nodeName);
+  }
+  const node = nodeOf(action);
+  return node === undefined ? [] : [node];
+}
+
+/** The node that executes the action: for a resource on a remote node, the node with its connection. */
+export const nodeOf = ({ node, routerNode }: GraphAction): NodeName | undefined => {
+  const name = routerNode ?? node?.name;
+  return name === undefined ? undefined : nodeName(name);
+};
