@@ -35,7 +35,7 @@ import { waitUntilSettled } from './resource/wait.ts';
 import { explainAction, explainResources } from './resource/why.ts';
 import { JSON_NOT_SUPPORTED } from './shared/explanation.ts';
 import { printOptionList } from './shared/print-option-list.ts';
-import { ConnectionError, withCib, withDeadline } from './shared/session.ts';
+import { ConnectionError, RefusalError, withCib, withDeadline } from './shared/session.ts';
 import { main, OperationError, operationError, type Tool, ToolError } from './shared/tool.ts';
 
 type Command = (context: CommandContext) => ExitCode | Promise<ExitCode>;
@@ -122,9 +122,8 @@ export const tool: Tool<Options> = {
 
 /** The last line of an error is the description of the exit status, as in Pacemaker. */
 function withExitMessage(error: unknown): unknown {
-  // A request beyond a limit has this status too, and its description, "Internal software bug", would hide the reason.
-  if (error instanceof OperationError && error.exit === 'software' && error.message.includes('the limit is'))
-    return error;
+  // The description of its status, "Internal software bug", would hide the reason, such as a limit.
+  if (error instanceof RefusalError && error.kind === 'invalid') return error;
   if (error instanceof OperationError) return operationError(error.exit, undefined, error.details);
   if (!(error instanceof ConnectionError)) return error;
   return new ToolError(error.exit, `${error.message}\n${operationError(error.exit).message}`);

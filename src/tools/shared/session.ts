@@ -1,4 +1,5 @@
 /** The connection of a tool to the CIB or to the daemons. Errors end the tool with Pacemaker's message and exit code. */
+
 import { hostname } from 'node:os';
 import type { Connection } from '../../client/connection.ts';
 import type { TimeLimits } from '../../client/lasting-connection.ts';
@@ -8,12 +9,12 @@ import { assert } from '../../core/base/assert.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { seconds } from '../../core/base/time.ts';
 import type { Problem } from '../../core/cib/call.ts';
-import type { CibRequest, ClientReply, ClientRequest } from '../../core/messages/client.ts';
+import type { CibRequest, ClientReply, ClientRequest, Refusal } from '../../core/messages/client.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { parseInterval } from '../../core/model/interval.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { loadWriteContext } from '../../system/schema/schema-validator.ts';
-import { type Invocation, operationError, ToolError } from './tool.ts';
+import { type Invocation, OperationError, ToolError } from './tool.ts';
 
 /** The name of the daemon in Pacemaker's message about a failed connection. */
 export type Service = 'CIB' | 'controller' | 'cluster' | 'fencer' | 'attrd';
@@ -47,12 +48,7 @@ export class Session {
   async requestOutput(request: ClientRequest): Promise<XmlElement | undefined> {
     const reply = await this.request(request);
     if (reply.ok) return reply.output;
-    const problems = (reply.problems ?? []).map(formatProblem);
-    throw operationError(
-      refusalExitCode(reply.refusal),
-      refusalMessage(reply.refusal, reply.message),
-      problems,
-    );
+    throw new RefusalError(reply);
   }
 
   /** Returns the complete CIB. */
@@ -189,3 +185,13 @@ const FILE_ERRORS: Readonly<Record<'ENOENT' | 'invalid', readonly [exit: ExitCod
   ENOENT: ['no-such-object', refusalMessage('no-such-object')],
   invalid: ['config', refusalMessage('schema')],
 };
+
+/** The cluster or the CIB file has refused a request. */
+export class RefusalError extends OperationError {
+  readonly kind: Refusal;
+
+  constructor({ refusal, message, problems = [] }: Extract<ClientReply, { readonly ok: false }>) {
+    super(refusalExitCode(refusal), refusalMessage(refusal, message), problems.map(formatProblem));
+    this.kind = refusal;
+  }
+}
