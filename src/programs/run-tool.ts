@@ -21,8 +21,6 @@ type Run = (command: Command, client: LocalClient) => CommandRun;
 /** Options with which a tool uses files or the standard input of its caller, or connects as another user. */
 const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'xml-pipe', 'user']);
 
-type Condition = (options: readonly string[], environment: Command['environment']) => boolean;
-
 /** Other commands of `crm_resource` can run agents or the scheduler, or wait for the cluster. */
 const SHORT_RESOURCE_OPTIONS: ReadonlySet<string> = new Set([
   'fail',
@@ -33,11 +31,14 @@ const SHORT_RESOURCE_OPTIONS: ReadonlySet<string> = new Set([
   'quiet',
 ]);
 
-const isShortResourceCommand: Condition = options =>
+const isShortResourceCommand = (options: readonly string[]): boolean =>
   options.includes('resource') && options.every(option => SHORT_RESOURCE_OPTIONS.has(option));
 
 /** crmsh requests the providers of each agent by a command of its own: 300 commands to list the agents of one provider. */
-const isProviderQuery: Condition = ([option = '', ...others], { OCF_ROOT = '/usr/lib/ocf' }) =>
+const isProviderQuery = (
+  [option = '', ...others]: readonly string[],
+  { OCF_ROOT = '/usr/lib/ocf' }: Command['environment'],
+): boolean =>
   ['list-ocf-providers', 'list-ocf-alternatives'].includes(option) &&
   others.length === 0 &&
   OCF_ROOT === '/usr/lib/ocf';
@@ -50,10 +51,8 @@ const PARAMETER_OPTIONS: ReadonlySet<string> = new Set([
   'quiet',
 ]);
 
-const isParameterQuery = ({ args }: Command): boolean => {
-  const options = parseOptions(crmResource, args) ?? [];
-  return options.includes('get-parameter') && options.every(option => PARAMETER_OPTIONS.has(option));
-};
+const isParameterQuery = (options: readonly string[]): boolean =>
+  options.includes('get-parameter') && options.every(option => PARAMETER_OPTIONS.has(option));
 
 /** `packaging/run-in-pacemakerd.c` sends no other calls of `crm_mon`. */
 const isXmlStatusQuery = ({ args }: Command): boolean =>
@@ -63,11 +62,11 @@ const isXmlStatusQuery = ({ args }: Command): boolean =>
 type ToolOptions = typeof COMMON_OPTIONS & OptionDefinitions;
 
 const createRun =
-  <Options extends ToolOptions>(tool: Tool<Options>, accepts: Condition = () => true): Run =>
+  <Options extends ToolOptions>(tool: Tool<Options>): Run =>
   (command, client) => {
     const options = parseOptions(tool, command.args);
     if (options === undefined || options.some(option => CALLER_OPTIONS.has(option))) return undefined;
-    return accepts(options, command.environment) ? execute(tool, command, client) : undefined;
+    return execute(tool, command, client);
   };
 
 function runQuery<Options extends ToolOptions>(
@@ -121,10 +120,12 @@ function parseOptions<Options extends OptionDefinitions>(
   }
 }
 
-const runResourceCommand = createRun(
-  crmResource,
-  (...call) => isShortResourceCommand(...call) || isProviderQuery(...call),
-);
+function runResourceCommand(command: Command, client: LocalClient): CommandRun {
+  const options = parseOptions(crmResource, command.args) ?? [];
+  if (isParameterQuery(options)) return runQuery(crmResource, command, client);
+  const isShort = isShortResourceCommand(options) || isProviderQuery(options, command.environment);
+  return isShort ? execute(crmResource, command, client) : undefined;
+}
 
 const RUNS: ReadonlyMap<string, Run> = new Map<string, Run>([
   ['attrd_updater', createRun(attrdUpdater)],
@@ -137,13 +138,7 @@ const RUNS: ReadonlyMap<string, Run> = new Map<string, Run>([
     (command, client) => (isXmlStatusQuery(command) ? runQuery(xmlTool, command, client) : undefined),
   ],
   ['crm_node', createRun(crmNode)],
-  [
-    'crm_resource',
-    (command, client) =>
-      isParameterQuery(command)
-        ? runQuery(crmResource, command, client)
-        : runResourceCommand(command, client),
-  ],
+  ['crm_resource', runResourceCommand],
   ['crm_standby', createRun(crmStandby)],
 ]);
 

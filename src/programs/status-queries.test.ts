@@ -36,7 +36,7 @@ async function query(
   return (await runTool({ name, args, environment }, { request }))?.output.map(({ text }) => text).join('');
 }
 
-test('after a query of root, another user still gets only what the ACLs permit', async () => {
+test('after a query of root, the output for another user lacks the resources and parameters that an ACL denies', async () => {
   const cib =
     configure(`<crm_config><cluster_property_set id="s"><nvpair id="a" name="enable-acl" value="true"/></cluster_property_set></crm_config>
     <acls><acl_target id="guest"><role id="limited"/></acl_target><acl_role id="limited">
