@@ -42,3 +42,12 @@ test('damaged compressed data are dropped', () => {
   const [piece] = encodeFrame(LONG);
   assert.equal(new FrameAssembler().add('1:1', piece.subarray(0, 100)), undefined);
 });
+
+test('a frame has room for the CIB of the largest supported cluster', () => {
+  const payload = 'x'.repeat(60e6);
+  const assembler = new FrameAssembler();
+  const [frame] = encodeFrame({ kind: 'payload', payload }).flatMap(
+    piece => assembler.add('1:1', piece) ?? [],
+  );
+  assert.ok(frame.payload === payload);
+});

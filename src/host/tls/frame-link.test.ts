@@ -230,3 +230,11 @@ test('the end of a certificate is logged daily from 30 days before, also that of
   assert.deepEqual(await checkAfter(73), []);
   assert.deepEqual(await checkAfter(401), ['the certificate authority.pem has expired']);
 });
+
+test('a frame has room for the CIB of the largest supported cluster', async t => {
+  const key = createKey('large');
+  const { port } = await startEcho(t, key);
+  const text = 'x'.repeat(60e6);
+  const [answer] = await exchange(port, key, [text]);
+  assert.ok(answer === text);
+});
