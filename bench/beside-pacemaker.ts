@@ -82,8 +82,8 @@ async function runWorkload(hosts: Hosts, manager: string): Promise<readonly Figu
     ];
   if (!values.costs) return [await new LabWorkload(hosts, resourceCount).run()];
   const runs: Figures[] = [];
-  while (runs.length < rounds) runs.push(await new LabWorkload(hosts, resourceCount).runCosts());
-  return runs;
+  while (runs.length < rounds - 1) runs.push(await new LabWorkload(hosts, resourceCount).runStart());
+  return [...runs, await new LabWorkload(hosts, resourceCount).runCosts()];
 }
 
 async function measure(manager: string): Promise<readonly Figures[]> {
@@ -118,8 +118,8 @@ printRow(
     : `${hostCount} hosts, ${resourceCount} resources`,
   managers,
 );
-for (const title of [...results.values()][0]?.[0]?.keys() ?? []) {
-  const medians = [...results.values()].map(runs => median(runs.map(run => run.get(title) ?? Number.NaN)));
+for (const title of [...results.values()][0]?.at(-1)?.keys() ?? []) {
+  const medians = [...results.values()].map(runs => median(runs.flatMap(run => run.get(title) ?? [])));
   printRow(
     title,
     medians.map(value => value.toFixed(repeatsFaults ? 2 : 1)),

@@ -2,12 +2,14 @@
  * The work of a cluster on lab hosts, with either cluster manager. Each figure is taken from outside: from the
  * files of an agent that does nothing else, from the standard tools, and from the kernel.
  */
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster, formatCorosyncConfiguration } from '../test/lab/cluster.ts';
 import type { Hosts } from '../test/lab/hosts.ts';
 import { median } from './median.ts';
+import { addStoppedNodes } from './stopped-nodes.ts';
 
 /** By title, which ends with the unit. */
 export type Figures = ReadonlyMap<string, number>;
@@ -19,8 +21,11 @@ const REST_SECONDS = 90;
 const IDLE_SECONDS = 20;
 const SLOW_START_SECONDS = 30;
 const CRASHES = 3;
-const CHANGES = 4;
-const CHANGE_SECONDS = 1.5;
+const SERIES = 3;
+const CHANGES_PER_SERIES = 3;
+/** Within this time, the daemons have collected the garbage of earlier work, which is no cost of a change. */
+const COLLECTION_SECONDS = 11;
+const LARGE_CIB_MB = 9;
 const WRITES = 80;
 const AGENT = '/usr/lib/ocf/resource.d/lab/Marker';
 /** The units of both cluster managers. Their agents count, too. */
@@ -53,6 +58,9 @@ export const formatCrowdedConfiguration = (hosts: readonly string[]): string =>
   `${formatCorosyncConfiguration(hosts)
     .replace('token: 1000', 'token: 5000')
     .replace(/token_coefficient: \d+/, 'token_coefficient: 0')}system {\n  sched_rr: no\n}\n`;
+
+const formatUsageQuery = (units: string): string =>
+  `awk '/^usage_usec/ {n += $2} END {print n / 1e6}' ${units}/cpu.stat`;
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
@@ -92,12 +100,10 @@ export class LabWorkload {
     return this.#figures;
   }
 
-  /** The processor time of a start and of small changes. It leaves the hosts without a cluster, for the next round. */
-  async runCosts(): Promise<Figures> {
+  /** The processor time of a start. It leaves the hosts without a cluster, for the next round. */
+  async runStart(): Promise<Figures> {
     await this.#startCluster();
     await this.#measureStart();
-    await this.#measureChange('an option', 'crm_attribute -n cluster-delay -v 6');
-    await this.#measureChange('an attribute that moves nothing', 'attrd_updater -n weather -U ');
     await this.#execute('crm_attribute -n maintenance-mode -v true');
     await this.#hosts.executeOnAll('systemctl stop pacemaker pacemaker-execd');
     await this.#hosts.executeOnAll('find /var/lib/pacemaker /run/crm -type f -delete; rm -f /run/marker-*');
@@ -105,13 +111,39 @@ export class LabWorkload {
     return this.#figures;
   }
 
-  /** The command gets a number appended. Each change has the time to cause all its work. */
-  async #measureChange(title: string, command: string): Promise<void> {
-    await wait(CHANGE_SECONDS * 1000);
-    const before = await this.#readProcessorSeconds(MANAGER_UNITS);
-    await this.#execute(`for i in $(seq ${CHANGES}); do ${command}$i; sleep ${CHANGE_SECONDS}; done`);
-    const seconds = (await this.#readProcessorSeconds(MANAGER_UNITS)) - before;
-    this.#figures.set(`processor time for ${title}, all hosts [ms]`, (1000 * seconds) / CHANGES);
+  /** The processor time of a start, and of small changes. */
+  async runCosts(): Promise<Figures> {
+    await this.#startCluster();
+    await this.#measureStart();
+    await wait(COLLECTION_SECONDS * 1000);
+    await this.#measureChange('an option', 'crm_attribute -n cluster-delay -v 6', 1.5);
+    await addStoppedNodes(this.#hosts, this.#resources, LARGE_CIB_MB * 1e6);
+    await this.#settle();
+    this.#figures.set('enlarged CIB [MB]', Number(await this.#execute('cibadmin -Q | wc -c')) / 1e6);
+    await wait(COLLECTION_SECONDS * 1000);
+    await this.#measureChange('an attribute in that CIB', 'attrd_updater -n weather -U ', 3);
+    return this.#figures;
+  }
+
+  /** The command gets a number appended. In the pause, each change causes all its work. */
+  async #measureChange(title: string, command: string, pauseSeconds: number): Promise<void> {
+    const dc = this.#hosts.names.indexOf(await this.#findDc());
+    const read = () => this.#readOnAll(formatUsageQuery(MANAGER_UNITS));
+    const series: number[][] = [];
+    while (series.length < SERIES) {
+      const before = await read();
+      await this.#execute(
+        `for i in $(seq ${CHANGES_PER_SERIES}); do ${command}$i || exit; sleep ${pauseSeconds}; done`,
+      );
+      series.push((await read()).map((seconds, i) => (1000 * (seconds - before[i])) / CHANGES_PER_SERIES));
+    }
+    this.#figures
+      .set(`processor time for ${title}, all hosts [ms]`, median(series.map(sum)))
+      .set(`processor time for ${title}, the DC [ms]`, median(series.map(times => times[dc])));
+  }
+
+  async #findDc(): Promise<string> {
+    return (await this.#execute('crmadmin -qD 2>&1')).trim();
   }
 
   #execute(command: string): Promise<string> {
@@ -144,7 +176,7 @@ export class LabWorkload {
   }
 
   async #readProcessorSeconds(units: string): Promise<number> {
-    return sum(await this.#readOnAll(`awk '/^usage_usec/ {n += $2} END {print n / 1e6}' ${units}/cpu.stat`));
+    return sum(await this.#readOnAll(formatUsageQuery(units)));
   }
 
   /** Of the manager with its agents, of Corosync, and of the children of the executor that have ended. */
@@ -264,7 +296,7 @@ export class LabWorkload {
   }
 
   async #measureMoves(): Promise<void> {
-    const dc = (await this.#execute('crmadmin -qD 2>&1')).trim();
+    const dc = await this.#findDc();
     const [emptied = '', lost = ''] = [dc, ...this.#hosts.names.slice(1).filter(name => name !== dc)];
     const setStandby = (value: string) => this.#execute(`crm_attribute -N ${emptied} -n standby -v ${value}`);
     await this.#timeEvacuation('standby of a host', emptied, () => setStandby('on'));
