@@ -26,7 +26,7 @@ const CPE_NAMES: Readonly<Record<string, string>> = {
 
 interface Software {
   readonly name: string;
-  readonly version?: string | undefined;
+  readonly version?: string;
 }
 
 interface LockFile {
@@ -83,8 +83,9 @@ function describeNpmPackage(folder: string, lockFile: LockFile): Models.Componen
   return component;
 }
 
-function describeNativeSoftware({ name, version }: Software): Models.Component {
-  const component = describeManifest({ name, version });
+function describeNativeSoftware(software: Software): Models.Component {
+  const { name, version } = software;
+  const component = describeManifest(software);
   if (version === undefined) return component;
   component.purl = `pkg:generic/${name}@${version}`;
   if (name in CPE_NAMES) component.cpe = `cpe:2.3:a:${CPE_NAMES[name]}:${version}:*:*:*:*:*:*:*`;
@@ -93,7 +94,7 @@ function describeNativeSoftware({ name, version }: Software): Models.Component {
 
 /** `folders`: those of npm packages, relative to the project. Node.js is added. */
 export function formatSbom(
-  { name, version, date }: Software & { readonly date: Date },
+  { name, version, date }: Required<Software> & { readonly date: Date },
   folders: readonly string[],
 ): string {
   const lockFile = readJson('package-lock.json') as LockFile;
