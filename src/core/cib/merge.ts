@@ -80,8 +80,10 @@ function mergeAttributes(target: XmlElement, update: XmlElement): XmlElement {
 /** In a new element, increments start from 0. */
 function resolveIncrements(newElement: XmlElement): XmlElement {
   let result = newElement;
-  for (const [name, value] of attributePairs(newElement)) {
-    result = withAttribute(result, name, resolveIncrement(name, value, undefined));
+  // Each node does this for each new record of the cluster, and hardly any has an increment.
+  if (newElement.attributes.some(text => text.includes('+'))) {
+    for (const [name, value] of attributePairs(newElement))
+      result = withAttribute(result, name, resolveIncrement(name, value, undefined));
   }
   const children = result.children.map(resolveIncrements);
   return children.every((child, index) => child === result.children[index])

@@ -112,11 +112,12 @@ const hasMigrationRecord = memoize((resource: XmlElement): boolean =>
   resource.children.some(entry => attribute(entry, 'migrate_target') !== undefined),
 );
 
-const findMigrateToRecords = (resources: XmlElement): readonly MigrateToRecord[] =>
+const findMigrateToRecords = memoize((resources: XmlElement): readonly MigrateToRecord[] =>
   [...findMigratedResources(resources)].flatMap(([id, resource]) => {
     const entry = child(resource, 'lrm_rsc_op', migrateToKey(id));
     return entry === undefined ? [] : [{ resource, record: new OperationRecord(entry) }];
-  });
+  }),
+);
 
 /** Whether the target has recorded the migration of this order as pending. */
 export const isRecordedByTarget = (target: XmlElement | undefined, order: ResourceOrder): boolean =>
