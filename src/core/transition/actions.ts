@@ -5,7 +5,7 @@ import type { GraphAction } from './graph.ts';
 
 /** An attribute of the action, such as `CRM_meta_timeout`. */
 export const getActionAttribute = ({ attributes }: GraphAction, name: string): string | undefined =>
-  attributes.find(([key]) => key === name)?.[1];
+  attributes.find(pair => pair[0] === name)?.[1];
 
 export const isProbe = (action: GraphAction): boolean =>
   action.operation === 'monitor' && Number(getActionAttribute(action, 'CRM_meta_interval') ?? 0) === 0;
