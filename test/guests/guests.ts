@@ -1,6 +1,6 @@
 /**
  * Emulated computers with a Linux kernel of their own. Unlike the hosts of test/lab, they have the kernel modules of
- * DRBD, IPVS, GFS2, NFS and the watchdog, and SELinux. Emulation is slow: a guest starts in one to two minutes.
+ * DRBD, IPVS, GFS2, NFS and the watchdog, and SELinux. Emulation is slow: a guest starts in half a minute on an idle machine.
  */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
@@ -13,9 +13,9 @@ import { findBuiltPackage } from '../lab/lab-test.ts';
 import {
   buildImage,
   FAST_KEY_EXCHANGE,
-  formatMacAddress,
   type Image,
   installPackage,
+  MOUNT_ROOT,
   type Preparation,
 } from './image.ts';
 
@@ -24,8 +24,14 @@ const SEARCH_PATH = ['/usr/sbin', '/usr/bin', '/sbin'];
 const START_MS = 600_000;
 const DATA_BYTES = 400 * 1024 * 1024;
 
+/** Without hardening and self-tests. */
+const FAST_KERNEL =
+  'mitigations=off init_on_alloc=0 randomize_kstack_offset=0 cryptomgr.notests nowatchdog no_timer_check tsc=reliable';
+
 /** On a busy machine, a guest gets a small part of a processor. */
 const PATIENT_SYSTEMD = 'systemd.default_timeout_start_sec=600 systemd.service_watchdogs=0';
+
+const FAKE_TIME = '/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1';
 
 const ROUTER = '10.77.0.254';
 const MONITOR_PORT = 7000;
@@ -51,6 +57,7 @@ const runProgram = promisify(execFile);
 /** Why this machine cannot run the guests, if it cannot. */
 export function findObstacle(furtherPrograms: readonly string[]): string | undefined {
   if (process.getuid?.() !== 0) return 'only root can create the network of the guests';
+  if (!existsSync(FAKE_TIME)) return 'libfaketime is not installed';
   const missing = [...PROGRAMS, ...furtherPrograms].find(
     program => !SEARCH_PATH.some(folder => existsSync(join(folder, program))),
   );
@@ -61,6 +68,8 @@ export interface GuestOptions {
   /** By default, it installs the package. */
   readonly prepare?: Preparation;
   readonly kernelOptions?: string;
+  /** With 0.25, a second of the guests lasts four. That extends the time limits which have no setting, and makes periodic work rarer. */
+  readonly clockRate?: number;
 }
 
 export class Guests {
@@ -85,15 +94,14 @@ export class Guests {
     }
   }
 
-  async #start({ prepare = installPackage, kernelOptions = '' }: GuestOptions): Promise<void> {
+  async #start({ prepare = installPackage, ...options }: GuestOptions): Promise<void> {
     const key = join(this.#folder, 'key');
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
     const packageFile = findBuiltPackage('pacemaker-ts') || buildPackage(this.#folder, '0.0.1');
     const image = buildImage(this.#folder, { packageFile, key, prepare });
     this.#createNetwork();
     createDisk(join(this.#folder, 'shared.img'));
-    for (const index of this.names.keys())
-      this.#processes.push(this.#startGuest(index + 1, image, kernelOptions));
+    for (const index of this.names.keys()) this.#processes.push(this.#startGuest(index + 1, image, options));
     for (const name of this.names) await this.#waitUntilStarted(name);
   }
 
@@ -112,17 +120,17 @@ export class Guests {
     execFileSync('ip', ['-n', this.#network, '-batch', '-'], { input: `${commands.join('\n')}\n` });
   }
 
-  #startGuest(number: number, image: Image, kernelOptions: string): ChildProcess {
+  #startGuest(number: number, image: Image, { kernelOptions = '', clockRate }: GuestOptions): ChildProcess {
     const name = `node${number}`;
     const data = join(this.#folder, `${name}.img`);
     createDisk(data);
     const options = [
-      ['-accel', 'tcg', '-cpu', 'Nehalem', '-m', '1024', '-nodefaults', '-display', 'none'],
+      ['-accel', 'tcg', '-cpu', 'Nehalem', '-m', '1536', '-nodefaults', '-display', 'none'],
       ['-kernel', image.kernel, '-initrd', image.initialDisk],
       // With random addresses, the emulator would translate each program again for each process.
       [
         '-append',
-        `root=/dev/vda rw console=ttyS0 norandmaps nokaslr mitigations=off quiet ${PATIENT_SYSTEMD} systemd.hostname=${name} ${kernelOptions}`,
+        `console=ttyS0 norandmaps nokaslr ${FAST_KERNEL} quiet ${PATIENT_SYSTEMD} systemd.hostname=${name} ${kernelOptions} ${MOUNT_ROOT}`,
       ],
       ['-serial', `file:${join(this.#folder, `${name}.console`)}`],
       ['-monitor', `unix:${this.#monitorOf(name)},server,nowait`],
@@ -132,10 +140,11 @@ export class Guests {
       ['-drive', `file=${data},format=raw,if=virtio`],
       ['-drive', `file=${join(this.#folder, 'shared.img')},format=raw,if=virtio,file.locking=off`],
       ['-netdev', `tap,id=network,ifname=${name},script=no,downscript=no`],
-      ['-device', `virtio-net-pci,netdev=network,mac=${formatMacAddress(number)}`],
+      ['-device', `virtio-net-pci,netdev=network,mac=52:54:00:00:00:0${number}`],
       ['-device', 'virtio-rng-pci'],
     ];
-    const command = ['netns', 'exec', this.#network, 'qemu-system-x86_64', ...options.flat()];
+    const clock = clockRate ? ['env', `LD_PRELOAD=${FAKE_TIME}`, `FAKETIME=+0 x${clockRate}`] : [];
+    const command = ['netns', 'exec', this.#network, ...clock, 'qemu-system-x86_64', ...options.flat()];
     return spawn('ip', command, { stdio: ['ignore', 'ignore', 'inherit'] });
   }
 
@@ -203,4 +212,8 @@ const SSH_OPTIONS = [
   FAST_KEY_EXCHANGE,
   // A connection to a guest that is reset would stay open.
   'ServerAliveInterval=20',
+  // One login serves all commands.
+  'ControlMaster=auto',
+  'ControlPath=%h.ssh',
+  'ControlPersist=120',
 ].flatMap(option => ['-o', option]);

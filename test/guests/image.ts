@@ -21,8 +21,38 @@ const BOOT_MODULES = ['virtio_pci', 'virtio_blk', 'ext4', 'crc32c_generic'];
 /** Started by the cluster, or slow and useless in a guest. */
 const DISABLED_UNITS = [
   ...['corosync', 'sbd', 'drbd', 'dlm', 'ldirectord', 'mariadb', 'nginx', 'nfs-server', 'postgresql'],
-  ...['e2scrub_reap', 'systemd-timesyncd', 'apt-daily.timer', 'apt-daily-upgrade.timer'],
+  ...['e2scrub_reap', 'systemd-timesyncd', 'rpcbind.service', 'nfs-client.target'],
 ];
+
+const MASKED_UNITS = [
+  'getty.target timers.target logd lvm2-monitor blk-availability nfs-blkmap modprobe@drm modprobe@efi_pstore',
+  'systemd-logind systemd-networkd systemd-networkd.socket systemd-networkd-wait-online systemd-network-generator',
+  'systemd-binfmt systemd-random-seed systemd-sysusers systemd-update-utmp systemd-update-utmp-runlevel',
+  'dev-hugepages.mount dev-mqueue.mount sys-kernel-tracing.mount',
+];
+
+/** In place of systemd-networkd and of the search for all devices, which take half of a boot. */
+const DEVICES_UNIT = `[Unit]
+DefaultDependencies=no
+After=systemd-udevd.service
+Wants=systemd-udevd.service
+Before=sysinit.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=modprobe -a virtio_net virtio_rng
+ExecStart=sh -ec 'name=%H; ip address add 10.77.0.$\${name#node}/24 brd + dev eth0; ip link set eth0 up'
+ExecStart=udevadm trigger --action=add --subsystem-match=block
+`;
+
+/** Ends the command line of the kernel. The scripts of the initial RAM disk would start udev. */
+export const MOUNT_ROOT = `net.ifnames=0 rdinit=/bin/sh -- -c "${[
+  'mount -t devtmpfs dev /dev',
+  `modprobe -a ${BOOT_MODULES.join(' ')}`,
+  'mount -t ext4 /dev/vda /root',
+  'mount -o move /dev /root/dev',
+  'exec run-init /root /sbin/init',
+].join('; ')}"`;
 
 const NUMBERS = [1, 2, 3];
 
@@ -34,8 +64,6 @@ export interface Image {
   readonly kernel: string;
   readonly initialDisk: string;
 }
-
-export const formatMacAddress = (number: number): string => `52:54:00:00:00:0${number}`;
 
 /** Changes the files of the guests before their first boot. They have the package as `PACKAGE_PATH`. */
 export type Preparation = (root: string) => void;
@@ -68,11 +96,21 @@ export function buildImage(folder: string, { packageFile, key, prepare }: Conten
   allowLogins(root, key);
   copyFileSync(packageFile, join(root, PACKAGE_PATH));
   runInRoot(root, `systemctl disable ${DISABLED_UNITS.join(' ')}`);
+  shortenBoot(root);
   prepare(root);
   const disk = join(folder, 'system.img');
   execFileSync('mkfs.ext4', ['-q', '-F', '-d', root, disk, '3G']);
   rmSync(root, { recursive: true });
   return { disk, kernel: findBootFile(system, 'vmlinuz'), initialDisk: findBootFile(system, 'initrd') };
+}
+
+function shortenBoot(root: string): void {
+  runInRoot(root, `systemctl mask ${MASKED_UNITS.join(' ')}`);
+  writeFileSync(join(root, 'etc/systemd/system/systemd-udev-trigger.service'), DEVICES_UNIT);
+  // Each reload of systemd runs the generators. With an init script, `systemctl enable` reloads three times.
+  runInRoot(root, 'rm /lib/systemd/system-generators/systemd-* /etc/init.d/corosync /etc/init.d/sbd');
+  // For each login, PAM would run scripts.
+  runInRoot(root, 'sed -i /pam_motd/d /etc/pam.d/sshd');
 }
 
 function allowLogins(root: string, key: string): void {
@@ -98,11 +136,7 @@ function installSystem(root: string): void {
   writeFileSync(join(partial, 'etc/initramfs-tools/conf.d/guest'), 'MODULES=list\n');
   writeFileSync(join(partial, 'etc/initramfs-tools/modules'), BOOT_MODULES.join('\n'));
   execFileSync('chroot', [partial, 'update-initramfs', '-u'], { stdio: 'pipe' });
-  for (const number of NUMBERS) {
-    const network = `[Match]\nMACAddress=${formatMacAddress(number)}\n[Network]\nAddress=10.77.0.${number}/24\n`;
-    writeFileSync(join(partial, `etc/systemd/network/10-node${number}.network`), network);
-  }
-  execFileSync('chroot', [partial, 'systemctl', 'enable', 'systemd-networkd', 'ssh'], { stdio: 'pipe' });
+  execFileSync('chroot', [partial, 'systemctl', 'enable', 'ssh'], { stdio: 'pipe' });
   renameSync(partial, root);
 }
 
