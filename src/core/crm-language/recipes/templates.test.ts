@@ -44,6 +44,11 @@ test('missing and unknown parameters are named', () => {
   assert.ok(!unknown.ok && unknown.message.includes('foo'));
 });
 
+test('the export of the recipe nfsserver writes no file into the folder of the clients', () => {
+  const { text } = fillTemplate('nfsserver', TEMPLATES.nfsserver, { directory: '/srv', ip: '1.2.3.4' });
+  assert.match(text, /:exportfs params .*\\\n +rmtab_backup=none /);
+});
+
 test('a recipe has constraints and parameters for its storage only if they are given', () => {
   const fill = values =>
     fillTemplate('nfsserver', TEMPLATES.nfsserver, {

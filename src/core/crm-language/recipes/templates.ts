@@ -97,10 +97,11 @@ clone {id}-clone {id} meta promotable=true promoted-max=1 clone-max=2 notify=tru
       state: optional('folder on that file system, outside the export; without it, a move loses the locks'),
       scope: optional('name of the server, the same on all nodes; without it, a move loses the locks'),
     },
+    // The agent would write its backup as root into the exported folder, through any link that a client has put there.
     text: `primitive {id}-daemon ocf:heartbeat:nfsserver params nfs_shared_infodir={state} nfs_server_scope={scope} \\
   op start timeout=90s op stop timeout=90s op monitor interval=10s timeout=20s
 primitive {id}-export ocf:heartbeat:exportfs params directory={directory} clientspec={clientspec} fsid={fsid} options={options} \\
-  op start timeout=40s op stop timeout=120s op monitor interval=10s timeout=20s
+  rmtab_backup=none op start timeout=40s op stop timeout=120s op monitor interval=10s timeout=20s
 primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
   op monitor interval=10s timeout=20s
 group {id} {id}-daemon {id}-export {id}-ip
