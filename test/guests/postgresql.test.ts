@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { fillTemplate } from '../../src/core/crm-language/recipes/templates.ts';
 import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
-import { createTestFolder } from '../support/hosts/test-folder.ts';
 import { DATA } from '../lab/postgresql.ts';
 import { PowerCuts } from '../lab/postgresql-power-cuts.ts';
 import { AS_POSTGRES, DatabaseSite } from '../lab/postgresql-site.ts';
+import { createTestFolder } from '../support/hosts/test-folder.ts';
 import { loadConfiguration, slowDown, startTwoNodes, testInGuests } from './guest-test.ts';
 
 /** The data have a file system of their own, which writes nothing back unless a program flushes it. */

@@ -69,7 +69,8 @@ export class DatabaseSite {
       );
       return condition(states) || wait(this.pauseMs, false);
     };
-    await waitUntil('the states are reached', isReached, 2 * SLOW_MS).catch(() =>
+    // On a busy machine, the boot of a guest takes several minutes.
+    await waitUntil('the states are reached', isReached, 4 * SLOW_MS).catch(() =>
       assert.fail(JSON.stringify(states)),
     );
     return states;

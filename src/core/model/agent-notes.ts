@@ -8,6 +8,9 @@ const NOTE =
 
 export const isAgentNote = (name: string | undefined): boolean => NOTE.test(name ?? '');
 
+/** The cluster property in which the agent of a database names its primary. */
+export const isReplicationRecord = (name: string): boolean => name.endsWith('_REPL_INFO');
+
 /** The daemons and the procedures set these. */
 export const isDaemonNote = (name: string): boolean =>
   name === DROPPED_CHANGES ||

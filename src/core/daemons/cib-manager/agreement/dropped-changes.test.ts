@@ -53,6 +53,19 @@ test('dropped changes are named and saved, also if the majority has made more ch
   assert.equal(third.state.droppedChanges, undefined);
 });
 
+for (const [others, note] of [
+  [[], ''],
+  [['one'], 'one (saved in cib.replaced.TIME.xml)'],
+])
+  test(`the dropped record of a database is only logged, beside ${others.length} other changes`, () => {
+    const { third, change, regroup, readNote } = start();
+    regroup('n1 n2', 'n3');
+    for (const name of ['db_REPL_INFO', ...others]) change(third, setOption(name));
+    regroup('n1 n2 n3');
+    assert.equal(readNote(), note);
+    assert.ok(third.log.some(line => /are dropped.*: db_REPL_INFO/.test(line)));
+  });
+
 test('the names outlast a reboot, and a second loss is added to the note', () => {
   const { cluster, third, change, regroup, readNote } = start();
   for (const name of ['one', 'two']) {

@@ -3,9 +3,11 @@
  *
  * 1. The node of the client keeps the ids of the changed objects, on disk, until a majority has its CIB. If they are dropped,
  *    it saves its CIB in a file, and names both in the log and in a node attribute, which the history and the health show.
+ * 2. Only the log names the record of a database. The health advises to repeat a change, which would vouch for an outdated copy.
  */
 import { updateState } from '../../../base/turn.ts';
 import { sectionOf } from '../../../cib/sections.ts';
+import { isReplicationRecord } from '../../../model/agent-notes.ts';
 import { DROPPED_CHANGES } from '../../../model/dropped-changes.ts';
 import { attribute, child, element, idOf, walk, type XmlElement } from '../../../xml/element.ts';
 import { DAEMON_IDENTITIES } from '../daemon-identities.ts';
@@ -56,13 +58,15 @@ export function reportDroppedChanges(turn: Turn, peerCib: XmlElement): void {
     const xml = findObject(cib, id) ?? findObject(peerCib, id);
     return (xml?.name === 'nvpair' && attribute(xml, 'name')) || id;
   });
-  const note = `${[...new Set(names)].join(', ')} (saved in ${keepBackup(turn)})`;
+  const file = keepBackup(turn);
+  const formatNote = (list: readonly string[]): string =>
+    `${[...new Set(list)].join(', ')} (saved in ${file})`;
   const reason = 'other nodes have continued without it';
-  log(turn, 'err', `changes of this node are dropped, because ${reason}: ${note}`);
-  updateState(turn, {
-    unshared: unshared.filter(id => !dropped.includes(id)),
-    droppedChanges: { note: joinNotes(droppedChanges?.note, note) },
-  });
+  log(turn, 'err', `changes of this node are dropped, because ${reason}: ${formatNote(names)}`);
+  updateState(turn, { unshared: unshared.filter(id => !dropped.includes(id)) });
+  const repeatable = names.filter(name => !isReplicationRecord(name));
+  if (repeatable.length > 0)
+    updateState(turn, { droppedChanges: { note: joinNotes(droppedChanges?.note, formatNote(repeatable)) } });
 }
 
 const joinNotes = (earlier: string | undefined, note: string): string =>
