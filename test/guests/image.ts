@@ -108,7 +108,8 @@ function shortenBoot(root: string): void {
   runInRoot(root, `systemctl mask ${MASKED_UNITS.join(' ')}`);
   writeFileSync(join(root, 'etc/systemd/system/systemd-udev-trigger.service'), DEVICES_UNIT);
   // Each reload of systemd runs the generators. With an init script, `systemctl enable` reloads three times.
-  runInRoot(root, 'rm /lib/systemd/system-generators/systemd-* /etc/init.d/corosync /etc/init.d/sbd');
+  runInRoot(root, `find /lib/systemd/system-generators -name 'systemd-*' ! -name '*fstab*' -delete`);
+  runInRoot(root, 'rm /etc/init.d/corosync /etc/init.d/sbd');
   // For each login, PAM would run scripts.
   runInRoot(root, 'sed -i /pam_motd/d /etc/pam.d/sshd');
 }
