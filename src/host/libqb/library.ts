@@ -43,9 +43,6 @@ function load() {
     setOwner: library.func(
       'void qb_ipcs_connection_auth_set(void *connection, uint32_t uid, uint32_t gid, uint32_t mode)',
     ),
-    setFileAttribute: koffi
-      .load('libc.so.6')
-      .func('int lsetxattr(const char *path, const char *name, const void *value, size_t size, int flags)'),
     readStatistics: library.func(
       'int32_t qb_ipcs_connection_stats_get(void *connection, uint8_t *statistics, int32_t clear)',
     ),

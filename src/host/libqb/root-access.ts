@@ -5,25 +5,9 @@
  */
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { libqb } from './library.ts';
+import { setAccessList } from '../service/access-list.ts';
 
 const SHARED_MEMORY_FOLDER = '/dev/shm';
-
-/** The numbers of linux/posix_acl.h and linux/posix_acl_xattr.h. */
-const LIST_VERSION = 2;
-const TAGS = { owner: 0x01, user: 0x02, group: 0x04, mask: 0x10, others: 0x20 } as const;
-const ALL_PERMISSIONS = 0o7;
-
-/** An entry has a tag, permissions and an id, which is 0 for root. */
-function encodeAccessList(): Buffer {
-  const entries = Object.values(TAGS).map(tag => {
-    const entry = Buffer.alloc(8);
-    entry.writeUInt16LE(tag, 0);
-    entry.writeUInt16LE(tag === TAGS.group || tag === TAGS.others ? 0 : ALL_PERMISSIONS, 2);
-    return entry;
-  });
-  return Buffer.concat([Buffer.from([LIST_VERSION, 0, 0, 0]), ...entries]);
-}
 
 /** libqb does not reveal the folder of a connection, but its name starts with the ids of both processes. */
 function listConnectionFolders(clientPid: number): readonly string[] {
@@ -42,11 +26,8 @@ function listConnectionFolders(clientPid: number): readonly string[] {
  * the mode of these files count for root instead of the group.
  */
 export function shareWithRoot(clientPid: number): boolean {
-  const list = encodeAccessList();
   const setLists = (folder: string): boolean =>
-    ['access', 'default'].every(
-      kind => libqb().setFileAttribute(folder, `system.posix_acl_${kind}`, list, list.length, 0) === 0,
-    );
+    (['access', 'default'] as const).every(kind => setAccessList(folder, kind, { mode: 0o700, root: 0o7 }));
   const folders = listConnectionFolders(clientPid);
   return folders.length > 0 && folders.every(setLists);
 }

@@ -23,6 +23,9 @@ function load() {
     getrlimit: library.func('int getrlimit(int resource, void *limits)'),
     setrlimit: library.func('int setrlimit(int resource, const void *limits)'),
     signal: library.func('uintptr_t signal(int number, uintptr_t handler)'),
+    lsetxattr: library.func(
+      'int lsetxattr(const char *path, const char *name, const void *value, size_t size, int flags)',
+    ),
     sync: library.func('void sync()'),
     mlock2: library.func('int mlock2(uintptr_t address, size_t length, unsigned int flags)'),
     malloc_trim: library.func('int malloc_trim(size_t padding)'),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, lchownSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../../test/support/hosts/test-folder.ts';
@@ -25,6 +25,25 @@ test("only root's link gives the files behind it to the cluster's account", REQU
   prepare();
   assert.equal(statSync(`${folder}/target/file`).uid, NOBODY);
 });
+
+test(
+  'root without capabilities can enter the folder of the sockets, and its group cannot',
+  REQUIRES_ROOT,
+  context => {
+    const folder = createTestFolder(context);
+    chmodSync(folder, 0o770);
+    const canEnter = (...account: readonly string[]): boolean =>
+      spawnSync('setpriv', [...account, 'ls', `${folder}/.`]).status === 0;
+    const confinedRoot = ['--bounding-set=-all', '--inh-caps=-all'];
+    prepareFolder(folder, { uid: NOBODY, gid: NOBODY });
+    assert.equal(canEnter(...confinedRoot), false);
+    prepareFolder(folder, { uid: NOBODY, gid: NOBODY }, { admitsRoot: true });
+    assert.equal(canEnter(...confinedRoot), true);
+    assert.equal(canEnter('--reuid=60002', `--regid=${NOBODY}`, '--clear-groups'), true);
+    assert.equal(canEnter('--reuid=60002', '--regid=0', '--clear-groups'), false);
+    assert.equal(statSync(folder).mode & 0o777, 0o750);
+  },
+);
 
 test('a daemon continues without root, and may only kill and reboot', REQUIRES_ROOT, () => {
   const source = `import { dropPrivileges } from '${import.meta.resolve('./privileges.ts')}';

@@ -18,6 +18,7 @@ import {
 import { join } from 'node:path';
 import { hasTrustedOwner } from '../../system/private-file.ts';
 import { CLUSTER_GROUP, CLUSTER_USER, readClusterGroupIds } from '../ipc/accounts.ts';
+import { setAccessList } from './access-list.ts';
 import { libc } from './libc.ts';
 import { linuxNumbers } from './linux-numbers.ts';
 
@@ -42,8 +43,13 @@ export function findClusterAccount(): ClusterAccount {
 /**
  * Creates the folder if it is missing, and gives it to the cluster's account. Other accounts lose the permission to write, which
  * Pacemaker's packages give to haclient: root uses the names in the folder. `withFiles`: root owns files that it has restored.
+ * `admitsRoot`: root can enter the folder even without its capabilities.
  */
-export function prepareFolder(path: string, { uid, gid }: ClusterAccount, { withFiles = false } = {}): void {
+export function prepareFolder(
+  path: string,
+  { uid, gid }: ClusterAccount,
+  { withFiles = false, admitsRoot = false } = {},
+): void {
   const isNew = !existsSync(path) && mkdirSync(path, { recursive: true }) !== undefined;
   const entry = lstatSync(path);
   const noLink = entry.isSymbolicLink() && hasTrustedOwner(entry) ? 0 : constants.O_NOFOLLOW;
@@ -55,6 +61,7 @@ export function prepareFolder(path: string, { uid, gid }: ClusterAccount, { with
     if (isNew || (status.mode & 0o022) !== 0) fchmodSync(folder, isNew ? FOLDER_MODE : status.mode & 0o7755);
     // By the descriptor, because the name can have become a link.
     const opened = `/proc/self/fd/${folder}`;
+    if (admitsRoot) setAccessList(`${opened}/.`, 'access', { mode: fstatSync(folder).mode, root: 0o5 });
     for (const file of withFiles ? readdirSync(opened).map(name => join(opened, name)) : [])
       if (lstatSync(file).uid !== uid) lchownSync(file, uid, gid);
   } finally {

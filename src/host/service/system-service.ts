@@ -37,7 +37,7 @@ export class SystemService {
     writeFileSync('/proc/self/comm', daemon);
     this.account = process.getuid?.() === 0 ? findClusterAccount() : undefined;
     if (this.account !== undefined) {
-      prepareFolder(dirname(paths.clientSocket), this.account);
+      prepareFolder(dirname(paths.clientSocket), this.account, { admitsRoot: true });
       if (daemon === 'pacemakerd') linkOldSocketName(paths.clientSocket);
       try {
         prepareFolder(paths.logFolder, this.account);
