@@ -18,7 +18,7 @@ test('the probe makes no attempt that SELinux might log', { skip }, context => {
   write('class/process/perms/execmem', '26');
   const succeeds = (label: string, { allowed = 'ffffffff', words = ['--quiet'] } = {}): boolean => {
     write('label', label);
-    // In a plain file, the probe reads what follows its request.
+    // The probe writes its request over the start of this plain file, and reads the rest as the kernel's answer.
     write('access', `${label} ${label} 2${allowed} ffffffff`);
     return spawnSync(join(folder, 'probe'), words).status === 0;
   };

@@ -4,6 +4,7 @@ import { readNodes } from '../../core/corosync/configuration.ts';
 import type { Section } from '../../core/corosync/document.ts';
 import type { Pause } from '../../core/health/recommendations.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { MEMBER_UNITS } from '../../planning/procedures/setup/operations.ts';
 import { describeAgentSettings } from '../hosts/agent-settings.ts';
 import { findClockDifference } from '../hosts/clock-offset.ts';
 import { findClusterHosts } from '../hosts/cluster-hosts.ts';
@@ -39,8 +40,6 @@ const PROBES = {
 };
 
 type HostCheck = Observation<typeof PROBES>;
-
-const UNITS = ['corosync', 'pacemaker'];
 
 /** Checks all hosts in corosync.conf. Without a status, their services are unknown. */
 export async function checkHosts(
@@ -91,7 +90,7 @@ function checkHost(
 ): boolean {
   const { activeUnits, enabledUnits } = facts.units;
   let ok = true;
-  for (const unit of UNITS)
+  for (const unit of MEMBER_UNITS)
     if (!activeUnits.includes(unit)) ok = session.error(`${name}: ${unit} does not run`);
   for (const { level, text } of judgeStartAtBoot(enabledUnits, status)) session[level](`${name}: ${text}`);
   for (const text of facts.brokenLinks) {

@@ -3,6 +3,7 @@
 import { findSections, findValue, parseDocument } from '../../core/corosync/document.ts';
 import { describeHiddenSbd } from '../../core/model/sbd-settings.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { MEMBER_UNITS } from '../../planning/procedures/setup/operations.ts';
 import { type FactsOf, listValues, probeLines, probeText } from '../hosts/observe.ts';
 import { selectProbes } from '../hosts/probes.ts';
 import { getWatchdog } from '../hosts/settings-file.ts';
@@ -86,9 +87,9 @@ export function judgeStartAtBoot(
   enabledUnits: readonly string[],
   status: ClusterStatus | undefined,
 ): readonly { readonly level: 'info' | 'warn'; readonly text: string }[] {
-  const disabled = ['corosync', 'pacemaker']
-    .filter(unit => !enabledUnits.includes(unit))
-    .map(unit => `${unit} does not start after a boot`);
+  const disabled = MEMBER_UNITS.filter(unit => !enabledUnits.includes(unit)).map(
+    unit => `${unit} does not start after a boot`,
+  );
   if (!status?.resourceById.values().some(({ agent }) => agent?.type === 'pgsqlms'))
     return disabled.map(text => ({ level: 'warn', text }));
   if (!enabledUnits.includes('pacemaker'))

@@ -16,7 +16,7 @@ export const hasHolds = (cib: XmlElement): boolean =>
 export const CONNECTION_KINDS = ['hosts', 'bundles'] as const;
 export type ConnectionKind = (typeof CONNECTION_KINDS)[number];
 
-/** The input of `hold-resources` that puts all resources in maintenance, except those that the connections of this kind need. */
+/** The input of `hold-resources`: maintenance for each resource that the connections of this kind do not need. */
 export function formatHold(cib: XmlElement, kind: ConnectionKind): string {
   const hold = (resource: XmlElement): readonly XmlElement[] => {
     const { name, children } = resource;

@@ -2,6 +2,7 @@
 
 import type { QuorumServer } from './actions.ts';
 import { type Facts, type HostState, isActive, isStopped, selectStates } from './facts.ts';
+import { MEMBER_UNITS } from './operations.ts';
 import { applyChange, type Change, checkChange, revertChange } from './reconfigure.ts';
 import { type Next, performOnce, pursue, refuseIf, type Situation } from './steps.ts';
 import { awaitVotes, describeUnvoted, listUnvoted } from './units.ts';
@@ -38,7 +39,7 @@ export const decideDeviceRemoval = (now: Situation, change: Change): Next =>
 /** The unit also starts Corosync. So it is started, and enabled, only where Corosync is. */
 function startClients(now: Situation, clients: readonly HostState[]): Next {
   const startsAtBoot = ({ enabledUnits }: HostState) =>
-    ['corosync', 'pacemaker'].some(unit => enabledUnits.includes(unit));
+    MEMBER_UNITS.some(unit => enabledUnits.includes(unit));
   const disabled = clients.filter(host => startsAtBoot(host) && !host.enabledUnits.includes(UNIT));
   const hosts = clients.filter(host => isActive(host, 'corosync'));
   const unvoted = listUnvoted(now.hosts);

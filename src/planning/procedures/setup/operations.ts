@@ -10,14 +10,10 @@ export interface ClusterHost {
 
 export const COROSYNC_CONF = '/etc/corosync/corosync.conf';
 
-export const UNITS = [
-  'corosync',
-  'pacemaker',
-  'corosync-qdevice',
-  'sbd',
-  'pacemaker_remote',
-  'sbd_remote',
-] as const;
+/** The units that each member of a cluster runs. */
+export const MEMBER_UNITS = ['corosync', 'pacemaker'] as const;
+
+export const UNITS = [...MEMBER_UNITS, 'corosync-qdevice', 'sbd', 'pacemaker_remote', 'sbd_remote'] as const;
 
 export type Unit = (typeof UNITS)[number];
 

@@ -43,7 +43,7 @@ export function hasTried({ attempts }: Past<Action>, pattern: Partial<Action>): 
 export const performOnce = (past: Past<Action>, action: Action): Next =>
   hasTried(past, action) ? undefined : act(action);
 
-/** `hosts` are those that lack the effect of the action. It is not repeated: a colleague may have reversed it. */
+/** `action.hosts` lists the hosts that still lack the effect. The action is not repeated: a colleague may have reversed it. */
 export function pursue(past: Past<Action>, action: HostAction): Next {
   if (action.hosts.length === 0) return undefined;
   const names = listNames(action.hosts);
@@ -83,7 +83,7 @@ export function awaitAnswers(now: Situation, outsider: string | undefined): Next
 export const listFailures = ({ attempts }: Past<Action>): readonly string[] =>
   attempts.flatMap(({ result }) => ('lines' in result ? result.lines : []));
 
-/** What is down that ran at the begin, and what does not fit together. */
+/** The services, nodes and votes that were lost since the start of the command, and the differences between the hosts. */
 export function describeRest(first: Facts, now: Facts): readonly string[] {
   const running = listIds(listServices(now));
   const missing = listIds(listServices(first)).filter(id => !running.includes(id));
