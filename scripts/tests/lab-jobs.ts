@@ -22,6 +22,8 @@ const CAMPAIGNS = [
   'healthy-guides',
   'postgresql',
   'clients',
+  'company-hosts',
+  'recipes',
 ];
 
 const toJob = (file: string): Job => ({ name: file, files: [file], timeoutMinutes: 120 });

@@ -1,11 +1,12 @@
 /** The parts that a new cluster still needs, with the commands for it. */
+
 import { lookUp } from '../../core/base/table.ts';
 import type { Session } from '../shell/session.ts';
 import type { CandidateHost } from './candidates.ts';
 
 /** Parameters of the fence agent for virtual machines, by the platform that `systemd-detect-virt` prints. */
 const VIRTUAL_MACHINES: Readonly<Record<string, string>> = {
-  kvm: 'fence_virsh ip=HYPERVISOR username=root identity_file=/root/.ssh/id_ed25519',
+  kvm: 'fence_virsh ip=HYPERVISOR username=root identity_file=/root/.ssh/id_rsa',
   vmware: 'fence_vmware_rest ip=VCENTER username=USER password=PASSWORD ssl=1',
   amazon: 'fence_aws region=REGION',
   google: 'fence_gce project=PROJECT zone=ZONE',

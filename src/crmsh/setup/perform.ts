@@ -67,7 +67,11 @@ export function performAction(session: Session, action: Action, context: RunCont
 function copyToNode(session: Session, task: Task<'copy-to-node'>): Promise<Outcome> {
   return performInTurn(
     () => recordUsers(session, [task.to], task.users),
-    () => exchangeKeys(session, [task.to, ...task.members], task),
+    () =>
+      exchangeKeys(session, [task.to, ...task.members], {
+        usesAgent: task.usesAgent,
+        newcomer: task.to.name,
+      }),
     () => copySbdSettings(session, task),
     () => copyKey(session, task),
     () => copySecrets(session, task),

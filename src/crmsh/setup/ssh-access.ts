@@ -2,20 +2,35 @@
 
 import { OK } from '../../planning/procedures/decision.ts';
 import type { ConnectedHost } from '../../planning/procedures/setup/actions.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
+import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
 import { splitDestination, USERS_FILE } from '../../system/ssh/logins.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { LOCAL_HOST, performOperation, runOnEach, runOperation, toHost } from '../hosts/operations.ts';
 import { judgeResults, type Outcome, performInTurn } from '../hosts/outcome.ts';
+import { KEY_TYPES, type Party } from '../hosts/scripts/ssh.ts';
 import type { Session } from '../shell/session.ts';
 
 /** The local account for a login as `user`. */
 const selectAccount = ({ environment }: Session, user = 'root'): string =>
   (user !== 'root' && environment.SUDO_USER) || 'root';
 
-/** The public key of this host, as a line for `merge-keys`. */
-const readOwnKey = async (session: Session, account: string): Promise<string> =>
-  (await runOperation(session, LOCAL_HOST, { kind: 'provide-key', account })).output;
+/** The public keys of this host, as lines for `merge-keys`. One of a further type is created only when the caller asks for it. */
+async function* offerOwnKeys(session: Session, account: string): AsyncGenerator<string, undefined> {
+  const offered = new Set(['']);
+  for (const type of [undefined, ...KEY_TYPES]) {
+    const { output } = await runOperation(session, LOCAL_HOST, { kind: 'provide-key', account, type });
+    if (!offered.has(output)) yield output;
+    offered.add(output);
+  }
+}
+
+const REFUSAL = /permission denied/i;
+
+const isKeyRefused = ({ status, errors }: HostResult): boolean =>
+  status !== 0 && REFUSAL.test(errors) && !errors.includes('needs sudo');
+
+const checkAccess = (session: Session, host: string): Promise<HostResult> =>
+  runOperation(session, toHost(host), { kind: 'check-access' });
 
 /** An administrator may have to find the password first. */
 const PASSWORD_TIMEOUT_SECONDS = 600;
@@ -25,35 +40,44 @@ const PASSWORD_TIMEOUT_SECONDS = 600;
  * other host. Prints the error if this fails.
  */
 export async function ensureAccess(session: Session, host: string): Promise<boolean> {
-  const test = await runOperation(session, toHost(host), { kind: 'check-access' });
+  const test = await checkAccess(session, host);
   if (test.status === 0) return true;
-  if (!/permission denied/i.test(test.errors) || test.errors.includes('needs sudo')) {
+  if (!isKeyRefused(test)) {
     return session.error(`cannot connect to ${host} over ssh: ${describeFailure(test)}`);
   }
   const { user } = splitDestination(host);
   if (user === undefined)
     session.info(`if root cannot log in there, name an account with sudo: USER@${host}`);
   const account = selectAccount(session, user);
-  const key = await readOwnKey(session, account);
   if (session.promptUser === undefined) {
+    const { value: key = '' } = await offerOwnKeys(session, account).next();
+    if (key.includes(' ssh-ed25519 '))
+      session.info(
+        'a host under a FIPS policy refuses this type of key; for that, first run "ssh-keygen -t rsa" here',
+      );
     return session.error(
       `${host} does not accept the ssh key of this host. Execute the command at a terminal, where it can ask for the password, ` +
         `or append this line to ${user === undefined ? '/root' : `~${user}`}/.ssh/authorized_keys there: ${key.trim().replace(/^\S+ /, '')}`,
     );
   }
-  session.info(`${host} does not accept the ssh key of this host yet, and needs its password once`);
-  const result = await runOperation(
-    session,
-    toHost(host),
-    { kind: 'merge-keys', lines: key },
-    {
-      passwordLogin: { account },
-      timeoutSeconds: PASSWORD_TIMEOUT_SECONDS,
-    },
-  );
-  return (
-    result.status === 0 || session.error(`cannot copy the ssh key to ${host}: ${describeFailure(result)}`)
-  );
+  return copyKeyByPassword(session, { host, account });
+}
+
+async function copyKeyByPassword(
+  session: Session,
+  { host, account }: Readonly<Record<'host' | 'account', string>>,
+): Promise<boolean> {
+  const login = { passwordLogin: { account }, timeoutSeconds: PASSWORD_TIMEOUT_SECONDS };
+  let reason = 'does not accept the ssh key of this host yet, and needs its password once';
+  for await (const lines of offerOwnKeys(session, account)) {
+    session.info(`${host} ${reason}`);
+    const result = await runOperation(session, toHost(host), { kind: 'merge-keys', lines }, login);
+    if (result.status !== 0)
+      return session.error(`cannot copy the ssh key to ${host}: ${describeFailure(result)}`);
+    if (!isKeyRefused(await checkAccess(session, host))) return true;
+    reason = 'refuses that key, and needs its password again for one of another type';
+  }
+  return session.error(`${host} accepts no ssh key of this host; the log of sshd there has the reason`);
 }
 
 /** Copies the key of this host to another one through a member of the cluster, which usually has access there. */
@@ -61,20 +85,32 @@ export async function authorizeThrough(
   session: Session,
   { member, host }: { readonly member: string; readonly host: string },
 ): Promise<void> {
-  const lines = await readOwnKey(session, selectAccount(session, splitDestination(host).user));
-  // Without success, `ensureAccess` asks for a password.
-  await runOperation(session, toHost(member), { kind: 'forward-keys', destination: host, lines });
+  for await (const lines of offerOwnKeys(session, selectAccount(session, splitDestination(host).user))) {
+    const { status } = await runOperation(session, toHost(member), {
+      kind: 'forward-keys',
+      destination: host,
+      lines,
+    });
+    // Without success, `ensureAccess` asks for a password.
+    if (status !== 0 || !isKeyRefused(await checkAccess(session, host))) return;
+  }
 }
 
 const listNames = ({ name, host = name, addresses }: ConnectedHost): readonly string[] => [
   ...new Set([name, splitDestination(host).host, ...addresses]),
 ];
 
+interface ExchangeOptions {
+  readonly usesAgent?: boolean;
+  /** Only the logins from and to the host with this name are tested. */
+  readonly newcomer?: string;
+}
+
 /** Exchanges the keys of all hosts, and those of the accounts unless an agent has them. This host can already connect to the others. */
 export async function exchangeKeys(
   session: Session,
   hosts: readonly ConnectedHost[],
-  { usesAgent = false }: { readonly usesAgent?: boolean } = {},
+  { usesAgent = false, newcomer }: ExchangeOptions = {},
 ): Promise<Outcome> {
   const purpose = 'exchange the ssh keys';
   const logins = await runOnEach(session, hosts, { kind: 'read-login' });
@@ -102,6 +138,55 @@ export async function exchangeKeys(
     () =>
       performOperation(session, parties, ({ account }) => ({ kind: 'merge-keys', account, lines }), purpose),
     () => recordUsers(session, hosts, destinations),
+    () => (usesAgent ? OK : ensureLogins(session, parties, { newcomer, lines })),
+  );
+}
+
+/**
+ * Tests each direction. A host whose key is refused gets one of the next type. A remaining failure is a warning: the cluster itself needs
+ * no ssh, and some sites allow it from one host only. `lines`: the keys that all hosts have.
+ */
+async function ensureLogins(
+  session: Session,
+  parties: readonly Party[],
+  { newcomer, lines }: { readonly newcomer: string | undefined; readonly lines: string },
+): Promise<Outcome> {
+  const test = (party: Party): Promise<readonly string[]> => {
+    // Each host begins with its successor, because sshd drops connections if many arrive at once.
+    const i = parties.indexOf(party);
+    const others = [...parties.slice(i + 1), ...parties.slice(0, i)];
+    return testLogins(
+      session,
+      party,
+      others.filter(({ name }) => [undefined, name, party.name].includes(newcomer)),
+    );
+  };
+  const problems = await Promise.all(parties.map(test));
+  for (const [i, party] of parties.entries())
+    for (const type of KEY_TYPES) {
+      if (!problems[i]?.some(text => REFUSAL.test(text))) break;
+      const { output: key } = await runOperation(session, party, {
+        kind: 'provide-key',
+        account: party.account,
+        type,
+      });
+      if (lines.includes(key)) continue;
+      await runOnEach(session, parties, ({ account }) => ({ kind: 'merge-keys', account, lines: key }));
+      problems[i] = await test(party);
+    }
+  return { ...OK, warnings: problems.flat() };
+}
+
+async function testLogins(
+  session: Session,
+  party: Party,
+  targets: readonly Party[],
+): Promise<readonly string[]> {
+  const result = await runOperation(session, party, { kind: 'test-logins', account: party.account, targets });
+  if (result.status !== 0) return [`${party.name}: cannot test ssh: ${describeFailure(result)}`];
+  return [...result.output.matchAll(/^(\S+) (.*)$/gm)].map(
+    ([, target, reason]) =>
+      `${party.name} cannot log in to ${target} over ssh, so commands for several nodes fail on ${party.name}: ${reason}`,
   );
 }
 

@@ -81,6 +81,7 @@ const READS = {
       'merge-keys',
       'forward-keys',
       'record-users',
+      'test-logins',
     ],
     succeed,
   ),

@@ -1,9 +1,14 @@
 /** The units and the files of a node. */
 
-import { COROSYNC_CONF, type NodeOperation } from '../../../planning/procedures/setup/operations.ts';
+import {
+  COROSYNC_CONF,
+  MEMBER_UNITS,
+  type NodeOperation,
+} from '../../../planning/procedures/setup/operations.ts';
 import { quoteForShell, type Script } from '../../../system/ssh/host-command.ts';
 import { REPLACE_FILE } from '../../../system/ssh/host-files.ts';
 import { SKIP_DELAY_SCRIPT } from '../start-delay.ts';
+import { OPEN_FIREWALL } from './firewall.ts';
 
 export const AUTHKEY = '/etc/corosync/authkey';
 
@@ -34,7 +39,7 @@ done
 systemctl try-restart pacemaker-web 2>/dev/null
 echo "$moved"`;
 
-/** Reads the files from its input, one a line. Opens the firewall if firewalld runs. */
+/** Reads the files from its input, one a line. Opens the firewall. */
 const INSTALL_SCRIPT = `read -r configuration; read -r authkey; read -r enabled || exit
 ${RESET_SCRIPT}
 ${REPLACE_FILE}
@@ -43,9 +48,9 @@ write() { echo "$1" | base64 -d | replace_file "$2" "$3" "$(echo "$1" | base64 -
 [ -z "$authkey" ] || write "$authkey" ${AUTHKEY} 400
 write "$configuration" ${COROSYNC_CONF} 600
 grep -Eq '^[[:space:]]*key[[:space:]]*:' ${COROSYNC_CONF} || chmod 644 ${COROSYNC_CONF}
-if command -v firewall-cmd && firewall-cmd --state; then
-  firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload
-fi >/dev/null 2>&1 || :
+${OPEN_FIREWALL}
+values() { sed -En "s/^[[:space:]]*$1[[:space:]]*:[[:space:]]*([^[:space:]]+).*/\\1/p" ${COROSYNC_CONF}; }
+open_firewall "$(values 'ring._addr')" high-availability $(values mcastport | sed 's|$|/udp|')
 for unit in corosync pacemaker corosync-qdevice; do
   case " $enabled " in *" $unit "*) systemctl --quiet enable $unit ;; *) systemctl --quiet disable $unit || : ;; esac 2>/dev/null
 done
@@ -67,7 +72,7 @@ export const NODE_SCRIPTS = {
   /** The executor is a unit of its own in some packages. */
   'stop-manager': () =>
     allowLongRun('systemctl stop pacemaker && { systemctl stop pacemaker-execd 2>/dev/null || :; }'),
-  'install-node': ({ files, enabledUnits = ['corosync', 'pacemaker'] }: Fields<'install-node'>) => ({
+  'install-node': ({ files, enabledUnits = MEMBER_UNITS }: Fields<'install-node'>) => ({
     ...allowLongRun(INSTALL_SCRIPT),
     input: `${Buffer.from(files.configuration).toString('base64')}\n${files.authkey}\n${enabledUnits.join(' ')}\n`,
   }),

@@ -2,6 +2,7 @@
 
 import { quoteForShell } from '../../../system/ssh/host-command.ts';
 import { formatUnpacking, PACK } from './files.ts';
+import { formatPortOpening } from './firewall.ts';
 import { allowLongRun } from './nodes.ts';
 
 /** Of the client of a quorum device. */
@@ -14,9 +15,7 @@ const SERVER_FOLDER = '/etc/corosync/qnetd/nssdb';
 const START_SCRIPT = `command -v corosync-qnetd >/dev/null ||
   { echo 'the package corosync-qnetd is not installed' >&2; exit 1; }
 [ -e ${SERVER_FOLDER}/qnetd-cacert.crt ] || corosync-qnetd-certutil -i >&2
-if command -v firewall-cmd && firewall-cmd --state; then
-  firewall-cmd --permanent --add-port=$port/tcp && firewall-cmd --reload
-fi >/dev/null 2>&1
+${formatPortOpening('$port')}
 corosync-qnetd-tool -s >/dev/null 2>&1 || systemctl --quiet enable --now corosync-qnetd || exit
 corosync-qnetd-tool -s && corosync-qnetd-tool -l -c "$name"`;
 

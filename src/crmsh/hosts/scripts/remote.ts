@@ -2,6 +2,7 @@
 
 import { quoteForShell } from '../../../system/ssh/host-command.ts';
 import { REPLACE_FILE } from '../../../system/ssh/host-files.ts';
+import { formatPortOpening } from './firewall.ts';
 
 /**
  * Sets `$key` to the path of the key, and `$certificate` if the host uses X.509 instead. `setting` reads a variable as systemd does for
@@ -32,9 +33,7 @@ export const REMOTE_UNIT = 'pacemaker_remote';
 /** The daemon computes its parameters for TLS before it listens. */
 const LISTEN_SECONDS = 30;
 
-const formatStart = (port: string): string => `if command -v firewall-cmd && firewall-cmd --state; then
-  firewall-cmd --permanent --add-port=${port}/tcp && firewall-cmd --add-port=${port}/tcp
-fi >/dev/null 2>&1
+const formatStart = (port: string): string => `${formatPortOpening(port)}
 systemctl --quiet enable ${REMOTE_UNIT} 2>/dev/null && systemctl restart ${REMOTE_UNIT}`;
 
 export const REMOTE_SCRIPTS = {
