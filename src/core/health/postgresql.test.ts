@@ -34,8 +34,8 @@ for (const [attributes, expected, agent] of [
     );
   });
 
-test('the row of the database has the state of each copy', () =>
+test('the rows of the database have the state of each copy', () =>
   assert.deepEqual(
     listRows(readStatus('db-state=standby')).map(({ remark }) => remark),
-    ['', 'n1 primary; n2 standby'],
+    ['n1 primary; n2 standby', 'n1 primary; n2 standby'],
   ));

@@ -16,9 +16,9 @@ const listCopies = (instances: readonly ResourceStatus[]) =>
     })
     .sort((left, right) => (left.node < right.node ? -1 : 1));
 
-/** Empty for another agent. */
-export const describeCopies = (instances: readonly ResourceStatus[]): string =>
-  listCopies(instances)
+/** For the instances or their clone, whose row is folded at first. Empty for another agent. */
+export const describeCopies = (resources: readonly ResourceStatus[]): string =>
+  listCopies(resources.flatMap(resource => [resource, ...resource.children]))
     .map(({ node, state }) => `${node} ${state}`)
     .join('; ');
 
