@@ -2,17 +2,14 @@
 import assert from 'node:assert/strict';
 import { instant } from '../../../src/core/base/time.ts';
 import { emptyCib } from '../../../src/core/cib/empty.ts';
-import { Draft } from '../../../src/core/crm-language/draft.ts';
-import { type Injections, NO_INJECTIONS } from '../../../src/core/injection/inject.ts';
+import type { Injections } from '../../../src/core/injection/inject.ts';
 import { executeOnPaper } from '../../../src/core/rehearsal/paper-transition.ts';
-import { injectChanges } from '../../../src/core/rehearsal/simulate.ts';
 import { answerLines, describeAnswer } from '../../../src/core/report/explanation/answer.ts';
 import { explain, type Question } from '../../../src/core/scheduler/explain/explain.ts';
 import { type Schedule, schedule } from '../../../src/core/scheduler/schedule.ts';
-import { readClusterStatus } from '../../../src/core/status/read-cluster-status.ts';
-import type { XmlElement } from '../../../src/core/xml/element.ts';
 import { formatXml } from '../../../src/core/xml/format.ts';
 import { parseXml } from '../../../src/core/xml/parse.ts';
+import { inject, load } from './paper-cluster.ts';
 
 export interface Scenario {
   /** Statements, separated by `;`. */
@@ -31,28 +28,19 @@ const BASE =
   'node 1: n1; node 2: n2; primitive fence stonith:fence_x; location no-fence fence rule -inf: defined #uname';
 const TRANSITIONS = 3;
 
-function load(cib: XmlElement, text: string): XmlElement {
-  const draft = new Draft(cib);
-  assert.deepEqual(draft.load(text.replaceAll(';', '\n'), 'update'), []);
-  return draft.cib;
-}
-
-const inject = (cib: XmlElement, injections: Partial<Injections>): XmlElement =>
-  injectChanges(readClusterStatus({ cib, now }), {
-    cib,
-    injections: { ...NO_INJECTIONS, ...injections },
-    currentTime: now,
-  }).cib;
-
 /** Returns the schedule after the change and the event. */
 export function runScenario({ running, tickets = [], change = '', event = {}, edit }: Scenario): Schedule {
-  let cib = inject(load(load(emptyCib(), BASE), running), {
-    nodesUp: ['n1', 'n2'],
-    quorum: true,
-    ticketsGranted: tickets,
-  });
+  let cib = inject(
+    load(load(emptyCib(), BASE), running),
+    {
+      nodesUp: ['n1', 'n2'],
+      quorum: true,
+      ticketsGranted: tickets,
+    },
+    now,
+  );
   for (let i = 0; i < TRANSITIONS; i += 1) cib = executeOnPaper(schedule({ cib, now }));
-  cib = inject(load(cib, change), event);
+  cib = inject(load(cib, change), event, now);
   if (edit === undefined) return schedule({ cib, now });
   const parsed = parseXml(edit(formatXml(cib)));
   assert.ok(parsed.ok);

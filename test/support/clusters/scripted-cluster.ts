@@ -1,10 +1,10 @@
 /** A simulated cluster without services: the test adds them, and sets the duration and the outcome of each operation. */
 import assert from 'node:assert/strict';
 import { sectionOf } from '../../../src/core/cib/sections.ts';
-import { Draft } from '../../../src/core/crm-language/draft.ts';
 import { idOf, withChildren, type XmlElement } from '../../../src/core/xml/element.ts';
 import { createCib } from '../../../src/playground/example.ts';
 import { readCib } from '../../../src/sim/steered-cluster.ts';
+import { load } from './paper-cluster.ts';
 import { ScenarioCluster } from './scenario-cluster.ts';
 
 export class ScriptedCluster extends ScenarioCluster {
@@ -42,9 +42,8 @@ export class ScriptedCluster extends ScenarioCluster {
     const node = this.world.nodes.find(({ supervisor }) => supervisor?.isStarted) ?? assert.fail('no node');
     const remove = (xml: XmlElement): XmlElement =>
       withChildren(xml, xml.children.filter(child => !deleted.includes(idOf(child) ?? '')).map(remove));
-    const draft = new Draft(remove(readCib(node) ?? assert.fail('no CIB')));
-    assert.deepEqual(draft.load(statements.replaceAll(';', '\n'), 'update'), []);
-    const input = sectionOf(draft.cib, 'configuration') ?? assert.fail('no configuration');
+    const cib = load(remove(readCib(node) ?? assert.fail('no CIB')), statements);
+    const input = sectionOf(cib, 'configuration') ?? assert.fail('no configuration');
     assert.ok(this.request(node, { kind: 'cib', operation: 'replace', section: 'configuration', input }).ok);
     this.run(5000);
   }

@@ -1,0 +1,261 @@
+/** Single decisions of the set-up, on facts that last only a moment on hosts. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  inject,
+  load,
+  REMOTE_EXAMPLE,
+  startOnPaper,
+} from '../../../../test/support/clusters/paper-cluster.ts';
+import { formatPrimitive, readStatedCluster } from '../../../../test/support/clusters/stated-cluster.ts';
+import { instant } from '../../../core/base/time.ts';
+import { parseDocument } from '../../../core/corosync/document.ts';
+import { CibDraft } from '../../../core/injection/cib-draft.ts';
+import { settle } from '../../../core/rehearsal/settle.ts';
+import { schedule } from '../../../core/scheduler/schedule.ts';
+import { stop, waitFor } from '../decision.ts';
+import { decideDevice } from './device-steps.ts';
+import { type HostState, isOnline } from './facts.ts';
+import { decideInit, giveInitBack } from './init-steps.ts';
+import { decideInstallation } from './install-steps.ts';
+import { giveJoinBack, hasJoined } from './join-steps.ts';
+import { decideRemoteRemoval, giveRemoteBack } from './remote-steps.ts';
+import { decideRemoval, giveRemovalBack } from './remove-steps.ts';
+import { decideRestart, giveRestartBack } from './restart-steps.ts';
+import { decideServices, findDanger, findStopObstacle } from './service-steps.ts';
+import { awaitAnswers, type Situation } from './steps.ts';
+
+const UNITS = ['corosync', 'pacemaker'];
+const STOPPED = { activeUnits: [], stoppedUnits: [...UNITS, 'corosync-qdevice'], votes: undefined };
+const formatNodes = (ids: readonly number[]): string =>
+  `quorum {\nprovider: corosync_votequorum\n}\nnodelist {\n${ids.map(id => `node {\nname: n${id}\nnodeid: ${id}\nring0_addr: 192.0.2.${id}\n}\n`).join('')}}\n`;
+
+function createHost(id: number, memberIds = [1, 2, 3]): HostState {
+  const members = new Map(memberIds.map(member => [member, { name: `n${member}`, votes: 1 }]));
+  return {
+    name: `n${id}`,
+    activeUnits: UNITS,
+    stoppedUnits: [],
+    enabledUnits: UNITS,
+    hasDlm: false,
+    hasResources: true,
+    votes: { ownId: id, isQuorate: true, quorum: 2, total: members.size, members, device: 0 },
+    loadedAddresses: ['192.0.2.1', '192.0.2.2', '192.0.2.3'],
+    configuration: formatNodes([1, 2, 3]),
+  };
+}
+
+const HOSTS = [1, 2, 3].map(id => createHost(id));
+const [N1, N2, N3] = HOSTS;
+const WITHOUT_N3 = [createHost(1, [1, 2]), createHost(2, [1, 2]), { ...N3, ...STOPPED }];
+const ONLINE = readStatedCluster({});
+const LEFT = { nodes: { n1: 'online', n2: 'online', n3: 'offline' } } as const;
+const recall = (...actions: object[]) => ({
+  attempts: actions.map(action => ({ action, result: { kind: 'ok' } })),
+  waitedMs: new Map(),
+});
+const observe = ({ hosts = HOSTS, ...facts }: Partial<Situation> = {}, ...actions: object[]) =>
+  ({
+    hosts,
+    silentHosts: [],
+    votes: hosts[0]?.votes,
+    status: ONLINE,
+    causes: [],
+    ...recall(...actions),
+    ...facts,
+  }) as Situation;
+
+for (const [title, facts] of [
+  ['a host', { silentHosts: [{ name: 'n3', reason: 'timeout' }] }],
+  ['a running pacemakerd', { status: undefined }],
+  ['a running Corosync', { hosts: [N1, { ...N2, votes: undefined }] }],
+] as const)
+  test(`a command waits if ${title} has not answered`, () => {
+    assert.equal(awaitAnswers(observe(), undefined), undefined);
+    assert.equal(awaitAnswers(observe(facts), undefined)?.kind, 'wait');
+  });
+
+const FAILED_STOP = { resources: formatPrimitive('db'), history: ['n3 db stop 1'] };
+
+test('a node that is joining, or about to be fenced, is not online', () => {
+  const draft = new CibDraft(
+    readStatedCluster({ ...FAILED_STOP, options: { 'stonith-enabled': 'true' } }).cib,
+  );
+  draft.setNodeState('n2', { join: 'pending' });
+  const { status } = schedule({ cib: draft.toCib(), now: ONLINE.now });
+  assert.deepEqual(
+    HOSTS.filter(host => isOnline(observe({ status }), host)),
+    [N1],
+  );
+});
+
+test('a host of another cluster with the same id has not joined, nor has one outside the membership', () => {
+  assert.equal(hasJoined(observe(), N3), true);
+  assert.equal(hasJoined(observe({ hosts: [N1, { ...N3, loadedAddresses: ['198.51.100.3'] }] }), N3), false);
+  assert.equal(hasJoined(observe({ hosts: [WITHOUT_N3[0], N3] }), N3), false);
+});
+
+const change = { hosts: [N1, N2], document: parseDocument(formatNodes([1, 2])).document };
+const INSTALL = { kind: 'install-node' };
+
+test('a failed join erases only a new node that it has installed itself', () => {
+  const now = observe({ hosts: WITHOUT_N3, status: readStatedCluster(LEFT) });
+  const goal = { node: { name: 'n3', id: 3 }, change, files: N3, isNew: true };
+  assert.equal(giveJoinBack(now, recall(INSTALL), goal)?.action.kind, 'uninstall-node');
+  assert.equal(giveJoinBack(now, recall(INSTALL), { ...goal, isNew: false }), undefined);
+  assert.notEqual(giveJoinBack(now, recall(), goal)?.action?.kind, 'uninstall-node');
+});
+
+test("a repeated init keeps the administrator's defaults", () => {
+  const { status } = schedule({
+    cib: load(ONLINE.cib, 'rsc_defaults resource-stickiness=0'),
+    now: ONLINE.now,
+  });
+  assert.equal(decideInit(observe({ status }), { files: undefined, isForced: false }), undefined);
+});
+
+const REMOVAL = { node: N3, change, isForced: false, first: observe() };
+const stopUnit = (unit: string) => ({ kind: 'unit', verb: 'stop', unit });
+
+test('a failed init or removal starts the node again that it has stopped', () => {
+  const now = observe({ hosts: WITHOUT_N3, status: readStatedCluster(LEFT) });
+  const start = { action: { kind: 'start-cluster', hosts: [{ name: 'n3' }] } };
+  assert.partialDeepStrictEqual(giveInitBack(now, recall(), observe()), start);
+  assert.partialDeepStrictEqual(giveRemovalBack(now, recall(stopUnit('pacemaker')), REMOVAL), start);
+  assert.equal(giveInitBack(now, recall(INSTALL), observe()), undefined);
+  assert.equal(giveRemovalBack(now, recall(), REMOVAL), undefined);
+});
+
+for (const [title, status, expected] of [
+  ['has left', readStatedCluster(LEFT), { action: { kind: 'uninstall-node' } }],
+  ['is still online for the others', ONLINE, waitFor('the other nodes')],
+  [
+    'has left a cluster without a DC',
+    { ...readStatedCluster(LEFT), dc: undefined },
+    waitFor('the other nodes'),
+  ],
+  ['has a blocked service', readStatedCluster(FAILED_STOP), { kind: 'stop' }],
+] as const)
+  test(`the next step of the removal of a stopped node that ${title}`, () =>
+    assert.partialDeepStrictEqual(decideRemoval(observe({ hosts: WITHOUT_N3, status }), REMOVAL), expected));
+
+test('a stop that would cost the quorum continues only if the administrator has confirmed that', () => {
+  const now = observe({ hosts: WITHOUT_N3 });
+  const goal = { verb: 'stop', all: HOSTS, selected: [N2], first: observe() } as const;
+  const peers = { quorate: [], mayRun: true };
+  assert.match(decideServices(now, goal, peers)?.lines.join(), /all services would stop/);
+  assert.equal(decideServices(now, { ...goal, first: now }, peers)?.kind, 'act');
+  assert.match(findDanger(now, { ...goal, verb: 'restart' }) ?? '', /all services would stop/);
+  assert.match(findDanger(now, { ...goal, selected: [N1, N2] }) ?? '', /all services would stop/);
+});
+
+test('Corosync does not stop under an unmanaged DLM', () => {
+  const findObstacle = (isManaged: boolean) => {
+    const { cib, now } = startOnPaper(
+      'node 1: n1\nprimitive dlm ocf:pacemaker:controld\nproperty fencing-enabled=false',
+      ONLINE.now,
+    );
+    const { status } = schedule({ cib: load(cib, `rsc_defaults is-managed=${isManaged}`), now });
+    const first = observe({ hosts: [{ ...N1, hasDlm: true }], status });
+    return findStopObstacle(first, { verb: 'stop', all: [N1], selected: [N1], first });
+  };
+  assert.equal(findObstacle(true), undefined);
+  assert.match(findObstacle(false) ?? '', /DLM would continue on n1/);
+});
+
+test('the client of a quorum device, which would start Corosync, is neither started nor enabled on a disabled node', () => {
+  const hosts = [
+    { ...N1, enabledUnits: [] },
+    { ...N3, ...STOPPED, enabledUnits: [] },
+  ];
+  const addition = {
+    change: { hosts: [], document: parseDocument(N1.configuration).document },
+    clients: hosts,
+  };
+  const next = decideDevice(
+    observe({ hosts }, { kind: 'prepare-device' }, { kind: 'reload-corosync' }),
+    addition,
+  );
+  assert.deepEqual(next?.action, {
+    kind: 'unit',
+    verb: 'restart',
+    unit: 'corosync-qdevice',
+    hosts: [hosts[0]],
+  });
+});
+
+const RESTART = {
+  command: 'crm cluster adopt',
+  change: { kind: 'packages', packages: [] },
+  first: observe(),
+};
+
+test('a restart does not begin without quorum', () =>
+  assert.partialDeepStrictEqual(
+    decideRestart(observe({ status: readStatedCluster({ quorate: false }) }), RESTART),
+    waitFor('all nodes'),
+  ));
+
+test('a failed restart keeps the maintenance mode of an earlier run, and after a failed step back', () => {
+  const record = { active: [], attributes: [] };
+  const taken = recall({ kind: 'begin-maintenance', record });
+  const attempts = [{ action: { kind: 'restore-status' }, result: { kind: 'failed', lines: [] } }];
+  assert.equal(giveRestartBack(observe(), taken, RESTART)?.action.kind, 'end-maintenance');
+  assert.equal(giveRestartBack(observe(), taken, { ...RESTART, record }), undefined);
+  assert.equal(giveRestartBack(observe({ attempts }), taken, RESTART), undefined);
+});
+
+test('a restore erases no stopped cluster that its plan has not named, and prepares sbd before the start', () => {
+  const facts = { states: [{ name: 'n1', isUsed: true, isActive: false, enabledUnits: [] }] };
+  const goal = { hosts: [N1], usedHosts: [], usesSbd: true };
+  assert.deepEqual(
+    decideInstallation(facts, goal, recall()),
+    stop('since the plan, n1 has got a cluster with resources'),
+  );
+  assert.equal(
+    decideInstallation(facts, { ...goal, usedHosts: ['n1'] }, recall({ kind: 'files' })).action.kind,
+    'sbd',
+  );
+});
+
+const now = instant(Date.UTC(2026, 0, 1));
+const REMOTE = startOnPaper(REMOTE_EXAMPLE, now).cib;
+const STANDBY = load(REMOTE, 'node far:remote attributes standby=on');
+const EMPTY = settle({ cib: STANDBY, now }).status.cib;
+const failStop = (text: string) => inject(load(REMOTE, text), { operations: ['web_stop_0@far=1'] }, now);
+
+for (const [title, cib, verbs, expected] of [
+  ['begins with its standby', REMOTE, [], /^standby$/],
+  ['ends if a colleague ends that standby', REMOTE, ['standby'], /^somebody has ended/],
+  ['waits for its services', STANDBY, ['standby'], /^the services to leave/],
+  ['disconnects it when it is empty', EMPTY, ['standby'], /^disconnect$/],
+  ['deletes nothing while it is connected', EMPTY, ['standby', 'disconnect'], /^the end of the connection/],
+  [
+    'is refused with an unmanaged service',
+    load(STANDBY, 'primitive web ocf:heartbeat:nginx meta is-managed=false'),
+    [],
+    /^far still runs web/,
+  ],
+  [
+    'is refused with a blocked service',
+    failStop('property fencing-enabled=false'),
+    [],
+    /^far still runs web/,
+  ],
+  ['is refused before its fencing', failStop(''), [], /^the state of far is unknown/],
+] as const)
+  test(`the removal of a remote node ${title}`, () => {
+    const past = recall(...verbs.map(verb => ({ kind: 'change-remote', verb })));
+    const { action, activity, lines } = decideRemoteRemoval(schedule({ cib, now }).status, past, {
+      name: 'far',
+    });
+    assert.match(action?.verb ?? activity ?? lines.join(), expected);
+  });
+
+test('a failed removal ends the standby of a remote node only while that has its connection', () => {
+  assert.equal(giveRemoteBack(recall(), { name: 'far' }).action.verb, 'online');
+  assert.equal(
+    giveRemoteBack(recall({ kind: 'change-remote', verb: 'disconnect' }), { name: 'far' }).kind,
+    'done',
+  );
+});
