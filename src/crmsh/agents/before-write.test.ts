@@ -16,11 +16,10 @@ property stonith-enabled=false`;
 
 /** The agent rejects a value that begins with `bad`. */
 function openCluster(context, io = {}) {
-  const runCommand = async ({ script, input }) => {
-    const [, id] = /--resource=([\w-]+)/.exec(script);
+  const runCommand = async ({ operation, input }) => {
     const isBad = input
       .split('<primitive ')
-      .find(text => text.includes(`id="${id}"`))
+      .find(text => text.includes(`id="${operation.resource}"`))
       .includes('value="bad');
     return isBad
       ? { status: 6, output: 'no such address', errors: '' }
@@ -103,8 +102,7 @@ for (const [title, here, onNode2, statements, isRisk] of [
   test(`a new route is ${isRisk ? 'a' : 'no'} risk if ${title}`, async () => {
     const nodeList = `nodelist {\n${[1, 2].map(i => `node {\nname: node${i}\nnodeid: ${i}\nring0_addr: node${i}\n}\n`).join('')}}\n`;
     const { session } = createTestSession(async ({ operation, host }) => {
-      // The validation by the agent.
-      if (operation === undefined) return host === 'node2' ? onNode2 : here;
+      if (operation.kind === 'run-agent') return host === 'node2' ? onNode2 : here;
       return { status: 0, output: operation.kind === 'resolve-names' ? 'node1' : nodeList, errors: '' };
     });
     const { cib: before, now } = startOnPaper(`${CLUSTER}\nnode 2: node2`, Date.now());

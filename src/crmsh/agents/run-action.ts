@@ -42,7 +42,9 @@ export function runAction(
     primitive.operations.find(operation => getName(operation) === action),
   );
   const words = [program, ACTION_OPTIONS[action], `--resource=${primitive.id}`, `--timeout=${timeout}`];
+  const operation = { kind: 'run-agent', resource: primitive.id, action };
   return runOnHost(session, host, {
+    operation,
     script: `CIB_shadow= CIB_file=- ${words.map(quoteForShell).join(' ')}`,
     input: formatXml(cib),
     timeoutSeconds: parseIntervalOrZero(timeout) / 1000 + MARGIN_SECONDS,
