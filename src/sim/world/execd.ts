@@ -2,18 +2,11 @@
 import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
 import * as executor from '../../core/daemons/executor/executor.ts';
 import type { LinkEffect } from '../../core/daemons/remote-link.ts';
-import type { ExecutorAction, ExecutorReply } from '../../core/messages/executor.ts';
-import type { ScheduledEvent } from './event-queue.ts';
+import type { ExecutorReply } from '../../core/messages/executor.ts';
+import type { SimHost } from './host.ts';
 import { Process, type Tracing } from './process.ts';
 
 export type Of<Kind extends ExecutorEffect['kind']> = Extract<ExecutorEffect, { readonly kind: Kind }>;
-
-interface Host {
-  /** Saved by an executor for its successor. */
-  readonly activeResources: Map<string, ExecutorAction>;
-  schedule(delay: number, run: () => void): ScheduledEvent;
-  log?(entry: Of<'log'>): void;
-}
 
 /** `pacemakerd` or `pacemaker-remoted`. */
 interface Client {
@@ -33,10 +26,10 @@ export abstract class Execd {
   readonly process: Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
   abstract readonly links: Performer<LinkEffect>;
   abstract readonly watches: Performer<Of<'watch' | 'unwatch' | 'kill-service'>>;
-  readonly #host: Host;
+  readonly #host: SimHost;
   #client: Client | undefined;
 
-  constructor(host: Host, env: () => executor.Env, tracing?: Tracing<ExecutorEvent, ExecutorEffect>) {
+  constructor(host: SimHost, env: () => executor.Env, tracing?: Tracing<ExecutorEvent, ExecutorEffect>) {
     this.#host = host;
     this.process = new Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>(executor, {
       ...tracing,

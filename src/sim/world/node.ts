@@ -1,15 +1,10 @@
 import type { Random } from '../../core/base/random.ts';
 import { type Instant, instant } from '../../core/base/time.ts';
 import type { Protocol } from '../../core/cluster/process-frames.ts';
-import type { Member } from '../../core/daemons/contract.ts';
-import type { ClusterEvent } from '../../core/events/event.ts';
-import type { AttributeState } from '../../core/messages/attributes.ts';
-import type { ExecutorAction } from '../../core/messages/executor.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
 import type { CorosyncEnd } from '../corosync/network.ts';
-import type { Disk } from './disk.ts';
-import type { EventQueue, ScheduledEvent } from './event-queue.ts';
+import type { ScheduledEvent } from './event-queue.ts';
 import { ExecutorProcess } from './executor-process.ts';
+import { type HostParts, SimHost } from './host.ts';
 import { Orphans } from './orphans.ts';
 import { SupervisorProcess } from './supervisor-process.ts';
 import type { World } from './world.ts';
@@ -23,22 +18,16 @@ export const RELEASED_PROTOCOL: Protocol = { version: 1, oldest: 1 };
 /** `crash-loop`: each `pacemakerd` ends when it has entered the membership. `no-executor`: no executor can start. */
 export type LastingFault = 'crash-loop' | 'no-executor';
 
-export interface NodeParts {
+export interface NodeParts extends HostParts {
   readonly world: World;
   readonly index: number;
-  readonly member: Member;
-  readonly disk: Disk;
-  readonly queue: EventQueue;
   readonly random: Random;
 }
 
 /** A simulated node: power, clock, disk, and the processes `pacemakerd` and `pacemaker-execd`. */
-export class SimNode {
+export class SimNode extends SimHost {
   readonly world: World;
   readonly index: number;
-  /** Changes when another host takes the place of this one. */
-  member: Member;
-  readonly disk: Disk;
   readonly random: Random;
   readonly orphans = new Orphans(this);
   /** False while the host is removed from the cluster. It cannot be switched on then. */
@@ -49,19 +38,8 @@ export class SimNode {
   #isFenced = false;
   #isCutOff = false;
   #corosyncEnd: 'announced' | 'unannounced' | undefined;
-  readonly #queue: EventQueue;
   #isPowered = false;
   #isFrozen = false;
-  /** Records of the executor for its successor. Lost at a power failure, as everything under /run. */
-  readonly activeResources = new Map<string, ExecutorAction>();
-  /** The attributes that `pacemakerd` has saved for its successor: likewise. */
-  attributes: readonly AttributeState[] = [];
-  /** Likewise the parts of the status, by name. */
-  readonly status = new Map<string, XmlElement>();
-  /** The record of events on the disk. */
-  events: readonly ClusterEvent[] = [];
-  /** Number of power losses. Events that were scheduled before a power loss are dropped. */
-  #powerCycles = 0;
   #lastPid = 0;
   #protocol = RELEASED_PROTOCOL;
   #postponed: (() => void)[] = [];
@@ -74,13 +52,11 @@ export class SimNode {
   /** `pacemakerd` left the cluster while services were active, as in maintenance mode. */
   #leftServicesRunning = false;
 
-  constructor({ world, index, member, disk, queue, random }: NodeParts) {
+  constructor({ world, index, random, ...parts }: NodeParts) {
+    super(parts);
     this.world = world;
     this.index = index;
-    this.member = member;
-    this.disk = disk;
     this.random = random;
-    this.#queue = queue;
   }
 
   get isPowered(): boolean {
@@ -100,10 +76,6 @@ export class SimNode {
   get corosyncEnd(): 'announced' | 'unannounced' | undefined {
     return this.#corosyncEnd;
   }
-  /** Differs between any two runs of the operating system. */
-  get boots(): number {
-    return this.#powerCycles;
-  }
   /** Protocol between nodes that the installed release uses. */
   get protocol(): Protocol {
     return this.#protocol;
@@ -120,7 +92,7 @@ export class SimNode {
     this.#failsForksUntil = until;
   }
   get canFork(): boolean {
-    return this.#queue.now >= this.#failsForksUntil;
+    return this.queue.now >= this.#failsForksUntil;
   }
 
   /** An administrator has stopped `pacemakerd`. */
@@ -148,7 +120,7 @@ export class SimNode {
   /** Monotonic clock of a process: it starts at the time of the system clock, like `system/clock.ts`. */
   clockFromNow(): () => Instant {
     const origin = START_OF_TIME + this.#clockOffset;
-    return () => instant(origin + this.#queue.now);
+    return () => instant(origin + this.queue.now);
   }
 
   get clockOffset(): number {
@@ -164,15 +136,12 @@ export class SimNode {
     });
   }
 
-  /** Schedules a function on the node. It is dropped at a power loss, and postponed while the node is frozen. */
-  schedule(delay: number, run: () => void): ScheduledEvent {
-    const incarnation = this.#powerCycles;
-    const event = this.#queue.schedule(delay, () => {
-      if (incarnation !== this.#powerCycles) return;
+  /** The function is postponed while the node is frozen. */
+  override schedule(delay: number, run: () => void): ScheduledEvent {
+    return super.schedule(delay, () => {
       if (this.#isFrozen) this.#postponed.push(run);
       else run();
     });
-    return event;
   }
 
   note(line: string): void {
@@ -226,7 +195,7 @@ export class SimNode {
     this.#isPowered = false;
     this.#isFrozen = false;
     this.#postponed = [];
-    this.#powerCycles += 1;
+    this.boots += 1;
     // The node had left the cluster, so it will not be fenced. But its services have ended, and a probe would show it.
     if (this.hasUnmanagedServices) {
       this.world.truth.confirmAllStopped(this.member.name);
@@ -238,9 +207,7 @@ export class SimNode {
     this.world.network.endCorosync(this.index, 'killed');
     this.#supervisor = undefined;
     this.#executor = undefined;
-    this.activeResources.clear();
-    this.attributes = [];
-    this.status.clear();
+    this.clearRunFolder();
     this.disk.interrupt(this.random);
     this.world.truth.handlePowerLoss(this.member.name);
     this.world.notifyCheckers(checker => checker.nodeLeft(this.member.name));
@@ -260,11 +227,11 @@ export class SimNode {
     this.#isFrozen = false;
     const postponed = this.#postponed;
     this.#postponed = [];
-    const incarnation = this.#powerCycles;
+    const incarnation = this.boots;
     for (const run of postponed) {
-      if (incarnation === this.#powerCycles) run();
+      if (incarnation === this.boots) run();
     }
-    if (incarnation === this.#powerCycles) this.world.network.thaw(this.index);
+    if (incarnation === this.boots) this.world.network.thaw(this.index);
   }
 
   startSupervisor(): void {
@@ -285,7 +252,7 @@ export class SimNode {
     this.note('pacemaker-execd starts');
     this.orphans.killAgents();
     this.#executor = new ExecutorProcess(this);
-    this.#executor.handle({ kind: 'started', activeResources: [...this.activeResources.values()] });
+    this.#executor.start();
     this.#connect();
   }
 
@@ -365,7 +332,7 @@ export class SimNode {
   /** Switches the power off, and on again after `duration` milliseconds. */
   reset(duration = this.random.within(3000, 20_000)): void {
     this.powerOff();
-    this.#queue.schedule(duration, () => {
+    this.queue.schedule(duration, () => {
       if (!this.world.keptPoweredOff.has(this.index)) this.powerOn();
     });
   }

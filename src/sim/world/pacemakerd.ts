@@ -6,22 +6,18 @@ import { milliseconds } from '../../core/base/time.ts';
 import type {
   ComputedTransition,
   DevicePlacement,
-  Member,
   SupervisorEffect,
   SupervisorEnv,
   SupervisorEvent,
 } from '../../core/daemons/contract.ts';
 import * as supervisor from '../../core/daemons/supervisor/supervisor.ts';
-import type { ClusterEvent } from '../../core/events/event.ts';
-import type { AttributeState } from '../../core/messages/attributes.ts';
 import type { ExecutorReply } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
 import { ClusterLayer, type ClusterLayerParts } from '../corosync/cluster-layer.ts';
-import type { Disk, DiskContents } from './disk.ts';
-import type { ScheduledEvent } from './event-queue.ts';
+import type { DiskContents } from './disk.ts';
 import type { Execd } from './execd.ts';
+import type { SimHost } from './host.ts';
 import { Process, type Tracing } from './process.ts';
 
 export type Of<Kind extends SupervisorEffect['kind']> = Extract<SupervisorEffect, { readonly kind: Kind }>;
@@ -34,24 +30,13 @@ export type Work =
   | 'compute-transition'
   | 'compute-device-placement';
 
-interface Host {
-  readonly member: Member;
-  readonly disk: Disk;
-  /** Saved by a `pacemakerd` for its successor. */
-  attributes: readonly AttributeState[];
-  readonly status: Map<string, XmlElement>;
-  events: readonly ClusterEvent[];
-  schedule(delay: number, run: () => void): ScheduledEvent;
-  log?(entry: Of<'log'>): void;
-}
-
 export abstract class Pacemakerd {
   readonly process: Process<supervisor.State, SupervisorEvent, SupervisorEffect, SupervisorEnv>;
   abstract readonly layer: Pick<ClusterLayer, 'connect' | 'multicast' | 'send' | 'leave' | 'end'>;
-  readonly #host: Host;
+  readonly #host: SimHost;
   #executor: Execd | undefined;
 
-  constructor(host: Host, env: () => SupervisorEnv, tracing?: Tracing<SupervisorEvent, SupervisorEffect>) {
+  constructor(host: SimHost, env: () => SupervisorEnv, tracing?: Tracing<SupervisorEvent, SupervisorEffect>) {
     this.#host = host;
     this.process = new Process<supervisor.State, SupervisorEvent, SupervisorEffect, SupervisorEnv>(
       { initial: supervisor.initial, step: supervisor.step, deadline: supervisor.deadline },

@@ -1,3 +1,7 @@
+/**
+ * The daemons of several nodes without Corosync and without an init system: each message takes 1 ms, a membership changes at once,
+ * and a killed daemon stays down. So a test can place an event between two steps. `ScenarioCluster` draws such times from its seed.
+ */
 import { type Instant, instant } from '../../../src/core/base/time.ts';
 import type {
   ExecutorEvent,
@@ -113,9 +117,7 @@ export class SmallCluster {
     const node = this.node(name);
     node.pacemakerd?.end();
     this.killExecutor(name);
-    node.activeResources.clear();
-    node.attributes = [];
-    node.status.clear();
+    node.clearRunFolder();
     node.boots += 1;
     this.killSupervisor(name);
   }

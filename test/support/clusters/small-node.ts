@@ -3,44 +3,33 @@ import { Random } from '../../../src/core/base/random.ts';
 import type { ComputedTransition, Member } from '../../../src/core/daemons/contract.ts';
 import type * as executor from '../../../src/core/daemons/executor/executor.ts';
 import type * as supervisor from '../../../src/core/daemons/supervisor/supervisor.ts';
-import type { ClusterEvent } from '../../../src/core/events/event.ts';
-import type { AttributeState } from '../../../src/core/messages/attributes.ts';
-import type { ExecutorAction } from '../../../src/core/messages/executor.ts';
 import { type NodeName, nodeId, nodeName } from '../../../src/core/model/names.ts';
-import type { XmlElement } from '../../../src/core/xml/element.ts';
 import { Disk } from '../../../src/sim/world/disk.ts';
-import type { ScheduledEvent } from '../../../src/sim/world/event-queue.ts';
 import { Execd, type Of as ExecutorEffectOf, refuseEffect } from '../../../src/sim/world/execd.ts';
+import { SimHost } from '../../../src/sim/world/host.ts';
 import { type Of, Pacemakerd } from '../../../src/sim/world/pacemakerd.ts';
 import { TEST_HOST } from '../machines/host-properties.ts';
 import type { SmallCluster } from './small-cluster.ts';
 
-export class SmallNode {
+export class SmallNode extends SimHost {
   readonly cluster: SmallCluster;
-  readonly member: Member;
   readonly name: NodeName;
   readonly id: Member['id'];
   readonly random: Random;
-  readonly disk = new Disk(undefined);
-  /** Saved by the daemons, read by their successors, lost when the node is killed. */
-  readonly activeResources = new Map<string, ExecutorAction>();
-  attributes: readonly AttributeState[] = [];
-  readonly status = new Map<string, XmlElement>();
-  events: readonly ClusterEvent[] = [];
   /** `RESOURCE ACTION` of each agent run. */
   readonly agentRuns: string[] = [];
   /** Environment of each run of an alert agent. */
   readonly alerts: Readonly<Record<string, string>>[] = [];
   pacemakerd: SmallPacemakerd | undefined;
   execd: SmallExecd | undefined;
-  boots = 0;
   processes = 0;
 
   constructor(cluster: SmallCluster, name: string, index: number) {
+    const member = { name: nodeName(name), id: nodeId(String(index + 1)) };
+    super({ member, disk: new Disk(undefined), queue: cluster.queue });
     this.cluster = cluster;
-    this.name = nodeName(name);
-    this.id = nodeId(String(index + 1));
-    this.member = { name: this.name, id: this.id };
+    this.name = member.name;
+    this.id = member.id;
     this.random = new Random(index);
   }
 
@@ -52,11 +41,7 @@ export class SmallNode {
     return this.execd?.process.state;
   }
 
-  schedule(delay: number, run: () => void): ScheduledEvent {
-    return this.cluster.queue.schedule(delay, run);
-  }
-
-  log({ level, text }: { readonly level: string; readonly text: string }): void {
+  override log({ level, text }: { readonly level: string; readonly text: string }): void {
     this.cluster.log.push(`${this.name} ${level}: ${text}`);
   }
 }

@@ -1,13 +1,8 @@
 /** A simulated host of a scenario. Like a lab host, it starts no cluster software by itself, unless it is a guest. */
 import { join } from 'node:path';
-import type { Member } from '../../../src/core/daemons/contract.ts';
-import type { ClusterEvent } from '../../../src/core/events/event.ts';
-import type { AttributeState } from '../../../src/core/messages/attributes.ts';
-import type { ExecutorAction } from '../../../src/core/messages/executor.ts';
 import { nodeId, nodeName } from '../../../src/core/model/names.ts';
-import type { XmlElement } from '../../../src/core/xml/element.ts';
 import { Disk } from '../../../src/sim/world/disk.ts';
-import type { ScheduledEvent } from '../../../src/sim/world/event-queue.ts';
+import { SimHost } from '../../../src/sim/world/host.ts';
 import type { CommandResult } from '../cluster.ts';
 import { createFirstCib } from '../configuration.ts';
 import { listHosts, listSettings, type Scenario } from '../scenario.ts';
@@ -19,34 +14,27 @@ import { runTool } from './tools.ts';
 const REBOOT_MS = 3000;
 const GUEST_START_MS = 1500;
 
-export class Host {
+export class Host extends SimHost {
   readonly world: SimulatedCluster;
   readonly name: string;
   readonly index: number;
-  readonly member: Member;
   /** The environment of its daemons. */
   settings: Readonly<Record<string, string>>;
   readonly services = new Map<string, 'started' | 'promoted'>();
   readonly #role: 'member' | 'remote' | 'guest';
-  readonly disk: Disk;
-  events: readonly ClusterEvent[] = [];
-  attributes: readonly AttributeState[] = [];
-  readonly status = new Map<string, XmlElement>();
-  readonly activeResources = new Map<string, ExecutorAction>();
-  boots = 0;
   isOn: boolean;
   isIsolated = false;
   daemon: MemberDaemons | Remoted | undefined;
 
   constructor(world: SimulatedCluster, scenario: Scenario, name: string) {
     const { all, members, guests } = listHosts(scenario);
+    const member = { id: nodeId(String(all.indexOf(name) + 1)), name: nodeName(name) };
+    super({ member, disk: new Disk(createFirstCib(scenario)), queue: world.time.queue });
     this.world = world;
     this.name = name;
     this.index = all.indexOf(name);
-    this.member = { id: nodeId(String(this.index + 1)), name: nodeName(name) };
     this.#role = members.includes(name) ? 'member' : guests.includes(name) ? 'guest' : 'remote';
     this.isOn = this.#role !== 'guest';
-    this.disk = new Disk(createFirstCib(scenario));
     const pairs = listSettings(scenario, name).map(line => line.replace(/="(.*)"$/, '=$1').split(/=(.*)/, 2));
     this.settings = Object.fromEntries(pairs);
   }
@@ -55,13 +43,7 @@ export class Host {
     return this.daemon instanceof Remoted ? this.daemon : undefined;
   }
 
-  /** The function is dropped at a loss of power. */
-  schedule(delay: number, run: () => void): ScheduledEvent {
-    const { boots } = this;
-    return this.world.time.queue.schedule(delay, () => this.boots === boots && run());
-  }
-
-  log({ text }: { readonly text: string }): void {
+  override log({ text }: { readonly text: string }): void {
     this.world.log.push(`${(this.world.now() / 1000).toFixed(3)} ${this.name} ${text}`);
   }
 
@@ -99,9 +81,7 @@ export class Host {
     this.daemon = undefined;
     // In a replay, a daemon ends only with the whole node.
     this.disk.replace(this.disk.stored);
-    this.attributes = [];
-    this.status.clear();
-    this.activeResources.clear();
+    this.clearRunFolder();
   }
 
   endCorosync(end: 'stopped' | 'killed'): void {
