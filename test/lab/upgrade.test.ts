@@ -140,7 +140,7 @@ testOnHosts(
     await services.waitUntilActive('new');
     await hosts.execute(
       'node1',
-      'crm configure show >/root/cluster.crm && crm apply --yes /root/cluster.crm && attrd_updater -n pingd -U 200',
+      'crm export /root/cluster.crm && crm apply /root/cluster.crm && attrd_updater -n pingd -U 200',
     );
     await settle(hosts, 'node1');
     const before = [services.readOperations(), await readConfiguration(hosts, 'node1')];
