@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
-import { createStatements } from '../../src/crmsh/commands/script.ts';
 import { waitUntil } from '../lab/hosts.ts';
 import { formatCorosyncConfiguration } from './configuration.ts';
 import { FENCE_AGENT, findObstacle, type GuestOptions, Guests } from './guests.ts';
@@ -13,11 +12,18 @@ const PAUSE_MS = 8000;
 export const TWO_NODES = ['node1', 'node2'];
 
 /** The defaults of `crm cluster init`, and timeouts for emulated processors. */
-export const BASE_CONFIGURATION = `
+const BASE_CONFIGURATION = `
 property stonith-enabled=true load-threshold=1000%
 rsc_defaults resource-stickiness=1 early-monitor=true
 op_defaults timeout=300s
 primitive power stonith:fence_guest params pcmk_host_list="node1 node2" pcmk_delay_base=20s pcmk_monitor_timeout=120s
+`;
+
+export const SLOW_CLOCK: GuestOptions = { clockRate: 0.25 };
+
+const FENCING = `
+property stonith-enabled=true load-threshold=1000%
+primitive power stonith:fence_guest params pcmk_host_list="node1 node2" pcmk_delay_base="node1:5s" op monitor interval=1h
 `;
 
 /** Emulated processors need longer timeouts, and would be busy with the monitors. */
@@ -25,13 +31,6 @@ export const slowDown = (configuration: string): string =>
   configuration
     .replace(/timeout=\d+s/g, 'timeout=600s')
     .replace(/interval=(\d+)s/g, (_, seconds) => `interval=${6 * Number(seconds)}s`);
-
-/** A command with the effect of `crm script run WORDS`, but with such times. */
-export function formatSlowRecipe(words: string): string {
-  const statements = createStatements(words.split(' '));
-  assert.ok(typeof statements === 'string', words);
-  return `crm configure load update - <<'END'\n${slowDown(statements)}END`;
-}
 
 /** Declares a test in new guests. After a failure, it prints their logs. */
 export function testInGuests(
@@ -66,6 +65,12 @@ export const waitForAnswer = (description: string, ask: () => Promise<unknown>):
   return waitUntil(description, isAnswered, 15 * MINUTE_MS);
 };
 
+/** For a node that boots. */
+export const waitForMember = (guests: Guests, node: string): Promise<void> =>
+  waitForAnswer(`${node} has joined`, () =>
+    guests.execute(node, `systemctl is-active pacemaker && crmadmin -S ${node} | grep S_NOT_DC`),
+  );
+
 /** Starts a cluster whose nodes can fence each other. */
 export async function startTwoNodes(guests: Guests): Promise<void> {
   await guests.writeFile('/etc/corosync/corosync.conf', formatCorosyncConfiguration([1, 2]));
@@ -75,6 +80,15 @@ export async function startTwoNodes(guests: Guests): Promise<void> {
     TWO_NODES,
   );
   await loadConfiguration(guests, BASE_CONFIGURATION, TWO_NODES);
+}
+
+/** The same with `crm cluster init` and the usual timeouts, for guests with `SLOW_CLOCK`. */
+export async function initTwoNodes(guests: Guests): Promise<void> {
+  await guests.writeFile('/usr/sbin/fence_guest', FENCE_AGENT);
+  await guests.executeOnAll('chmod +x /usr/sbin/fence_guest', TWO_NODES);
+  await guests.execute('node1', 'crm cluster init -y -N node1 -N node2');
+  await loadConfiguration(guests, FENCING, TWO_NODES);
+  await guests.executeOnAll('sync', TWO_NODES);
 }
 
 /** Waits until the nodes are members. */
