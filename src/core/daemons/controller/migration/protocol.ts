@@ -17,7 +17,7 @@
  * `node/waiting-orders.ts` implements the source, and `target.ts` the target.
  */
 
-import { memoize } from '../../../base/memoize.ts';
+import { memoize, memoizeFilter } from '../../../base/memoize.ts';
 import { type Instant, instant, milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
@@ -101,14 +101,11 @@ interface MigrateToRecord {
 /** The histories with a record of a migration, by resource. */
 const findMigratedResources = memoize(
   (resources: XmlElement): ReadonlyMap<string, XmlElement> =>
-    new Map(
-      resources.children
-        .filter(hasMigrationRecord)
-        .map(resource => [attribute(resource, 'id') ?? '', resource]),
-    ),
+    new Map(selectMigrated(resources.children).map(resource => [attribute(resource, 'id') ?? '', resource])),
 );
 
-const hasMigrationRecord = memoize((resource: XmlElement): boolean =>
+/** Each node filters the histories of a peer after each of its writes. */
+const selectMigrated = memoizeFilter((resource: XmlElement): boolean =>
   resource.children.some(entry => attribute(entry, 'migrate_target') !== undefined),
 );
 
