@@ -1,8 +1,7 @@
 /** The conditions under which the agent leaves a server, a process or a file alone, and withholds a score. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import fs, { rmSync, statSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
+import { rmSync, statSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { FakeDatabase, onFirstTimeline, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
@@ -11,7 +10,7 @@ import { OCF } from '../core/model/operation-status.ts';
 import type { Report } from '../core/postgresql/decision.ts';
 import { holds } from '../core/postgresql/position.ts';
 import { element } from '../core/xml/element.ts';
-import { listProcesses, readProcess } from '../system/process-table.ts';
+import { readProcess } from '../system/process-table.ts';
 import { ACTIONS } from './actions.ts';
 import { Cluster } from './cluster.ts';
 import { hasUsableData, readMark } from './data-folder.ts';
@@ -29,22 +28,9 @@ import { MAX_LAG_BYTES, observeStandby, tendStandby } from './standby.ts';
 const { start, monitor, promote, demote, notify } = ACTIONS;
 const STARTED = ['start as standby'];
 
-/** The agent finds only the children of this test, so that a wrong condition kills no other process. */
 function createCopy(context: TestContext): FakeDatabase {
   context.mock.method(process.stderr, 'write', () => true);
-  const { readdirSync } = fs;
-  const { mock } = context.mock.method(fs, 'readdirSync', (path: string, options: undefined) =>
-    readdirSync(path, options).filter(
-      name => path !== '/proc' || readProcess(Number(name))?.parent === process.pid,
-    ),
-  );
-  const db = new FakeDatabase(context);
-  context.after(() => {
-    mock.restore();
-    syncBuiltinESMExports();
-  });
-  assert.ok(listProcesses().every(({ parent }) => parent === process.pid));
-  return db;
+  return new FakeDatabase(context);
 }
 
 async function startStandby(context: TestContext): Promise<FakeDatabase> {

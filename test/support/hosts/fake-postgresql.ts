@@ -15,6 +15,7 @@ import type { ServerFacts } from '../../../src/postgresql/queries.ts';
 import { endRepair } from '../../../src/postgresql/repair-process.ts';
 import { RunFolder } from '../../../src/postgresql/run-state.ts';
 import { stopServer } from '../../../src/postgresql/server.ts';
+import { readProcess } from '../../../src/system/process-table.ts';
 
 export const onFirstTimeline = (lsn: number): Position => ({
   system: '7',
@@ -59,6 +60,11 @@ const PROGRAMS = {
   pg_basebackup:
     'echo copy >>events; mkdir side/new-data; cd side/new-data; echo new | tee rows >postgresql.conf',
 };
+
+function isDescendant(pid: number): boolean {
+  const parent = readProcess(pid)?.parent;
+  return parent !== undefined && (parent === process.pid || isDescendant(parent));
+}
 
 export class FakeDatabase {
   readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'fake-pg-')));
@@ -114,12 +120,19 @@ export class FakeDatabase {
       blocks: this.diskBytes,
       bsize: 1,
     }));
+    // The agent finds only the processes of this test, so that a wrong condition kills no others.
+    const { readdirSync } = fs;
+    const list = test.mock.method(fs, 'readdirSync', (path: string, options: undefined) =>
+      readdirSync(path, options).filter(name => path !== '/proc' || isDescendant(Number(name))),
+    );
     syncBuiltinESMExports();
     test.after(async () => {
       for (const { mock } of [flush, measure]) mock.restore();
       syncBuiltinESMExports();
       await endRepair(this.context);
       await stopServer(this.context.instance, 1000);
+      list.mock.restore();
+      syncBuiltinESMExports();
       rmSync(this.folder, { recursive: true });
     });
   }
