@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
+import { createTestFolder } from '../test/support/hosts/test-folder.ts';
 
 const MODULE = '(rules)\n';
 const listModule = (priority: number, text: string): string =>
@@ -23,7 +23,7 @@ for (const [title, command, list, expected] of [
     const folder = `${root}/selinux`;
     mkdirSync(folder);
     writeFileSync(`${folder}/pacemaker-ts.cil`, MODULE);
-    copyFileSync(new URL('selinux-module', import.meta.url), `${folder}/selinux-module`);
+    copyFileSync(new URL('selinux/selinux-module', import.meta.url), `${folder}/selinux-module`);
     const semodule = `if [ "$1 $2" = '-X 200' ]; then echo $3; else ${list}; fi`;
     for (const [name, code] of Object.entries({ semodule, selinuxenabled: '', restorecon: 'echo labels' }))
       writeFileSync(`${root}/${name}`, `#!/bin/sh\n${code}\n`, { mode: 0o755 });
