@@ -6,7 +6,7 @@ import type { CandidateHost } from './candidates.ts';
 
 /** Parameters of the fence agent for virtual machines, by the platform that `systemd-detect-virt` prints. */
 const VIRTUAL_MACHINES: Readonly<Record<string, string>> = {
-  kvm: 'fence_virsh ip=HYPERVISOR username=root identity_file=/root/.ssh/id_rsa',
+  kvm: 'fence_virsh ip=HYPERVISOR username=root identity_file=/root/.ssh/id_ed25519',
   vmware: 'fence_vmware_rest ip=VCENTER username=USER password=PASSWORD ssl=1',
   amazon: 'fence_aws region=REGION',
   google: 'fence_gce project=PROJECT zone=ZONE',

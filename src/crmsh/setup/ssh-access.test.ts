@@ -63,7 +63,7 @@ test('a closed port is a warning with its direction, and no reason for further k
   assert.deepEqual(listTypes(), ['ed25519']);
 });
 
-test('a new key is one of RSA, and none is created beside a key with a passphrase', {
+test('a new account gets keys of RSA and Ed25519, and none is created beside a key with a passphrase', {
   skip: !existsSync('/usr/bin/ssh-keygen') && 'ssh-keygen is not installed',
 }, context => {
   const home = createTestFolder(context);
@@ -71,15 +71,15 @@ test('a new key is one of RSA, and none is created beside a key with a passphras
     execFileSync('sh', ['-c', script], { env: { ...process.env, HOME: home }, encoding: 'utf8' });
   const provide = (type?: string) => run(SSH_SCRIPTS['provide-key']({ account: 'root', type }).script);
   const key = provide();
-  assert.match(key, /^authorized_keys ssh-rsa /);
+  assert.match(key, /^authorized_keys ssh-rsa .*\nauthorized_keys ssh-ed25519 .*\n$/);
   run('rm ~/.ssh/id_rsa.pub');
   assert.equal(provide(), key);
-  run('ssh-keygen -q -p -a 1 -N sesame -f ~/.ssh/id_rsa');
+  run('rm ~/.ssh/id_ed25519*; ssh-keygen -q -p -a 1 -N sesame -f ~/.ssh/id_rsa');
   assert.equal(provide('ecdsa'), '');
   assert.deepEqual(readdirSync(`${home}/.ssh`), ['id_rsa', 'id_rsa.pub']);
-  assert.equal(provide(), key);
+  assert.match(provide(), /^authorized_keys ssh-rsa .*\n$/);
   run(`ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519`);
-  assert.match(provide(), / ssh-ed25519 /, 'the key without a passphrase comes first');
+  assert.match(provide(), /^\S+ ssh-ed25519 /, 'the key without a passphrase comes first');
   run('echo unreadable >~/.ssh/id_rsa; rm ~/.ssh/id_ed25519*');
-  assert.match(provide(), / ecdsa-/, 'a key that ssh cannot load does not count');
+  assert.match(provide(), /^\S+ ecdsa-/, 'a key that ssh cannot load does not count');
 });

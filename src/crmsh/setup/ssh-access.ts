@@ -16,11 +16,11 @@ const selectAccount = ({ environment }: Session, user = 'root'): string =>
 
 /** The public keys of this host, as lines for `merge-keys`. One of a further type is created only when the caller asks for it. */
 async function* offerOwnKeys(session: Session, account: string): AsyncGenerator<string, undefined> {
-  const offered = new Set(['']);
+  let offered = '';
   for (const type of [undefined, ...KEY_TYPES]) {
     const { output } = await runOperation(session, LOCAL_HOST, { kind: 'provide-key', account, type });
-    if (!offered.has(output)) yield output;
-    offered.add(output);
+    if (!offered.includes(output)) yield output;
+    offered += output;
   }
 }
 
@@ -50,7 +50,8 @@ export async function ensureAccess(session: Session, host: string): Promise<bool
     session.info(`if root cannot log in there, name an account with sudo: USER@${host}`);
   const account = selectAccount(session, user);
   if (session.promptUser === undefined) {
-    const { value: key = '' } = await offerOwnKeys(session, account).next();
+    const { value: lines = '' } = await offerOwnKeys(session, account).next();
+    const [key = ''] = lines.split('\n');
     if (key.includes(' ssh-ed25519 '))
       session.info(
         'a host under a FIPS policy refuses this type of key; for that, first run "ssh-keygen -t rsa" here',

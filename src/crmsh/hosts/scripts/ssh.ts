@@ -9,6 +9,14 @@ export const KEY_TYPES = ['rsa', 'ecdsa', 'ed25519'] as const;
 export type KeyType = (typeof KEY_TYPES)[number];
 
 /**
+ * Playbooks and fence devices name id_ed25519. So an account without keys also gets that one, unless FIPS forbids it, and the key of
+ * the newest type is always authorized.
+ */
+const NEWEST_KEY_SCRIPT = `[ -n "$usable$locked" ] || [ -f ~/.ssh/id_ed25519 ] || ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519 2>/dev/null
+for newest in ${KEY_TYPES.toReversed().join(' ')}; do [ ! -f ~/.ssh/id_$newest.pub ] || break; done
+[ $newest = $type ] || print_key ~/.ssh/id_$newest`;
+
+/**
  * Prints a public key of the account: that of `type`, or else the first that works without a passphrase, or else one for an agent.
  * Creates a missing pair, but none beside a key with a passphrase, whose owner wants no login without it. It never replaces a private key.
  */
@@ -24,7 +32,9 @@ done
 set -- ${type ?? '$usable $locked $unused'}; type=\${1:?no key in ~/.ssh can be read}
 key=~/.ssh/id_$type
 [ -f $key ] || [ -f $key.pub ] || [ -n "$locked" ] || ssh-keygen -q -t $type -N '' -f $key
-[ ! -f $key.pub ] || awk '{ print "authorized_keys", $0 }' $key.pub`;
+print_key() { [ ! -f "$1.pub" ] || awk '{ print "authorized_keys", $0 }' "$1.pub"; }
+print_key $key
+${type === undefined ? NEWEST_KEY_SCRIPT : ''}`;
 
 /**
  * Reads lines `USER NAME ADDRESS`, and prints `NAME REASON` for each failed login. Like later commands, it prefers the name. Those can
