@@ -17,7 +17,7 @@ const adapt = (script: string): string =>
     .replace('/dev/disk/by-id/sbd', SHARED_DISK)
     .replaceAll('/dev/disk/by-id/data', DATA_DISK);
 
-/** Returns the output of the last part. */
+/** Returns the output of all commands. */
 async function followGuide(hosts: Hosts): Promise<string> {
   await hosts.allowSsh();
   await hosts.addSharedDisk(SHARED_DISK, '10M');
@@ -26,7 +26,7 @@ async function followGuide(hosts: Hosts): Promise<string> {
   let output = '';
   for (const part of readParts('operating/shared-storage.md', hosts.names))
     for (const host of part.hosts)
-      output = await hosts.execute(host, adapt(['set -e', ...part.commands].join('\n')));
+      output += await hosts.execute(host, adapt(['set -e', ...part.commands].join('\n')));
   return output;
 }
 
@@ -34,7 +34,7 @@ testOnHosts(
   'a service on shared storage',
   2,
   async (hosts, context) => {
-    const isMounted = (host: string) => hosts.succeeds(host, 'mountpoint /var/www/html');
+    const isMounted = (host: string) => hosts.succeeds(host, 'mountpoint /srv/downloads');
     const output = await followGuide(hosts);
     context.diagnostic(output);
     assert.ok(output.endsWith(PAGE), output);
@@ -53,8 +53,10 @@ testOnHosts(
     await hosts.control('split', 'node1', 'node2');
     await waitUntil('node2 has mounted the disk', () => isMounted('node2'), 180_000);
     assert.ok(!(await isMounted('node1')), 'node1 has lost the mount before');
-    await waitUntil('node2 serves the file', () => hosts.succeeds('node2', 'curl -sf http://10.77.0.100/'));
-    assert.equal(await hosts.execute('node2', 'curl -s http://10.77.0.100/'), PAGE);
+    await waitUntil('node2 serves the file', () =>
+      hosts.succeeds('node2', 'curl -sf http://10.77.0.130:8081/'),
+    );
+    assert.equal(await hosts.execute('node2', 'curl -s http://10.77.0.130:8081/'), PAGE);
   },
   NEEDED_FILES,
 );

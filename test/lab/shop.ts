@@ -39,8 +39,9 @@ export async function createCluster(hosts: Hosts): Promise<void> {
 }
 
 export async function configureServices(hosts: Hosts): Promise<void> {
+  await hosts.execute('node1', 'crm script run nginx id=site ip=10.77.0.100');
   for (const command of PARTS.filter(part => part.hosts.length === 1).flatMap(part => part.commands))
-    await hosts.execute('node1', command);
+    await hosts.execute('node1', command.replace('10.77.0.254', '10.77.0.4'));
 }
 
 export const SQL = 'mariadb -u shop -psecret -N --connect-timeout=1 --skip-reconnect shop';
