@@ -1,15 +1,19 @@
 /** The guide for MariaDB on DRBD. The machine is the gateway and the client. */
 import assert from 'node:assert/strict';
 import { readParts } from '../lab/manual.ts';
-import { findNode, startTwoNodes, testInGuests, waitForAnswer } from './guest-test.ts';
+import {
+  findNode,
+  initTwoNodes,
+  SLOW_CLOCK,
+  slowDown,
+  startTwoNodes,
+  testInGuests,
+  waitForAnswer,
+} from './guest-test.ts';
 import type { Guests } from './guests.ts';
 
-/** Emulated processors need longer timeouts, and would be busy with the monitors. */
 const adapt = (script: string): string =>
-  script
-    .replace(/timeout=\d+s/g, 'timeout=600s')
-    .replace(/interval=(\d+)s/g, (_, seconds) => `interval=${6 * Number(seconds)}s`)
-    .replace('protocol C;', '$& ping-timeout 100; ping-int 20;');
+  slowDown(script).replace('protocol C;', '$& ping-timeout 100; ping-int 20;');
 
 const [createMirror, copyData, configure, createTable, writeRows, countMissingRows] = readParts(
   'operating/drbd.md',
@@ -90,4 +94,29 @@ testInGuests(
     assert.doesNotMatch(status, /Failed Resource Actions/);
   },
   ['mariadb', 'ping'],
+);
+
+testInGuests(
+  'the recipe drbd promotes one node, and the other after a standby',
+  2,
+  async (_, guests) => {
+    await guests.executeOnAll(createMirror);
+    await guests.execute('node1', copyData);
+    await guests.executeOnAll('drbdadm down r0');
+    await initTwoNodes(guests);
+    await guests.execute('node1', 'crm script run drbd drbd_resource=r0');
+    await waitForAnswer('a node is promoted', () =>
+      guests.execute('node1', 'drbdadm role r0 | grep Primary | grep Secondary'),
+    );
+    await waitForMirror(guests);
+    const roles = await guests.execute('node1', 'drbdadm role r0');
+    const [first, second] = roles.startsWith('Primary') ? ['node1', 'node2'] : ['node2', 'node1'];
+    await guests.execute(first, `crm node standby ${first}`);
+    await waitForAnswer('the other is promoted', () =>
+      guests.execute(second, 'drbdadm role r0 | grep ^Primary'),
+    );
+    assert.doesNotMatch(await guests.execute(second, 'crm_mon -1'), /Failed Resource Actions/);
+  },
+  [],
+  SLOW_CLOCK,
 );
