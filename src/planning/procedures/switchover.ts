@@ -96,8 +96,8 @@ function createStages(situation: Situation, node: string): readonly Stage[] | Fa
   return failWith(refusal);
 }
 
-function describeObstacle(transition: Schedule, service: Service, node: string): string {
-  const reason = service.kind === 'single' ? findReason(transition, service.id, node) : undefined;
+function describeObstacle(transition: Schedule, service: Service, node: string, part = service.id): string {
+  const reason = service.kind === 'single' ? findReason(transition, part, node) : undefined;
   return `${nameService(service)} cannot run on ${node}: ${reason ?? 'the constraints do not allow it'}`;
 }
 
@@ -109,9 +109,11 @@ function findTargetProblem({ present, service }: Situation, name: string): strin
   if (node.maintenance) return `${name} is in maintenance`;
   if (service.kind === 'primary') return findReplicaProblem(service, name);
   // A preference would override a negative score, and give the permission that a cluster with symmetric-cluster=false requires.
-  return findPlaces(present.cluster)[service.id]?.includes(name)
-    ? undefined
-    : describeObstacle(present, service, name);
+  const places = findPlaces(present.cluster);
+  if (places[service.id]?.includes(name)) return undefined;
+  const group = present.cluster.resources.find(({ id, kind }) => id === service.id && kind === 'group');
+  const barred = group?.children.find(({ id }) => !places[id]?.includes(name));
+  return describeObstacle(present, service, name, barred?.id);
 }
 
 export interface Ending {

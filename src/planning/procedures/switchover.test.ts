@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { startWithDc } from '../../../test/support/clusters/paper-cluster.ts';
+import { instant } from '../../core/base/time.ts';
+import { CibDraft } from '../../core/injection/cib-draft.ts';
+import { settle } from '../../core/rehearsal/settle.ts';
+import { schedule } from '../../core/scheduler/schedule.ts';
+import { beginSwitchover } from './switchover.ts';
+
+const now = instant(Date.UTC(2026, 0, 1));
+const GROUP = `node 1: a\nnode 2: b\nproperty stonith-enabled=false\nrsc_defaults resource-stickiness=1
+primitive disk ocf:pacemaker:Dummy\nprimitive web ocf:pacemaker:Dummy\ngroup site disk web`;
+
+for (const nodes of [['b'], ['a', 'b']])
+  test(`the refusal for a group names its last member, which has failed on ${nodes.join(' and ')}`, () => {
+    const draft = new CibDraft(startWithDc(GROUP, now));
+    for (const node of nodes) draft.setTransientAttribute(node, 'fail-count-web#start_0', 'INFINITY');
+    const input = { cib: settle({ cib: draft.toCib(), now }).status.cib, now };
+    const begun = beginSwitchover(input, schedule(input), {
+      kind: 'switchover',
+      resource: 'site',
+      node: 'b',
+    });
+    assert.match(begun.refusals.join(), /^site cannot run on b: .*web has failed/);
+  });
