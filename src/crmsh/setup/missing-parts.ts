@@ -46,7 +46,7 @@ export function printMissingParts(
   lines.push(
     '',
     'Services, for example an address that moves between the nodes:',
-    '  crm configure primitive address ocf:heartbeat:IPaddr2 ip=ADDRESS op monitor interval=10s',
+    '  crm configure primitive first-ip ocf:heartbeat:IPaddr2 ip=ADDRESS op monitor interval=10s',
   );
   session.writeLine(lines.join('\n'));
   return true;
