@@ -55,8 +55,9 @@ export const SBD_SCRIPTS = {
   'read-disk': ({ disk }: { disk: string }) => ({ script: `sbd -d ${quoteForShell(disk)} dump` }),
   /** Refuses a disk with a file system or a partition table; with `keepsHeader`, also one that `sbd` has initialized. */
   'check-disk': ({ disk, keepsHeader }: { disk: string; keepsHeader: boolean }) => {
+    // With the signatures of two file systems, blkid prints no type, and has the status 8.
     const data = requireThat(
-      `! blkid -p ${quoteForShell(disk)} | grep -Eq ' (PT)?TYPE='`,
+      `! { blkid -p ${quoteForShell(disk)}; echo "status $?"; } | grep -Eq ' (PT)?TYPE=|^status 8$'`,
       `it contains other data; "wipefs -a ${disk}" deletes them`,
     );
     const header = requireThat(
