@@ -12,6 +12,7 @@ const SHARED_PROCESSES = [
   ['src/planning', 'src/page', 'src/playground', 'src/tools', 'src/client'],
   ['src/web'],
   ['src/system'],
+  ['src/postgresql'],
   ['test/twin', 'test/corpus'],
   ['test/procedures'],
   ['test/manual'],

@@ -4,7 +4,16 @@ import { spawn } from 'node:child_process';
 import { rmSync, statSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { type TestContext, test } from 'node:test';
-import { FakeDatabase, onFirstTimeline, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
+import {
+  createCopy,
+  type FakeDatabase,
+  onFirstTimeline,
+  readScore,
+  readSetting,
+  SUCCESSOR,
+  setPrimary,
+  startStandby,
+} from '../../test/support/hosts/fake-postgresql.ts';
 import type { Connection } from '../client/connection.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import type { Report } from '../core/postgresql/decision.ts';
@@ -16,28 +25,16 @@ import { Cluster } from './cluster.ts';
 import { hasUsableData, readMark } from './data-folder.ts';
 import { keepWal } from './kept-folders.ts';
 import { tendPrimary } from './primary.ts';
-import { runProgram } from './programs.ts';
-import { dropCopySlots, readServerFacts, type ServerFacts } from './queries.ts';
+import { ProgramTimeout, runProgram } from './programs.ts';
+import { dropCopySlots, nameSlot, readServerFacts, type ServerFacts } from './queries.ts';
 import { performRepair } from './repair.ts';
 import { endRepair, isRepairing } from './repair-process.ts';
 import { moveMark, SCORES } from './reports.ts';
 import { findPostmaster, listServerProcesses, stopServer } from './server.ts';
 import { performSetup } from './setup.ts';
-import { MAX_LAG_BYTES, observeStandby, tendStandby } from './standby.ts';
 
 const { start, monitor, promote, demote, notify } = ACTIONS;
 const STARTED = ['start as standby'];
-
-function createCopy(context: TestContext): FakeDatabase {
-  context.mock.method(process.stderr, 'write', () => true);
-  return new FakeDatabase(context);
-}
-
-async function startStandby(context: TestContext): Promise<FakeDatabase> {
-  const db = createCopy(context);
-  await start(db.context);
-  return db;
-}
 
 async function startPrimary(context: TestContext): Promise<FakeDatabase> {
   const db = await startStandby(context);
@@ -57,14 +54,6 @@ function startProcess(context: TestContext, db: FakeDatabase) {
 const isAlive = ({ pid }: { readonly pid: number }): boolean =>
   (readProcess(pid)?.state ?? 'ended') !== 'ended';
 const probe = (db: FakeDatabase) => monitor({ ...db.context, readMeta: () => '' });
-const readScore = (db: FakeDatabase) => db.attributes.get('master-db');
-const readSetting = (db: FakeDatabase, name: string) =>
-  new RegExp(`^${name} = '(.*)'`, 'm').exec(db.read('run/postgresql.conf') ?? '')?.[1];
-
-function setPrimary(db: FakeDatabase, change: Partial<Report> = {}): void {
-  db.record = 'system=7 generation=2 primary=b';
-  db.peers = [{ ...SUCCESSOR, position: onFirstTimeline(300), ...change }];
-}
 
 test('no server starts on a full disk', async context => {
   const db = createCopy(context);
@@ -308,69 +297,6 @@ for (const [title, answers, reason] of [
     await assert.rejects(promote(db.context), reason);
   });
 
-test('a standby outside the record has a score only close behind the primary, and with room on its disk', async context => {
-  const db = await startStandby(context);
-  db.setFacts({ isStreaming: true });
-  for (const [position, freeBytes, score] of [
-    [onFirstTimeline(300), 2 ** 30, SCORES.streaming],
-    [onFirstTimeline(300), 0, SCORES.never],
-    [onFirstTimeline(256 + MAX_LAG_BYTES), 2 ** 30, SCORES.never],
-    [{ ...SUCCESSOR.position, timeline: { id: 2, begin: 280 } }, 2 ** 30, SCORES.never],
-  ] as const) {
-    setPrimary(db, { position });
-    db.freeBytes = freeBytes;
-    await tendStandby(db.context);
-    assert.equal(readScore(db), score);
-  }
-});
-
-test('a standby keeps the stream of a primary that shuts down, but not that of one which lacks its commits', async context => {
-  const db = await startStandby(context);
-  for (const [peers, isStreaming, keepsSource] of [
-    [[], true, true],
-    [[], false, false],
-    [[SUCCESSOR], true, false],
-  ] as const) {
-    db.setFacts({ isStreaming });
-    setPrimary(db, { mark: onFirstTimeline(250) });
-    await tendStandby(db.context);
-    db.peers = peers;
-    await tendStandby(db.context);
-    assert.equal(readSetting(db, 'primary_conninfo') !== '', keepsSource);
-  }
-});
-
-test('a standby that still receives or applies WAL is not at its end', async context => {
-  const db = await startStandby(context);
-  const reading = await db.context.cluster.read();
-  const isAtEnd = (facts: Partial<ServerFacts>) => {
-    db.setFacts({ recoveryWait: 'RecoveryRetrieveRetryInterval', ...facts });
-    return observeStandby(db.context, reading).local.isAtEnd;
-  };
-  assert.equal(isAtEnd({}), true);
-  assert.equal(isAtEnd({ isStreaming: true }), false);
-  assert.equal(isAtEnd({ recoveryWait: 'DataFileRead' }), false);
-});
-
-test('a long recovery whose progress is unknown does not count as stuck', async context => {
-  const db = await startStandby(context);
-  const { run, cluster } = db.context;
-  db.write('data/postmaster.pid', db.read('data/postmaster.pid')?.replace('ready', 'starting') ?? '');
-  observeStandby(db.context, await cluster.read());
-  run.update({ recovery: { sign: run.state?.recovery?.sign ?? '', since: uptime() - 3600 } });
-  assert.partialDeepStrictEqual(observeStandby(db.context, await cluster.read()).local, {
-    state: 'starting',
-    isAtEnd: false,
-  });
-});
-
-test('half-rewound data have no position', async context => {
-  const db = createCopy(context);
-  db.write('side/unusable', '');
-  const { local } = observeStandby(db.context, await db.context.cluster.read());
-  assert.deepEqual(local, { node: 'a', state: 'empty', mark: undefined });
-});
-
 test('no copy holds a mark with impossible numbers', context => {
   const db = createCopy(context);
   for (const change of [{ lsn: -1 }, { lsn: -1, timeline: { id: 0, begin: 0 } }]) {
@@ -481,4 +407,28 @@ test('neither a trial with a CIB file nor a copy with a full disk writes a mark'
   db.freeBytes = 0;
   assert.equal(moveMark(db.context, STANDBY, onFirstTimeline(9)).mark?.lsn, 9);
   assert.equal(db.read('side/mark'), undefined);
+});
+
+test('the slot of a copy ends when its node streams or has stopped, so that its WAL does not fill the disk', async context => {
+  const db = await startPrimary(context);
+  setReplication(db, { idleSlots: [...'bcd'].map(nameSlot) });
+  db.record += ' standby=b';
+  db.peers = [STANDBY, { node: 'c', state: 'repairing' }, { node: 'd', state: 'stopped' }];
+  db.setProgram('psql', 'read -r sql; echo "$sql" >>statements; exec cat facts');
+  await tendPrimary(db.context);
+  assert.deepEqual(db.read('statements')?.match(/pacemaker_copy_\w/g), [...'bd'].map(nameSlot));
+});
+
+test('a standby whose announced stop was cancelled enters the record again', async context => {
+  const db = await startPrimary(context);
+  setReplication(db);
+  db.context.run.update({ leaving: { nodes: ['b'], until: uptime() - 1 } });
+  await tendPrimary(db.context);
+  assert.deepEqual(db.events, ['record a standby=b']);
+});
+
+test('a program that hangs is told apart from one that fails', context => {
+  const db = createCopy(context);
+  db.setProgram('psql', 'exec sleep 600');
+  assert.throws(() => runProgram(db.context.instance, ['psql'], { timeoutMs: 1 }), ProgramTimeout);
 });

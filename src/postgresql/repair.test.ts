@@ -84,6 +84,7 @@ test('the permission to replace another database counts once', async context => 
   for (const name of ['mark', 'replace']) db.write(`side/${name}`, '');
   await repair(db, 'copy');
   assert.deepEqual(list(db, 'side'), ['kept-00001-replaced']);
+  assert.equal(db.read('data/postgresql.conf'), 'new');
 });
 
 test('a repair stops the server, and keeps the newest WAL even above its share of the disk', async context => {
@@ -155,3 +156,20 @@ for (const [kind, title, prepare, reason] of REFUSALS)
     assert.match(db.read('run/progress') ?? '', reason);
     assert.equal(db.read('data/rows'), 'old');
   });
+
+test('a rewind follows a checkpoint of the primary, and needs no room for a whole copy', async context => {
+  const db = new FakeDatabase(context);
+  db.setProgram('psql', 'grep CHECKPOINT >>events; cat source');
+  db.setProgram('pg_rewind', 'echo "0/2000000 kB (0%)" >&2; echo rewind >>events; : >data/backup_label');
+  await repair(db, 'rewind');
+  assert.deepEqual(db.events, ['CHECKPOINT', 'rewind']);
+});
+
+test('a copy that fits replaces data without a control file', async context => {
+  const db = new FakeDatabase(context);
+  db.write('data/global/pg_control', '');
+  db.setProgram('pg_controldata', 'exit 1');
+  db.write('bin/pg_basebackup', `${db.read('bin/pg_basebackup')}; echo "0/20 kB (0%)" >&2`);
+  await repair(db, 'copy');
+  assertRepaired(db);
+});

@@ -1,13 +1,23 @@
-/** Node `a` of a database, with shell scripts in the place of PostgreSQL's programs, and a cluster that only stores. */
-import fs, { appendFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+/** Node `a` of a database, with fakes of PostgreSQL's programs, and a cluster that only stores. */
+import childProcess from 'node:child_process';
+import fs, {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir, userInfo } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { ClientReply, ClientRequest } from '../../../src/core/messages/client.ts';
 import type { Report } from '../../../src/core/postgresql/decision.ts';
 import type { Position } from '../../../src/core/postgresql/position.ts';
 import { attribute, element } from '../../../src/core/xml/element.ts';
+import { ACTIONS } from '../../../src/postgresql/actions.ts';
 import { Cluster } from '../../../src/postgresql/cluster.ts';
 import type { Context } from '../../../src/postgresql/context.ts';
 import { readText } from '../../../src/postgresql/files.ts';
@@ -15,7 +25,7 @@ import type { ServerFacts } from '../../../src/postgresql/queries.ts';
 import { endRepair } from '../../../src/postgresql/repair-process.ts';
 import { RunFolder } from '../../../src/postgresql/run-state.ts';
 import { stopServer } from '../../../src/postgresql/server.ts';
-import { readProcess } from '../../../src/system/process-table.ts';
+import { listProcessIds, readProcess } from '../../../src/system/process-table.ts';
 
 export const onFirstTimeline = (lsn: number): Position => ({
   system: '7',
@@ -40,25 +50,31 @@ Bytes per WAL segment: 128
 `;
 
 const PROGRAMS = {
-  pg_controldata: 'exec cat control',
   postgres: `case $1 in -*[Cn]) exec sed -n "s/^$2 = //p" data/postgresql.conf; esac
     [ -e data/standby.signal ] && echo 'start as standby' >>events
     trap '' HUP; mkfifo ended; cd data; printf '%s\\n' $$ . . 1 . . . ready >postmaster.pid; read -r _ <../ended`,
-  pg_ctl: 'echo "$1" >>events; rm data/standby.signal',
-  psql: `read -r sql
-    names() { sed -n "s/^synchronous_standby_names = '\\(.*\\)'/\\1/p" run/postgresql.conf; }
-    case "$* $sql" in
-      *'pacemaker repair'*) exec cat source ;;
-      *jsonb*) exec cat facts ;;
-      *SHOW*) names ;;
-      *switch_wal*) echo switch >>events ;;
-      *recovery*) echo f ;;
-      *) grep CHECKPOINT >>events; true ;;
-    esac`,
   pg_rewind:
     'echo rewind beside $(ls side) >>events; echo new | tee data/rows data/postgresql.conf >data/backup_label',
   pg_basebackup:
     'echo copy >>events; mkdir side/new-data; cd side/new-data; echo new | tee rows >postgresql.conf',
+};
+
+/** These programs end at once, so they need no process. `setProgram` replaces them. */
+const ANSWERS: Readonly<Record<string, (db: FakeDatabase, call: string) => string | undefined>> = {
+  pg_controldata: db => db.read('control'),
+  pg_ctl: (db, call): undefined => {
+    db.addEvent(call.split(' ')[0]);
+    rmSync(db.locate('data/standby.signal'));
+  },
+  psql: (db, call) => {
+    if (call.includes('pacemaker repair')) return db.read('source');
+    if (call.includes('jsonb')) return db.read('facts');
+    if (call.includes('SHOW'))
+      return /^synchronous_standby_names = '(.*)'/m.exec(db.read('run/postgresql.conf') ?? '')?.[1];
+    if (call.includes('switch_wal')) db.addEvent('switch');
+    if (call.includes('CHECKPOINT')) db.addEvent('CHECKPOINT;');
+    return call.includes('pg_is_in_recovery') ? 'f' : '';
+  },
 };
 
 function isDescendant(pid: number): boolean {
@@ -121,13 +137,15 @@ export class FakeDatabase {
       bsize: 1,
     }));
     // The agent finds only the processes of this test, so that a wrong condition kills no others.
-    const { readdirSync } = fs;
+    const [{ readdirSync }, strangers] = [fs, new Set(listProcessIds())];
+    const isOwn = (pid: number): boolean => pid > 0 && !strangers.has(pid) && isDescendant(pid);
     const list = test.mock.method(fs, 'readdirSync', (path: string, options: undefined) =>
-      readdirSync(path, options).filter(name => path !== '/proc' || isDescendant(Number(name))),
+      readdirSync(path, options).filter(name => path !== '/proc' || isOwn(Number(name))),
     );
+    const calls = this.#answerPrograms(test);
     syncBuiltinESMExports();
     test.after(async () => {
-      for (const { mock } of [flush, measure]) mock.restore();
+      for (const { mock } of [flush, measure, calls]) mock.restore();
       syncBuiltinESMExports();
       await endRepair(this.context);
       await stopServer(this.context.instance, 1000);
@@ -155,6 +173,10 @@ export class FakeDatabase {
     return this.read('events')?.split('\n') ?? [];
   }
 
+  addEvent(text: string): void {
+    appendFileSync(this.locate('events'), `${text}\n`);
+  }
+
   setProgram(name: string, script: string): void {
     this.write(`bin/${name}`, `#!/bin/sh\ncd '${this.folder}'\n${script}\n`);
   }
@@ -162,6 +184,21 @@ export class FakeDatabase {
   setFacts(change: Partial<ServerFacts>): void {
     const facts = { senders: [], idleSlots: [], standbyNames: '', source: '', pageBytes: 100, ...change };
     this.write('facts', `${JSON.stringify(facts)}\n7|1|0/100|`);
+  }
+
+  #answerPrograms(test: TestContext) {
+    const { spawnSync } = childProcess;
+    return test.mock.method(
+      childProcess,
+      'spawnSync',
+      (file: string, args: string[], options: { input?: string }) => {
+        const [path, ...words] =
+          file === 'setpriv' ? args.slice(args.findIndex(word => word[0] !== '-')) : [file, ...args];
+        const answer = ANSWERS[basename(path)];
+        if (answer === undefined || existsSync(path)) return spawnSync(file, args, options);
+        return { status: 0, stdout: `${answer(this, [...words, options.input].join(' ')) ?? ''}\n` };
+      },
+    );
   }
 
   #answer(request: ClientRequest): ClientReply {
@@ -176,7 +213,7 @@ export class FakeDatabase {
       return { ok: true, output: element('controller', { quorate: this.isQuorate }) };
     if (request.input !== undefined) {
       this.record = attribute(request.input, 'value') ?? '';
-      appendFileSync(this.locate('events'), `${this.record.replace(/.* primary=/, 'record ')}\n`);
+      this.addEvent(this.record.replace(/.* primary=/, 'record '));
       return this.writeReply;
     }
     if (request.xpath !== undefined)
@@ -184,4 +221,25 @@ export class FakeDatabase {
     const pair = element('nvpair', { name: 'db_REPL_INFO', value: this.record });
     return { ok: true, output: element('crm_config', {}, [element('cluster_property_set', {}, [pair])]) };
   }
+}
+
+export function createCopy(context: TestContext): FakeDatabase {
+  context.mock.method(process.stderr, 'write', () => true);
+  return new FakeDatabase(context);
+}
+
+export async function startStandby(context: TestContext): Promise<FakeDatabase> {
+  const db = createCopy(context);
+  await ACTIONS.start(db.context);
+  return db;
+}
+
+export const readScore = (db: FakeDatabase) => db.attributes.get('master-db');
+
+export const readSetting = (db: FakeDatabase, name: string) =>
+  new RegExp(`^${name} = '(.*)'`, 'm').exec(db.read('run/postgresql.conf') ?? '')?.[1];
+
+export function setPrimary(db: FakeDatabase, change: Partial<Report> = {}): void {
+  db.record = 'system=7 generation=2 primary=b';
+  db.peers = [{ ...SUCCESSOR, position: onFirstTimeline(300), ...change }];
 }

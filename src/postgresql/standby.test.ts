@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { uptime } from 'node:os';
+import { test } from 'node:test';
+import {
+  createCopy,
+  onFirstTimeline,
+  readScore,
+  readSetting,
+  SUCCESSOR,
+  setPrimary,
+  startStandby,
+} from '../../test/support/hosts/fake-postgresql.ts';
+import { replaceInFs } from '../../test/support/hosts/service-host.ts';
+import type { ServerFacts } from './queries.ts';
+import { SCORES } from './reports.ts';
+import { MAX_LAG_BYTES, observeStandby, setSource, tendStandby } from './standby.ts';
+
+test('a standby outside the record has a score only close behind the primary, and with room on its disk', async context => {
+  const db = await startStandby(context);
+  db.setFacts({ isStreaming: true });
+  for (const [position, freeBytes, score] of [
+    [onFirstTimeline(300), 2 ** 30, SCORES.streaming],
+    [onFirstTimeline(300), 0, SCORES.never],
+    [onFirstTimeline(256 + MAX_LAG_BYTES), 2 ** 30, SCORES.never],
+    [{ ...SUCCESSOR.position, timeline: { id: 2, begin: 280 } }, 2 ** 30, SCORES.never],
+  ] as const) {
+    setPrimary(db, { position });
+    db.freeBytes = freeBytes;
+    await tendStandby(db.context);
+    assert.equal(readScore(db), score);
+  }
+});
+
+test('a standby keeps the stream of a primary that shuts down, but not that of one which lacks its commits', async context => {
+  const db = await startStandby(context);
+  for (const [peers, isStreaming, keepsSource] of [
+    [[], true, true],
+    [[], false, false],
+    [[SUCCESSOR], true, false],
+  ] as const) {
+    db.setFacts({ isStreaming });
+    setPrimary(db, { mark: onFirstTimeline(250) });
+    await tendStandby(db.context);
+    db.peers = peers;
+    await tendStandby(db.context);
+    assert.equal(readSetting(db, 'primary_conninfo') !== '', keepsSource);
+  }
+});
+
+test('a standby that still receives or applies WAL is not at its end', async context => {
+  const db = await startStandby(context);
+  const reading = await db.context.cluster.read();
+  const isAtEnd = (facts: Partial<ServerFacts>) => {
+    db.setFacts({ recoveryWait: 'RecoveryRetrieveRetryInterval', ...facts });
+    return observeStandby(db.context, reading).local.isAtEnd;
+  };
+  assert.equal(isAtEnd({}), true);
+  assert.equal(isAtEnd({ isStreaming: true }), false);
+  assert.equal(isAtEnd({ recoveryWait: 'DataFileRead' }), false);
+});
+
+test('a long recovery whose progress is unknown does not count as stuck', async context => {
+  const db = await startStandby(context);
+  const { run, cluster } = db.context;
+  db.write('data/postmaster.pid', db.read('data/postmaster.pid')?.replace('ready', 'starting') ?? '');
+  observeStandby(db.context, await cluster.read());
+  run.update({ recovery: { sign: run.state?.recovery?.sign ?? '', since: uptime() - 3600 } });
+  assert.partialDeepStrictEqual(observeStandby(db.context, await cluster.read()).local, {
+    state: 'starting',
+    isAtEnd: false,
+  });
+});
+
+test('half-rewound data have no position', async context => {
+  const db = createCopy(context);
+  db.write('side/unusable', '');
+  const { local } = observeStandby(db.context, await db.context.cluster.read());
+  assert.deepEqual(local, { node: 'a', state: 'empty', mark: undefined });
+});
+
+test('a recovery counts as stuck only after two minutes in one WAL file', async context => {
+  const db = await startStandby(context);
+  const [{ run }, reading, { readFileSync }] = [db.context, await db.context.cluster.read(), fs];
+  let segment = '1';
+  replaceInFs(context, 'readFileSync', (path: string, options: 'utf8') =>
+    String(path).endsWith('/cmdline') ? `recovering ${segment.repeat(24)}` : readFileSync(path, options),
+  );
+  db.write('data/postmaster.pid', db.read('data/postmaster.pid')?.replace('ready', 'starting') ?? '');
+  const isStuckAfter = (seconds: number) => {
+    run.update({ recovery: { sign: run.state?.recovery?.sign ?? '', since: uptime() - seconds } });
+    return observeStandby(db.context, reading).local.isAtEnd;
+  };
+  assert.equal(isStuckAfter(0), false);
+  assert.equal(isStuckAfter(100), false);
+  assert.equal(isStuckAfter(121), true);
+  segment = '2';
+  assert.equal(isStuckAfter(121), false);
+});
+
+test('a standby in the record keeps its score, and only its stream ends the pauses between repairs', async context => {
+  const db = await startStandby(context);
+  setPrimary(db);
+  db.record += ' standby=a';
+  db.context.run.update({ attempts: { count: 3, next: 0 } });
+  await tendStandby(db.context);
+  assert.equal(db.context.run.state?.attempts?.count, 3);
+  db.setFacts({ isStreaming: true });
+  await tendStandby(db.context);
+  assert.equal(db.context.run.state?.attempts, undefined);
+  assert.equal(readScore(db), SCORES.recorded);
+});
+
+test('a standby is reloaded until it has left its former primary', async context => {
+  const db = await startStandby(context);
+  const kill = context.mock.method(process, 'kill');
+  await tendStandby(db.context);
+  assert.equal(kill.mock.callCount(), 0);
+  db.setFacts({ source: 'host=b' });
+  await tendStandby(db.context);
+  assert.equal(kill.mock.callCount(), 1);
+  setSource(db.context, SUCCESSOR.address);
+  assert.equal(kill.mock.callCount(), 2);
+});
+
+test('rewound data are not trusted before their server accepts connections', async context => {
+  const db = createCopy(context);
+  db.write('side/rewound', '');
+  await tendStandby(db.context);
+  assert.equal(db.read('side/rewound'), '');
+});
