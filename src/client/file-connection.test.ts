@@ -78,3 +78,21 @@ test('a file has the limits of a cluster, and stays unchanged beyond them', asyn
   assert.equal(readFileSync(path, 'utf8'), text);
   assert.deepEqual(await addNode({ uname: 'n'.repeat(255) }), { ok: true });
 });
+
+test('a file that another program is writing is not replaced by its earlier content', async context => {
+  const path = join(createFolder(context), 'cib.xml');
+  writeFileSync(path, CIB);
+  const opened = await openConnection({
+    environment: { CIB_file: path },
+    name: 'test',
+    loadWriteContext: async () => ({ validate: () => [] }),
+  });
+  assert.ok(opened.ok);
+  writeFileSync(path, '<cib');
+  const input = element('primitive', { id: 'a' });
+  assert.equal(
+    (await opened.connection.request({ kind: 'cib', operation: 'create', section: 'resources', input })).ok,
+    false,
+  );
+  assert.equal(readFileSync(path, 'utf8'), '<cib');
+});

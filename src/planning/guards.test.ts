@@ -206,3 +206,24 @@ for (const [title, before, after, risk] of [
     const { risks } = new Planner({ cib: startWithDc(before, now), now }).plan({ text: after });
     assert.match(risks.map(({ message }) => message).join(), risk);
   });
+
+test('no shield keeps a service on a node that shuts down, or on a guest that is deleted', () => {
+  const cib = startWithDc(
+    `${BASE}node 2: b\n${define('disk')}${define('db')}order first Mandatory: disk db\nlocation home db 5: a`,
+    now,
+  );
+  const leaving = setAttribute(cib, 'shutdown', '1');
+  const moved = load(remove(leaving, 'disk'), define('db', 'meta is-managed=false'));
+  assert.deepEqual(planStops({ cib: leaving, now }, moved)?.shielded, []);
+  const guest = startWithDc(
+    `${BASE}${define('vm', 'meta remote-node=box')}${define('db')}location inside db 5: box`,
+    now,
+  );
+  assert.deepEqual(planStops({ cib: guest, now }, remove(guest, 'vm'))?.shielded, []);
+});
+
+test('a stop that a deletion intends does not end its shields', () => {
+  const changed = load(DELETED, define('other', 'params port=1 meta target-role=Stopped'));
+  const cib = load(RUNNING, 'order second Mandatory: disk other');
+  assert.deepEqual(planStops({ cib, now }, changed)?.affected, ['other']);
+});

@@ -16,7 +16,7 @@ import { waitForDisks } from '../system/blocking-queue.ts';
 import { type Caller, requireAnyWriteAccess, requireCib, requireWriteAccess } from './access.ts';
 import { openEndedSessions } from './ended-sessions.ts';
 import { checkPasswordAt, LoginLimit } from './login.ts';
-import { createSession, SESSION_SECONDS, Sessions } from './sessions.ts';
+import { createSession, type EndedSession, SESSION_SECONDS, Sessions } from './sessions.ts';
 import { createToken, findTokenUser } from './tokens.ts';
 
 const MINUTE_MS = 60_000;
@@ -154,4 +154,37 @@ test('a user without access to passwords cannot copy one, which would write its 
   const headers = { Authorization: `Bearer ${secret}` };
   const { body } = await call('POST changes', { headers, body: { update: 'group safe vault' } });
   assert.match(JSON.stringify(body), /no permission to move or copy a password/);
+});
+
+test('a change is committed with the token of its plan, and an unmanaged resource is not restarted', async context => {
+  const { call } = await startServer(
+    context,
+    startCluster('primitive idle ocf:test:Echo meta is-managed=false\n'),
+  );
+  const body = { update: 'property batch-limit=3' };
+  const { token } = (await call('POST changes?plan', { body })).body.plan;
+  assert.equal((await call(`POST changes?token=${token}`, { body })).body.isCommitted, true);
+  const refused = await call('POST changes', { body: { steps: [{ verb: 'restart', subject: 'idle' }] } });
+  assert.match(JSON.stringify(refused.body), /cannot be restarted/);
+});
+
+test('a ticket that booth has not granted is not reported as granted', async context => {
+  const { call } = await startServer(
+    context,
+    startCluster('primitive booth ocf:pacemaker:booth-site\nrsc_ticket needs site: res-Mail\n'),
+  );
+  const { status, body } = await call('POST changes', {
+    body: { steps: [{ verb: 'grant', subject: 'site' }] },
+  });
+  assert.match(JSON.stringify(body), /booth is not installed/);
+  assert.equal(status, 409);
+});
+
+test('a logout is saved once, and only until the end of its session', () => {
+  const saved: string[] = [];
+  const save = (list: readonly EndedSession[]) => void saved.push(list.map(({ id }) => id).join());
+  const sessions = new Sessions(Buffer.from('secret'), { initial: [{ id: 'old', endsAt: 1 }], save });
+  const session = createSession({ user: 'ann', groups: [] });
+  for (const ended of [session, session, { id: 'late', endsAt: 1 }]) sessions.end(ended);
+  assert.deepEqual(saved, [session.id]);
 });

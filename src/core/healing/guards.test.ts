@@ -14,12 +14,13 @@ import { formatMark } from '../cib/procedure-records.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { recordResult } from '../injection/result-record.ts';
 import { settle } from '../rehearsal/settle.ts';
+import { healsItself } from '../status/fenced-failures.ts';
 import { withAttribute, withChildren, type XmlElement } from '../xml/element.ts';
 import { listAttemptClearings } from './choices.ts';
 import { heal } from './heal.ts';
 import { listOutstanding } from './probes.ts';
 import { clearFencedCounts, clearOnPaper, rehearseRetry } from './rehearse.ts';
-import { listExecutedActions, listFailedServices } from './services.ts';
+import { listExecutedActions, listFailedServices, listObstacles } from './services.ts';
 
 const now = instant(Date.UTC(2026, 0, 1));
 const NODES = ['a', 'b', 'c'];
@@ -71,8 +72,8 @@ const listActions = (cib: XmlElement, operation: string) =>
 const WAITING = step(failStarts(RUNNING, 'web'));
 const PROBING = step(WAITING, PAUSE_MS);
 
-function reportProbes(results: Readonly<Record<string, number>>): XmlElement {
-  const draft = new CibDraft(PROBING);
+function reportProbes(results: Readonly<Record<string, number>>, cib = PROBING): XmlElement {
+  const draft = new CibDraft(cib);
   const probe = {
     resource: 'web',
     operation: 'monitor',
@@ -347,3 +348,93 @@ test('a copy that a probe finds without an attempt does not clear a failure', ()
 
 test('a node whose probe still fails keeps its failure', () =>
   assert.deepEqual(listClearings(run(reportProbes({ a: 5, b: 7, c: 7 }))), []));
+
+test('a fatal failure is retried on one node, also while the node of that failure is in standby and maintenance', () => {
+  const fatal = run(report(RUNNING, 'web_start_0@a=6'));
+  const cib = step(
+    run(
+      load(
+        run(load(fatal, 'node 1: a attributes standby=on')),
+        'node 1: a attributes standby=on maintenance=on',
+      ),
+    ),
+  );
+  const { plan } = healAfter(cib);
+  const [service] = listFailedServices(plan);
+  assert.deepEqual(listObstacles(service).map(formatPlace), ['web a']);
+  assert.deepEqual(listAttemptClearings(plan, service, 'b'), [
+    { resource: 'web', node: 'a', keepsCount: true },
+  ]);
+});
+
+test('a copy that was started by hand stays after a fatal failure on another node', () => {
+  const probing = step(step(run(report(RUNNING, 'web_start_0@a=6'))), PAUSE_MS);
+  const found = reportProbes({ a: 7, b: 0, c: 7 }, probing);
+  assert.deepEqual(listClearings(found), ['web a']);
+  assert.deepEqual(listActions(found, 'stop'), []);
+});
+
+test('an attempt clears neither a failure that bars nothing, nor one with a failure-timeout', () => {
+  for (const cib of [
+    report(RUNNING, 'web_monitor_10000@a=1'),
+    load(WAITING, define('web', 'meta failure-timeout=1h')),
+  ]) {
+    const { plan } = healAfter(cib);
+    assert.deepEqual(listAttemptClearings(plan, listFailedServices(plan)[0], 'a'), []);
+  }
+});
+
+test('an attempt clears no failure of a stranger that is down, stopped or busy', () => {
+  const moved = failStarts(WAITING, 'mail', ['a']);
+  const stopping = load(moved, define('mail', 'meta target-role=Stopped'));
+  for (const cib of [BOTH_DOWN, stopping, run(stopping)]) {
+    const { plan } = healAfter(cib);
+    assert.deepEqual(listAttemptClearings(plan, listFailedServices(plan)[0], '**'), []);
+  }
+});
+
+test('a failed promotion is retried only while the service needs a primary', () => {
+  const promotable = 'clone webs web meta promotable=true';
+  const promoted = run(load(CLONED, `${promotable}; node 1: a attributes master-web=5`));
+  const failed = run(report(promoted, ...Array(3).fill('web_promote_0@a=1')));
+  const list = (text: string) => {
+    const { plan } = healAfter(run(load(failed, text)));
+    return listAttemptClearings(plan, listFailedServices(plan)[0], '*').map(formatPlace);
+  };
+  assert.deepEqual(list(''), ['web a']);
+  assert.deepEqual(list('node 2: b attributes master-web=5'), []);
+  assert.deepEqual(list(`${promotable} target-role=Unpromoted`), []);
+});
+
+test('a failed stop on a guest is noted, and the guest has the self-heal of its machine', () => {
+  const inside = run(load(RUNNING, `${define('vm', 'meta remote-node=box')}location inside web inf: box`));
+  assert.deepEqual(listFenced(failStop(inside, 'box')), ['box']);
+  const heals = (cib: XmlElement) => healsItself(healAfter(cib).plan.status.resourceById.get('box'));
+  assert.equal(heals(inside), true);
+  assert.equal(heals(load(inside, define('vm', 'meta remote-node=box self-heal=false'))), false);
+});
+
+test('the fencings for one service neither stop another one nor hide its own', () => {
+  const failed = report(afterFencings(STOPPED, ['b', 'c']), 'mail_stop_0@a=1');
+  assert.deepEqual(listActions(failed, 'stonith'), ['a']);
+  assert.deepEqual(listFenced(failed), ['b', 'c', 'a']);
+});
+
+test('the fencing of a node that was removed no longer counts', () =>
+  assert.deepEqual(listFenced(afterFencings(STOPPED, ['a', 'removed'])), ['a']));
+
+test('a fencing that keeps the quorum does not wait for a fenced node', () => {
+  const five = run(inject(load(RUNNING, 'node 4: d; node 5: e'), { nodesUp: ['d', 'e'] }, now));
+  const failed = failStop(inject(five, { nodesDown: ['b'] }, now), 'a');
+  assert.deepEqual(listActions(afterFencings(failed, ['b']), 'stonith'), ['a']);
+});
+
+test('a node that is joining or shuts down is no reserve', () => {
+  const joining = new CibDraft(failStop(afterFencings(RUNNING, ['b']), 'a'));
+  joining.setNodeState('b', { join: 'pending' });
+  assert.deepEqual(listActions(joining.toCib(), 'stonith'), []);
+  const leaving = new CibDraft(WAITING);
+  leaving.setTransientAttribute('a', 'shutdown', '1');
+  const [service] = listFailedServices(healAfter(leaving.toCib()).plan);
+  assert.deepEqual(listObstacles(service).map(formatPlace), ['web b', 'web c']);
+});

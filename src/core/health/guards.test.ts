@@ -54,3 +54,8 @@ test('a node that has left has a vote only while its Corosync runs', () => {
     true,
   );
 });
+
+test('a remote node has no vote', () => {
+  const status = start('node 2: b\nnode 3: c\nprimitive far ocf:pacemaker:remote');
+  assert.deepEqual(countVotesWithout(status, ['b', 'c']), { votes: 1, neededVotes: 2, isQuorate: false });
+});

@@ -4,6 +4,8 @@ import { REMOTE_EXAMPLE, startOnPaper } from '../../../test/support/clusters/pap
 import { instant } from '../base/time.ts';
 import { judgeFailovers } from '../healing/node-losses.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import { listCasualties } from './casualties.ts';
 import { predictFailovers } from './failover-times.ts';
 import { simulateAssumptions } from './node-loss.ts';
 import { settle } from './settle.ts';
@@ -139,4 +141,21 @@ test('the survivor of two nodes has no spare node', () => {
     judgeFailovers(status).map(({ text }) => text),
     [DOWN],
   );
+});
+
+test('a service is lost with the host of its guest, and with a survivor that its watchdog resets', () => {
+  const list = (status: ClusterStatus, node: string) =>
+    listCasualties(status, status, [node]).map(({ id }) => id);
+  assert.ok(list(startOnPaper(REMOTE_EXAMPLE, now), 'node1').includes('inner'));
+  const losesWeb = (policy: string, quorate: boolean) =>
+    list(
+      {
+        ...start(`property have-watchdog=true fencing-watchdog-timeout=10s no-quorum-policy=${policy}`),
+        quorate,
+      },
+      'n2',
+    ).includes('web');
+  assert.equal(losesWeb('freeze', false), true);
+  assert.equal(losesWeb('freeze', true), false);
+  assert.equal(losesWeb('ignore', false), false);
 });

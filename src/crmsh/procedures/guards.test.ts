@@ -7,9 +7,15 @@ import {
   interruptAt,
   SERVICES,
 } from '../../../test/support/clusters/procedure-fixture.ts';
+import { tabulate } from '../../../test/support/data/tabulate.ts';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { createTestFolder } from '../../../test/support/hosts/test-folder.ts';
+import { createTestSession } from '../../../test/support/hosts/test-session.ts';
+import { sectionOf } from '../../core/cib/sections.ts';
+import { writeProgress } from '../../planning/procedures/roll-progress.ts';
+import { readCib } from '../../sim/steered-cluster.ts';
 import { formatBackup, parseBackup } from './backup-file.ts';
+import { queryVotes } from './votes.ts';
 
 test('a drill warns if its fencing has moved no service', async () => {
   const site = new ProcedureSite(3);
@@ -147,4 +153,58 @@ test('a drill is refused if ssh does not reach its host', async () => {
   const { status, errors } = await site.crm('cluster drill cut b');
   assert.match(errors, /cannot connect to b over ssh/);
   assert.equal(status, 1);
+});
+
+test('a roll touches no host with --plan, without ssh, or if a service has no other node', async () => {
+  const site = new ProcedureSite();
+  assert.equal((await site.crm('cluster roll patch --plan')).status, 0);
+  site.host('b').hasSsh = false;
+  assert.match((await site.crm('cluster roll patch')).errors, /b does not answer over ssh/);
+  site.host('b').hasSsh = true;
+  site.cluster.configure('location only web -inf: b');
+  assert.match((await site.crm('cluster roll patch')).errors, /web cannot run anywhere/);
+  assert.deepEqual(site.log, []);
+});
+
+test('a running roll is neither taken over nor aborted, and an unfinished one keeps its nodes', async () => {
+  const site = new ProcedureSite();
+  const runner = { node: 'b', pid: 7, start: 'then' };
+  const node = site.cluster.node('a');
+  const cib = writeProgress(readCib(node), {
+    format: 1,
+    nodes: ['a', 'b'],
+    standbyNodes: [],
+    census: {},
+    firstEvent: 0,
+    position: 0,
+    step: 'drain',
+    runner,
+  });
+  site.cluster.request(node, {
+    kind: 'cib',
+    operation: 'replace',
+    section: 'crm_config',
+    input: sectionOf(cib, 'crm_config'),
+  });
+  const execute = site.execute.bind(site);
+  let output = runner.start;
+  site.execute = (command, origin) =>
+    command.operation.pid === runner.pid ? { status: 0, output, errors: '' } : execute(command, origin);
+  for (const word of ['patch', '--abort'])
+    assert.match((await site.crm(`cluster roll ${word}`)).errors, /process 7 on b carries out a roll/);
+  assert.match((await site.crm('cluster roll patch --from other')).errors, /other carries out no roll/);
+  output = '';
+  assert.match((await site.crm('cluster roll patch -N b')).errors, /a roll of a, b is unfinished/);
+  assert.deepEqual(site.log, []);
+});
+
+test('the votes of Corosync decide whether a node may leave, and its silence permits nothing', async () => {
+  const query = (status: number, output: string) =>
+    queryVotes(createTestSession(async () => ({ status, output, errors: '' })).session);
+  const keepsQuorum = await query(
+    0,
+    'Nodes: 2\nNode ID: 1\nQuorate: Yes\nExpected votes: 3\nTotal votes: 3\nQuorum: 2\nFlags: Quorate\n    Nodeid      Votes Name\n 1 2 a (local)\n 2 1 b\n',
+  );
+  assert.deepEqual(tabulate(['a', 'b'], keepsQuorum), { a: false, b: true });
+  await assert.rejects(query(255, ''), /cannot read the votes/);
 });

@@ -174,6 +174,7 @@ const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], R
   ['cluster init sbd -S', { settings: '# Gr\ufffd\ufffde' }, /not valid UTF-8/],
   ['cluster init sbd -s sda', {}, /absolute path/],
   ['sbd configure watchdog-timeout=9', {}, /sbd does not run/],
+  ['sbd configure watchdog-timeout=1', WITH_DISK, /the interval of the checks/],
   ['sbd configure watchdog-timeout=x', WITH_DISK, /number of seconds/],
   ['sbd configure watchdog-timeout=30 msgwait-timeout=30', WITH_DISK, /longer than 30 s/],
   ['sbd configure msgwait-timeout=30', { settings: '#' }, /unknown argument/],

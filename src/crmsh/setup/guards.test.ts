@@ -4,8 +4,13 @@ import { test } from 'node:test';
 import { formatCall } from '../../../test/support/hosts/fake-hosts.ts';
 import { SBD_FILE } from '../../../test/support/hosts/fake-operations.ts';
 import { ModelCluster } from '../../../test/support/hosts/model-cluster.ts';
-import { createModelShell } from '../../../test/support/hosts/model-shell.ts';
+import { createModelShell, takeFingerprint } from '../../../test/support/hosts/model-shell.ts';
+import { SimulatedHosts } from '../../../test/support/hosts/simulated-hosts.ts';
+import { createTestSession } from '../../../test/support/hosts/test-session.ts';
+import { createCib } from '../../playground/example.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import { addRemoteHost, removeRemoteHost } from './remote-hosts.ts';
+import { beginMaintenance, connectRemotes, rehearseEnd, SETTLE } from './restart-tasks.ts';
 
 const JOIN = 'cluster join -y -c node1';
 const INSTALLATION = /read -r configuration/;
@@ -157,3 +162,112 @@ for (const unit of ['corosync', 'pacemaker'])
     assert.match(errors, /node3 has left the cluster with shop active/);
     assert.ok(cluster.isInMaintenance);
   });
+
+const BROKEN = { status: 1, output: '<cib/>', errors: 'broken' };
+
+for (const [line, count, call, result, error] of [
+  ['cluster init -y -A 10.0.0.99', 0, /: ping/, SUCCESS, /already in use/],
+  ['cluster init -y -N node2', 0, /^node2: observe/, BROKEN, /^ERROR: node2: broken\n$/],
+  ['cluster init -y -N node2', 0, /check-corosync/, BROKEN, /corosync/i],
+  [JOIN, 3, /check-corosync/, BROKEN, /corosync/i],
+  [JOIN, 3, /read-shared-files/, BROKEN, /broken/],
+  ['cluster remove -y node3', 3, /: lock/, BROKEN, /cannot lock/],
+  ['cluster adopt -y pacemaker-ts', 2, /settle/, BROKEN, /broken/],
+  ['cluster adopt -y pacemaker-ts', 2, /read-status/, BROKEN, /cannot read the status/],
+  ['--force cluster init sbd -S -w softdog', 3, /load-driver/, BROKEN, /cannot load the driver/],
+  ['--force cluster init sbd -s /dev/a', 3, /check-disk/, BROKEN, /cannot use \/dev\/a: broken\n$/],
+  ['cluster init qdevice -y --qnetd-hostname witness', 2, /start-device-server/, BROKEN, /broken/],
+] as const)
+  test(`"${line}" changes nothing after the status ${result.status} of ${call}`, async () => {
+    const cluster = new ModelCluster(count);
+    const before = takeFingerprint(cluster);
+    const wrap = next => async command => (call.test(formatCall(command)) ? result : next(command));
+    const { status, errors } = await createModelShell(cluster, {
+      wrap,
+      on: line === JOIN ? 'node4' : 'node1',
+    }).crm(line);
+    assert.match(errors, error);
+    assert.notEqual(status, 0);
+    assert.equal(takeFingerprint(cluster), before);
+  });
+
+test('a quorum device is removed only with consent', async () => {
+  const cluster = new ModelCluster(2, { hasDevice: true });
+  const { crm } = createModelShell(cluster);
+  assert.match((await crm('cluster remove --qdevice')).errors, /no half .*not confirmed/s);
+  assert.match(cluster.readConfiguration('node1'), /witness/);
+  await crm('cluster remove --qdevice -y');
+  assert.doesNotMatch(cluster.readConfiguration('node1'), /witness/);
+});
+
+test('a repeated set-up of sbd restarts nothing, unless the cluster does not fence with it', async () => {
+  for (const [option, isEnabled, restarts] of [
+    ['-S', true, false],
+    ['-S', false, true],
+    ['-S -w /dev/other', true, true],
+  ] as const) {
+    const cluster = new ModelCluster(3, { sbd: SETTINGS });
+    cluster.cib.properties.set(TIMEOUT, '30s').set('stonith-enabled', String(isEnabled));
+    const { errors } = await createModelShell(cluster).crm(`cluster init sbd ${option}`);
+    assert.equal(errors.includes('the cluster restarts'), restarts);
+  }
+});
+
+for (const call of ['release-holds', 'read-cib', 'hold-resources', 'simulate-end'])
+  test(`the maintenance does not end for the connections of remote nodes if ${call} fails`, async () => {
+    const hosts = new SimulatedHosts('node1', (_, command) =>
+      formatCall(command).includes(call) ? BROKEN : '<cib/>',
+    );
+    const { session } = createTestSession(hosts.runCommand);
+    const { kind } = await connectRemotes(session, { record: { remoteNodes: ['far'], attributes: [] } });
+    assert.notEqual(kind, 'ok');
+    assert.doesNotMatch(hosts.commands.join(), /^crm_attribute.*--update false/m);
+  });
+
+for (const call of ['read-cib', 'read-status', 'simulate-end'])
+  test(`a restart does not continue without the answer to ${call}`, async () => {
+    const hosts = new SimulatedHosts('node1', (_, { operation }) =>
+      operation.kind === call ? BROKEN : '<cib/>',
+    );
+    const perform = call === 'simulate-end' ? rehearseEnd : beginMaintenance;
+    const outcome = await perform(createTestSession(hosts.runCommand).session, {
+      record: {},
+      edits: [SETTLE],
+    });
+    assert.match(outcome.lines.join(), /cannot read the status|crm_simulate failed/);
+  });
+
+/** The cluster of node1 has the remote node `far`. The operation `failing` fails. */
+function createRemoteShell(failing = '') {
+  const cluster = new ModelCluster(1);
+  cluster.host('node1').remoteKey = btoa('own');
+  cluster.host('node4').outputs = { loadState: 'loaded' };
+  const wrap = next => async command => (command.operation.kind === failing ? BROKEN : next(command));
+  const shell = createModelShell(cluster, { wrap });
+  shell.session.queryCib = async () => createCib('node 1: node1\nprimitive far ocf:pacemaker:remote');
+  return { ...shell, cluster, host: cluster.host('node4') };
+}
+
+const ADDITION = { host: 'node4', name: undefined, container: undefined, isStandby: false };
+
+test('add-remote does not take a host from another cluster without consent', async () => {
+  const { session, takeErrors, cluster, host } = createRemoteShell();
+  host.remoteKey = btoa('other');
+  host.active.add('pacemaker_remote');
+  assert.equal(await addRemoteHost(session, ADDITION), false);
+  assert.match(takeErrors(), /has the key of another cluster/);
+  assert.deepEqual(cluster.log, []);
+});
+
+for (const failing of ['write-remote-key', 'pack-folder', 'start-remote', 'await-port'])
+  test(`add-remote creates no connection, whose failure would fence the host, if ${failing} fails`, async () => {
+    const { session, takeErrors } = createRemoteShell(failing);
+    assert.equal(await addRemoteHost(session, ADDITION), false);
+    assert.match(takeErrors(), /^ERROR: .*(?:broken|no connection to port).*\n$/);
+  });
+
+test('remove-remote moves no service without consent', async () => {
+  const { session, takeErrors } = createRemoteShell();
+  assert.equal(await removeRemoteHost(session, 'far'), false);
+  assert.match(takeErrors(), /not confirmed/);
+});

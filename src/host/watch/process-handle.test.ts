@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { awaitFile, ServiceHost, until } from '../../../test/support/hosts/service-host.ts';
-import { watchProcess } from './process-handle.ts';
+import { readProcess } from '../../system/process-table.ts';
+import { libc } from '../service/libc.ts';
+import { signalProcess, watchProcess } from './process-handle.ts';
 
 for (const [command, expected] of [
   ['exit 0', 'unknown'],
@@ -30,3 +32,11 @@ for (const [command, expected] of [
     await until(() => ends.length > 0);
     assert.deepEqual(ends, ['unknown'], 'a watch that begins too late');
   });
+
+test('a later process with the same id gets no signal, also on a kernel without pidfd', context => {
+  const earlier = { pid: process.pid, startTime: 'earlier' };
+  assert.equal(signalProcess(earlier, 'SIGCONT'), false);
+  context.mock.method(libc(), 'syscall', () => -1);
+  assert.equal(signalProcess(earlier, 'SIGCONT'), false);
+  assert.equal(signalProcess(readProcess(process.pid), 'SIGCONT'), true);
+});

@@ -10,6 +10,7 @@ import { schedule } from '../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { findReplicaProblem, listBadPromotions, listLosses, listServices } from './copies.ts';
 import type { Decision } from './decision.ts';
+import { beginDrain } from './drain.ts';
 import { planDrill } from './drill.ts';
 import { decideDrill, giveDrillBack } from './drill-steps.ts';
 import { beginProcedure } from './procedure.ts';
@@ -275,3 +276,15 @@ for (const [title, difference, reason] of [
   ],
 ] as const)
   test(`an undo ${title}`, () => assert.match(undoDifferences(IDLE, [difference]).message, reason));
+
+test('a drain does not move a primary first if that would stop a service which may stop only later', () => {
+  const list = (text: string) => {
+    const input = { cib: run(load(IDLE, text)), now };
+    const { refusals, stages } = beginDrain(input, schedule(input), { ...DRAIN, mayStop: ['web'] });
+    return refusals ?? stages.map(({ standbyNode }) => standbyNode);
+  };
+  assert.deepEqual(list(ONLY_ON_B), [undefined, 'b']);
+  assert.deepEqual(list(`${ONLY_ON_B}; ${WEB} meta critical=false; colocation near inf: web db:Promoted`), [
+    'b',
+  ]);
+});
