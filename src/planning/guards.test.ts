@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { load, startWithDc } from '../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../core/base/time.ts';
-import { addDeletionRequest } from '../core/cib/deletion-request.ts';
+import { addDeletionRequest, createOwnerLookup } from '../core/cib/deletion-request.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import type { XmlElement } from '../core/xml/element.ts';
@@ -227,3 +227,6 @@ test('a stop that a deletion intends does not end its shields', () => {
   const cib = load(RUNNING, 'order second Mandatory: disk other');
   assert.deepEqual(planStops({ cib, now }, changed)?.affected, ['other']);
 });
+
+test('an action on the connection of a guest counts for its machine', () =>
+  assert.equal(createOwnerLookup(load(RUNNING, define('vm', 'meta remote-node=box')))('box'), 'vm'));

@@ -164,3 +164,16 @@ test('no repair begins in a probe, on an unmanaged copy, or behind the mark', as
   assert.equal(db.context.run.state?.repair, undefined);
   assert.equal(readSetting(db, 'primary_conninfo'), '');
 });
+
+test('a start waits for a short recovery', async context => {
+  const db = new FakeDatabase(context);
+  db.write('control', `${db.read('control')}\nDatabase cluster state: shut down`);
+  db.write(
+    'bin/postgres',
+    db
+      .read('bin/postgres')
+      ?.replace('ready >postmaster.pid', '>postmaster.pid; sleep 0.2; echo ready >>postmaster.pid') ?? '',
+  );
+  await start(db.context);
+  assert.equal(findPostmaster(db.context.instance)?.isReady, true);
+});

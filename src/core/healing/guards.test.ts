@@ -438,3 +438,10 @@ test('a node that is joining or shuts down is no reserve', () => {
   const [service] = listFailedServices(healAfter(leaving.toCib()).plan);
   assert.deepEqual(listObstacles(service).map(formatPlace), ['web b', 'web c']);
 });
+
+test('the next pause begins with the failure of an attempt', () => {
+  const trying = step(PROBED, PAUSE_MS);
+  const failed = inject(trying, { operations: ['web_start_0@a=1'] }, instant(now + PAUSE_MS));
+  assert.deepEqual(listStates(trying), ['trying']);
+  assert.deepEqual(listStates(run(failed)), ['waiting']);
+});

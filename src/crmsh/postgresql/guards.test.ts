@@ -30,12 +30,13 @@ const EXISTING = { parameters: { pgdata: '/data' }, record: RECORD };
 interface Situation extends Partial<Database> {
   readonly text?: string;
   readonly facts?: Readonly<Record<string, Partial<HostFacts>>>;
+  readonly given?: Readonly<Record<string, string>>;
   readonly failingStep?: string;
   readonly isTakeover?: boolean;
 }
 
 /** The cluster refuses each write, which is the last step. */
-async function run({ text = POWER, facts = {}, failingStep, isTakeover, ...changes }: Situation) {
+async function run({ text = POWER, facts = {}, given, failingStep, isTakeover, ...changes }: Situation) {
   const status = startOnPaper(`node 1: a\nnode 2: b\n${text}`, instant(Date.UTC(2026, 0, 1)));
   const steps: string[] = [];
   const { session, takeErrors } = createTestSession(
@@ -73,7 +74,7 @@ async function run({ text = POWER, facts = {}, failingStep, isTakeover, ...chang
   const values = database.parameters ?? { ip: '192.0.2.9', primary: 'a' };
   const result = await (isTakeover
     ? takeOver(session, database, false)
-    : setUpDatabase(session, database, values, false));
+    : setUpDatabase(session, database, { ...values, ...given }, false));
   return { steps: steps.join(', '), errors: isExpectedFailure(result) ? result.message : takeErrors() };
 }
 
@@ -106,6 +107,9 @@ for (const [title, situation, reason] of [
     { text: `${POWER}primitive postgresql-address ocf:heartbeat:Dummy` },
     /postgresql-address/,
   ],
+  ['the value of strict is mistyped', { given: { strict: 'ture' } }, /strict must be true or false/],
+  ['the address is a name', { given: { ip: 'db' } }, /no free IP address/],
+  ['a later run names another folder', { ...EXISTING, given: { pgdata: '/new' } }, /another value of pgdata/],
   ['the primary does not answer', { failingStep: 'survey a' }, /a: cannot set up/],
   ['a standby does not answer', { failingStep: 'survey b' }, /b: cannot set up/],
   ['PostgreSQL is too old', { facts: { a: { version: 14 }, b: { version: 14 } } }, /needs 15/],

@@ -271,3 +271,17 @@ test('remove-remote moves no service without consent', async () => {
   assert.equal(await removeRemoteHost(session, 'far'), false);
   assert.match(takeErrors(), /not confirmed/);
 });
+
+test('after a restart, the comparison of the services waits for late probes', async () => {
+  const cluster = new ModelCluster(2);
+  let isLate = true;
+  const wrap = next => async command => {
+    if (!isLate || command.operation.kind !== 'read-status' || !cluster.host('node1').hasNewPackage)
+      return next(command);
+    isLate = false;
+    return { ...SUCCESS, output: '<pacemaker-result/>' };
+  };
+  const { status, errors } = await createModelShell(cluster, { wrap }).crm('cluster adopt -y pacemaker-ts');
+  assert.equal(isLate, false);
+  assert.equal(status, 0, errors);
+});

@@ -157,3 +157,10 @@ test('with little time the signals take the place of the repetition, and a survi
   const { stop, calls } = createStop(5000, { isRepetition: false }, survivors);
   assert.deepEqual([await stop.endRemains(), calls], [survivors, ['kill']]);
 });
+
+test('a stop is repeated only after the wait for its main process', async () => {
+  const survivors = [{ pid: process.pid, startTime: '', name: 'db' }];
+  const { stop, calls } = createStop(600_000, { isRepetition: false }, survivors);
+  assert.deepEqual(await stop.endRemains(), survivors);
+  assert.deepEqual(calls, ['settle']);
+});

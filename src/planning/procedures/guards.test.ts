@@ -14,6 +14,7 @@ import { beginDrain } from './drain.ts';
 import { planDrill } from './drill.ts';
 import { decideDrill, giveDrillBack } from './drill-steps.ts';
 import { beginProcedure } from './procedure.ts';
+import { giveRestoreBack } from './restore-steps.ts';
 import { listObstacles } from './roll.ts';
 import { writeProgress } from './roll-progress.ts';
 import { decideRoll, giveRollBack } from './roll-steps.ts';
@@ -287,4 +288,21 @@ test('a drain does not move a primary first if that would stop a service which m
   assert.deepEqual(list(`${ONLY_ON_B}; ${WEB} meta critical=false; colocation near inf: web db:Promoted`), [
     'b',
   ]);
+});
+
+test('a failed drill and a failed restore name the node that has not returned', () => {
+  const draft = new CibDraft(FENCED.cib);
+  draft.setNodeState('b', { in_ccm: true, crmd: 'online', join: 'pending' });
+  const waitedMs = new Map([['the cluster to settle', 3_600_000]]);
+  const giveBack = (facts, goal, past) => giveDrillBack(facts, goal, { ...past, waitedMs });
+  assert.match(
+    continueDrill({ ...FENCED, cib: draft.toCib(), attempts: ['fault', 'report', 'record'] }, giveBack),
+    /b has not joined yet/,
+  );
+  const restore = giveRestoreBack(
+    { cib: FENCED.cib, now },
+    { census: {}, saved: IDLE, knownFailures: [], timeoutMs: 0 },
+    recall([]),
+  );
+  assert.deepEqual(describe(restore).match(/\w+ is offline/g), ['b is offline']);
 });

@@ -13,9 +13,10 @@ import { parseDocument } from '../../../core/corosync/document.ts';
 import { CibDraft } from '../../../core/injection/cib-draft.ts';
 import { settle } from '../../../core/rehearsal/settle.ts';
 import { schedule } from '../../../core/scheduler/schedule.ts';
+import type { XmlElement } from '../../../core/xml/element.ts';
 import { stop, waitFor } from '../decision.ts';
 import { decideDevice } from './device-steps.ts';
-import { type HostState, isOnline } from './facts.ts';
+import { type HostState, isOnline, listRemoteResets } from './facts.ts';
 import { decideInit, giveInitBack } from './init-steps.ts';
 import { decideInstallation } from './install-steps.ts';
 import { giveJoinBack, hasJoined } from './join-steps.ts';
@@ -258,4 +259,13 @@ test('a failed removal ends the standby of a remote node only while that has its
     giveRemoteBack(recall({ kind: 'change-remote', verb: 'disconnect' }), { name: 'far' }).kind,
     'done',
   );
+});
+
+test('only a connected remote node with a watchdog would be reset without its connection', () => {
+  const list = (cib: XmlElement) =>
+    listRemoteResets(settle({ cib, now }).status).map(text => /node (\S+)/.exec(text)?.[1]);
+  const watched = load(REMOTE, 'property have-watchdog=true fencing-watchdog-timeout=10s');
+  assert.deepEqual(list(watched), ['far']);
+  assert.deepEqual(list(REMOTE), []);
+  assert.deepEqual(list(load(watched, 'primitive far ocf:pacemaker:remote meta target-role=Stopped')), []);
 });
