@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import {
   FakeDatabase,
   formatControl,
   onFirstTimeline,
+  readScore,
+  readSetting,
   SUCCESSOR,
+  startStandby,
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { ACTIONS } from './actions.ts';
@@ -14,15 +17,6 @@ import { RunFolder } from './run-state.ts';
 import { findPostmaster } from './server.ts';
 
 const { start, stop, monitor, promote, demote, notify } = ACTIONS;
-
-async function startCopy(context: TestContext, options = {}): Promise<FakeDatabase> {
-  const db = new FakeDatabase(context, options);
-  await start(db.context);
-  return db;
-}
-
-const readSetting = (db: FakeDatabase, name: string) =>
-  new RegExp(`^include .*^${name} = '([^\\n]*)'$`, 'ms').exec(db.read('run/postgresql.conf') ?? '')?.[1];
 
 test('a server starts as a standby, and no setting of a person can promote it', async context => {
   const db = new FakeDatabase(context);
@@ -67,7 +61,7 @@ for (const sign of ['unusable', 'replace'])
   });
 
 test('a promotion writes the record first and stamps its timeline; a demotion restarts the server', async context => {
-  const db = await startCopy(context);
+  const db = await startStandby(context);
   db.write('data/pg_wal/00000001.history', '');
   await promote(db.context);
   assert.match(db.read('data/pg_wal/00000001.history') ?? '', /^# promotion \w+$/);
@@ -76,7 +70,7 @@ test('a promotion writes the record first and stamps its timeline; a demotion re
 });
 
 test('the stop of a primary moves its mark, and leaves the data of a standby', async context => {
-  const db = await startCopy(context);
+  const db = await startStandby(context);
   await promote(db.context);
   rmSync(db.locate('side/mark'));
   await stop(db.context);
@@ -86,7 +80,7 @@ test('the stop of a primary moves its mark, and leaves the data of a standby', a
 });
 
 test('a promotion needs the record, quorum, a confirmed write and all marks', async context => {
-  const db = await startCopy(context);
+  const db = await startStandby(context);
   const { record, isQuorate, writeReply, peers } = db;
   for (const [change, reason] of [
     [{ record: 'system=7 generation=1 primary=b' }, /only b/],
@@ -110,26 +104,24 @@ test('a promotion needs the record, quorum, a confirmed write and all marks', as
 });
 
 test('the data of a cluster are not promoted with a CIB file', async context => {
-  const db = await startCopy(context, { isFile: true });
+  const db = await startStandby(context, { isFile: true });
   db.write('side/pgpass', '');
   await assert.rejects(promote(db.context), /belongs to a cluster/);
 });
 
 test('a server that a person has started or promoted is a failure', async context => {
-  const db = await startCopy(context);
-  context.mock.method(process.stderr, 'write', () => true);
+  const db = await startStandby(context);
   assert.equal(await monitor(db.context), OCF.ok);
   const run = new RunFolder(db.locate('other-settings'));
   run.update({ expectsServer: true });
   assert.equal(await monitor({ ...db.context, run }), OCF.unknownError);
   rmSync(db.locate('data/standby.signal'));
   assert.equal(await monitor(db.context), OCF.failedPromoted);
-  assert.equal(db.attributes.get('master-db'), '-INFINITY');
+  assert.equal(readScore(db), '-INFINITY');
 });
 
 test('a primary with a full disk fails only if its standby can take over', async context => {
-  const db = await startCopy(context);
-  context.mock.method(process.stderr, 'write', () => true);
+  const db = await startStandby(context);
   await promote(db.context);
   db.freeBytes = 0;
   db.peers = [{ node: 'b', state: 'standby', hasRoom: true }];
@@ -139,7 +131,7 @@ test('a primary with a full disk fails only if its standby can take over', async
 });
 
 test("a standby takes over the primary's mark, and follows no primary during a promotion", async context => {
-  const db = await startCopy(context);
+  const db = await startStandby(context);
   db.record = 'system=7 generation=2 primary=b';
   db.peers = [{ ...SUCCESSOR, position: onFirstTimeline(300), mark: onFirstTimeline(250) }];
   await monitor(db.context);
@@ -151,7 +143,7 @@ test("a standby takes over the primary's mark, and follows no primary during a p
 });
 
 test('no repair begins in a probe, on an unmanaged copy, or behind the mark', async context => {
-  const db = await startCopy(context);
+  const db = await startStandby(context);
   Object.assign(db, { record: 'system=7 generation=2 primary=b', peers: [SUCCESSOR] });
   await monitor({ ...db.context, readMeta: () => '' });
   db.isManaged = false;

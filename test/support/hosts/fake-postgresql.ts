@@ -69,8 +69,7 @@ const ANSWERS: Readonly<Record<string, (db: FakeDatabase, call: string) => strin
   psql: (db, call) => {
     if (call.includes('pacemaker repair')) return db.read('source');
     if (call.includes('jsonb')) return db.read('facts');
-    if (call.includes('SHOW'))
-      return /^synchronous_standby_names = '(.*)'/m.exec(db.read('run/postgresql.conf') ?? '')?.[1];
+    if (call.includes('SHOW')) return readSetting(db, 'synchronous_standby_names');
     if (call.includes('switch_wal')) db.addEvent('switch');
     if (call.includes('CHECKPOINT')) db.addEvent('CHECKPOINT;');
     return call.includes('pg_is_in_recovery') ? 'f' : '';
@@ -223,13 +222,13 @@ export class FakeDatabase {
   }
 }
 
-export function createCopy(context: TestContext): FakeDatabase {
+export function createCopy(context: TestContext, options = {}): FakeDatabase {
   context.mock.method(process.stderr, 'write', () => true);
-  return new FakeDatabase(context);
+  return new FakeDatabase(context, options);
 }
 
-export async function startStandby(context: TestContext): Promise<FakeDatabase> {
-  const db = createCopy(context);
+export async function startStandby(context: TestContext, options = {}): Promise<FakeDatabase> {
+  const db = createCopy(context, options);
   await ACTIONS.start(db.context);
   return db;
 }
@@ -237,7 +236,7 @@ export async function startStandby(context: TestContext): Promise<FakeDatabase> 
 export const readScore = (db: FakeDatabase) => db.attributes.get('master-db');
 
 export const readSetting = (db: FakeDatabase, name: string) =>
-  new RegExp(`^${name} = '(.*)'`, 'm').exec(db.read('run/postgresql.conf') ?? '')?.[1];
+  new RegExp(`^include .*^${name} = '([^\\n]*)'$`, 'ms').exec(db.read('run/postgresql.conf') ?? '')?.[1];
 
 export function setPrimary(db: FakeDatabase, change: Partial<Report> = {}): void {
   db.record = 'system=7 generation=2 primary=b';
