@@ -26,6 +26,20 @@ const AGREED_ORDER = 2;
 const TRACK_CURRENT_AND_CHANGES = 3;
 /** Additions, changes and deletions of all keys with a prefix. */
 const TRACK_PREFIX_CHANGES = 15;
+/**
+ * The keys that `readCorosyncConfiguration` depends on. No prefix may match `quorum.cancel_wait_for_all`: Corosync resets that key
+ * while it notifies of its change, then sends the freed value to each further tracker, and can crash.
+ */
+const TRACKED_PREFIXES = [
+  'nodelist.',
+  'quorum.auto_tie_breaker',
+  'quorum.device.',
+  'quorum.last_man_standing',
+  'runtime.votequorum.atb_type',
+  'runtime.votequorum.ev_barrier',
+  'runtime.votequorum.two_node',
+  'runtime.config.totem.',
+];
 /** `corosync-cfgtool -H` without `--force`. */
 const SHUTDOWN_REQUEST = 0;
 const SHUTDOWN_REPLY = { no: 0, yes: 1 } as const;
@@ -104,7 +118,7 @@ export class CorosyncConnection {
     const changed = this.#register(library.callbacks.changed, () => this.#handlers.reconfigured());
     check('cmap_initialize', library.initialize(handle));
     this.#cleanups.push(() => library.finalize(handle[0]));
-    for (const prefix of ['nodelist.', 'quorum.', 'runtime.votequorum.ev_barrier', 'runtime.config.totem.'])
+    for (const prefix of TRACKED_PREFIXES)
       check('cmap_track_add', library.track(handle[0], prefix, TRACK_PREFIX_CHANGES, changed, null, [0]));
     this.#poll(handle[0], library);
   }
