@@ -26,7 +26,7 @@ import { SBD_SCRIPTS } from './sbd.ts';
 
 /** No other program is in the path. A test defines the rest as functions. */
 const PROGRAMS =
-  'base64 cat chmod date dirname find flock grep ls mkdir mv rm sed sort stat tail tar touch tr uniq wc'.split(
+  'base64 cat chmod date dirname find flock grep head ls mkdir mv rm sed sort stat tail tar touch tr uniq wc'.split(
     ' ',
   );
 const FUNCTIONS = 'systemctl() { :; }; sync() { :; }; chown() { :; }';
@@ -60,21 +60,32 @@ function createHost(context: TestContext, files: Readonly<Record<string, string>
   };
 }
 
-for (const [title, blkid, isFree] of [
-  ['an empty disk', 'return 2', true],
-  ['an empty partition', 'echo disk: PART_ENTRY_TYPE=0x83', true],
-  ['a file system', 'echo disk: TYPE=ext4', false],
-  ['a partition table', 'echo disk: PTTYPE=gpt', false],
-  ['a disk with the signatures of two file systems', 'return 8', false],
+const EMPTY_DISK = { '/disk': '\0'.repeat(512) };
+const checkDisk = (keepsHeader: boolean) => SBD_SCRIPTS['check-disk']({ disk: 'disk', keepsHeader });
+const blkid = (body: string) => `blkid() { ${body}; }`;
+
+for (const [title, functions, refusal] of [
+  ['an empty disk', blkid('return 2')],
+  ['an empty partition', blkid('echo disk: PART_ENTRY_TYPE=0x83')],
+  ['a file system', blkid('echo disk: TYPE=ext4'), /contains other data/],
+  ['a partition table', blkid('echo disk: PTTYPE=gpt'), /contains other data/],
+  ['a disk with the signatures of two file systems', blkid('return 8'), /contains other data/],
+  ['a disk on a host without blkid', '', /blkid has failed/],
+  ['a disk for which blkid fails', blkid('return 4'), /blkid has failed/],
+  ['a disk that cannot be read', `${blkid('return 2')}; head() { return 1; }`, /cannot be read/],
 ] as const)
-  test(`sbd ${isFree ? 'may' : 'must not'} overwrite ${title}`, context => {
-    const check = SBD_SCRIPTS['check-disk']({ disk: 'disk', keepsHeader: false });
-    assert.equal(createHost(context).run(check, `blkid() { ${blkid}; }`).status, isFree ? 0 : 1);
+  test(`sbd ${refusal ? 'must not' : 'may'} overwrite ${title}`, context => {
+    const { status, stderr } = createHost(context, EMPTY_DISK).run(checkDisk(false), functions);
+    assert.equal(status, refusal ? 1 : 0);
+    assert.match(stderr, refusal ?? /^$/);
   });
 
-test('a restore does not overwrite the header of sbd', context => {
-  const check = SBD_SCRIPTS['check-disk']({ disk: 'disk', keepsHeader: true });
-  assert.match(createHost(context).run(check, 'blkid() { return 2; }; sbd() { :; }').stderr, /has a header/);
+test('a restore does not overwrite the header of sbd, also if sbd fails to read it', context => {
+  const functions = `${blkid('return 2')}; sbd() { return 1; }`;
+  const { run } = createHost(context, { '/disk': 'SBD_SBD_\x02' });
+  assert.match(run(checkDisk(true), functions).stderr, /has a header/);
+  assert.equal(run(checkDisk(false), functions).status, 0);
+  assert.equal(createHost(context, EMPTY_DISK).run(checkDisk(true), functions).status, 0);
 });
 
 test('sbd needs its programs, a watchdog and block devices', context => {

@@ -39,6 +39,31 @@ function formatDeviceCheck(watchdog: string, disks: readonly string[]): string {
   return script.join('\n');
 }
 
+interface DiskCheck {
+  readonly disk: string;
+  readonly keepsHeader: boolean;
+}
+
+/**
+ * A disk counts as free only if each program has examined it. `blkid` has the status 2 for an empty disk, but also for one that it
+ * cannot read. With the signatures of two file systems, it prints no type and has the status 8.
+ */
+function formatDiskCheck({ disk, keepsHeader }: DiskCheck): string {
+  const path = quoteForShell(disk);
+  const script = [
+    requireThat(`head -c 1M ${path} >/dev/null`, 'it cannot be read'),
+    `found=$(blkid -p ${path}); status=$?`,
+    requireThat(
+      `! echo "$found status $status" | grep -Eq ' (PT)?TYPE=| status 8$'`,
+      `it contains other data; "wipefs -a ${disk}" deletes them`,
+    ),
+    requireThat('[ $status = 0 ] || [ $status = 2 ]', 'blkid has failed, so it may contain other data'),
+  ];
+  // `sbd dump` also fails for a slow disk that has a header.
+  const header = requireThat(`! head -c 8 ${path} | grep -q SBD_SBD_`, 'it has a header of sbd');
+  return [...script, ...(keepsHeader ? [header] : [])].join('\n');
+}
+
 const DRIVER_FILE = '/etc/modules-load.d/sbd-watchdog.conf';
 
 export const SBD_SCRIPTS = {
@@ -54,18 +79,7 @@ export const SBD_SCRIPTS = {
   'load-saved-driver': () => allowLongRun(`[ ! -e ${DRIVER_FILE} ] || modprobe -a $(cat ${DRIVER_FILE})`),
   'read-disk': ({ disk }: { disk: string }) => ({ script: `sbd -d ${quoteForShell(disk)} dump` }),
   /** Refuses a disk with a file system or a partition table; with `keepsHeader`, also one that `sbd` has initialized. */
-  'check-disk': ({ disk, keepsHeader }: { disk: string; keepsHeader: boolean }) => {
-    // With the signatures of two file systems, blkid prints no type, and has the status 8.
-    const data = requireThat(
-      `! { blkid -p ${quoteForShell(disk)}; echo "status $?"; } | grep -Eq ' (PT)?TYPE=|^status 8$'`,
-      `it contains other data; "wipefs -a ${disk}" deletes them`,
-    );
-    const header = requireThat(
-      `! sbd -d ${quoteForShell(disk)} dump >/dev/null 2>&1`,
-      'it has a header of sbd',
-    );
-    return allowLongRun(keepsHeader ? `${data}\n${header}` : data);
-  },
+  'check-disk': (check: DiskCheck) => allowLongRun(formatDiskCheck(check)),
   'create-disk': ({ disk, timeouts }: { disk: string; timeouts: DiskTimeouts }) => {
     const options = DISK_TIMEOUTS.map(([name, option]) => `${option} ${timeouts[name]}`).join(' ');
     return allowLongRun(`sbd -d ${quoteForShell(disk)} ${options} create`);
