@@ -16,6 +16,15 @@ export const moveBeside = (script: string): Fault => ({
 export const moveWithClients = (port: number): Fault =>
   moveBeside(`for fd in 3 4 5 6; do (printf "GET /"; sleep 200) >/dev/tcp/127.0.0.1/${port} & done; wait`);
 
+/**
+ * For a server that drops such a client after 20 s, and waits for that in its stop. New clients keep arriving, or the outage would be
+ * the shorter, the later the manager begins the stop.
+ */
+export const moveWithNewClients = (port: number): Fault =>
+  moveBeside(
+    `while exec 3>/dev/tcp/127.0.0.1/${port}; do (printf "GET /"; sleep 30) >&3 & sleep 2; done; wait`,
+  );
+
 /** As the hooks of certbot, or a cold backup. Such a script does not look at the cluster. */
 export const pause = ({
   stop,
