@@ -11,13 +11,18 @@ import { formatBackup, parseBackup } from './backup-file.ts';
 
 const NEWER = 'primitive newer ocf:pacemaker:Dummy';
 const KEY = '/etc/pacemaker/authkey';
+const SECRET = '/var/lib/pacemaker/lrm/secrets/web/passwd';
 
-async function createBackup(context: TestContext, sbdDisks = []) {
+async function createBackup(context: TestContext, sbdDisks = [], path = KEY) {
   const [site, file] = [new ProcedureSite(), `${createTestFolder(context)}/saved`];
-  site.files.set(`b:${KEY}`, 'old');
+  site.files.set(`b:${path}`, 'old');
   assert.equal((await site.crm(`cluster backup ${file}`)).status, 0);
   writeFileSync(file, formatBackup({ ...parseBackup(readFileSync(file, 'utf8')), sbdDisks }));
-  return { site, file, restore: (node = 'a') => site.crm(`cluster restore ${file}`, node) };
+  return {
+    site,
+    file,
+    restore: (node = 'a', option = '') => site.crm(`cluster restore ${file} ${option}`.trim(), node),
+  };
 }
 
 function stopHosts(site: ProcedureSite, { isUsed }: { isUsed: boolean }): void {
@@ -187,4 +192,37 @@ test('a restore is refused if a constraint of the backup has no resource', async
   assert.notEqual(status, 0);
   assert.match(errors, /near-b: .*gone does not exist/);
   assert.match(site.readConfiguration(), /primitive newer/);
+});
+
+test('a repeated restore installs the missing node before an empty cluster gets its configuration', async context => {
+  const { site, restore } = await createBackup(context);
+  site.cluster.configure('', ['power', 'db', 'web', 'web-home']);
+  site.host('a').isUsed = false;
+  assert.match((await restore('a', '--plan')).output, /The cluster has not been changed/);
+  site.cluster.node('b').powerOff();
+  Object.assign(site.host('b'), { isOn: true, isUsed: false });
+  site.cluster.run(30_000);
+  assert.match((await restore('a', '--plan')).output, /start the cluster, and wait for all nodes/);
+});
+
+test('a cluster with resources is not installed again if a node is absent', async context => {
+  const { site, restore } = await createBackup(context);
+  site.cluster.node('b').powerOff();
+  site.cluster.run(5000);
+  assert.match((await restore('a', '--plan')).output, /The cluster has not been changed/);
+});
+
+test('a restore fails if an online node has not got its secrets, and is refused if this host cannot read them', async context => {
+  const { site, restore } = await createBackup(context, [], SECRET);
+  site.cluster.configure('property batch-limit=3');
+  const execute = site.execute.bind(site);
+  site.execute = (command, origin) =>
+    (command.host ?? origin) === 'b' && command.operation.kind === 'save-files'
+      ? { status: 1, output: '', errors: 'Permission denied' }
+      : execute(command, origin);
+  assert.match((await restore('b')).errors, /^ERROR: cannot read the files of b/);
+  assert.match(site.readConfiguration(), /batch-limit=3/);
+  const { status, errors } = await restore('a');
+  assert.match(errors, /It does not get the secrets.*b can get services, but may lack their secrets/s);
+  assert.equal(status, 2);
 });

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ScriptedCluster } from '../../../test/support/clusters/scripted-cluster.ts';
+import { readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
 import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { createFakeHosts } from '../../../test/support/hosts/fake-hosts.ts';
 import { createConfiguration } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
+import { CibDraft } from '../../core/injection/cib-draft.ts';
+import { withAttribute } from '../../core/xml/element.ts';
 import { COROSYNC_CONF } from '../../planning/procedures/setup/operations.ts';
+import { AUTHKEY } from '../hosts/scripts/nodes.ts';
 import { describeInstallation, prepareHosts } from './restore-hosts.ts';
 import { installHosts } from './restore-install.ts';
 
@@ -27,7 +31,7 @@ const backup = {
 };
 
 /** New hosts in another network, with an empty disk for sbd. */
-function createHosts(context: TestContext) {
+function createHosts(context: TestContext, saved = backup) {
   const hosts = createFakeHosts(NAMES);
   for (const [i, host] of hosts.hosts.entries()) host.outputs = { addresses: `eth0 198.51.100.${i + 1}/24` };
   const runCommand = async command => hosts.execute(command, 'a');
@@ -42,10 +46,11 @@ function createHosts(context: TestContext) {
   };
   return {
     hosts,
+    session,
     install: async (installation, { isInterrupted = false } = {}) =>
       (await installHosts(session, { ...clock, isInterrupted: () => isInterrupted }, installation)).outcome,
     takeErrors,
-    prepare: () => prepareHosts(session, { backup, corosync, isPlan: false }),
+    prepare: () => prepareHosts(session, { backup: saved, corosync, isPlan: false }),
   };
 }
 
@@ -97,3 +102,80 @@ test('without the start at boot in the backup, a former node keeps its setting, 
     /stopped cluster on b .*enable the start at boot on a;/s,
   );
 });
+
+for (const [title, change] of [
+  ['whose pacemakerd has not started', hosts => hosts.stop(hosts.host('b'), 'pacemaker')],
+  [
+    'that runs with another corosync.conf',
+    hosts => hosts.files.set(`b:${COROSYNC_CONF}`, formatDocument(corosync)),
+  ],
+] as const)
+  test(`a repeated restore installs a host again ${title}`, async context => {
+    const { hosts, install, prepare } = createHosts(context);
+    assert.equal(await install(await prepare()), 'done');
+    change(hosts);
+    hosts.log.length = 0;
+    assert.equal(await install(await prepare()), 'done');
+    assert.deepEqual(
+      hosts.log.filter(entry => entry.startsWith('install-node')),
+      ['install-node b'],
+    );
+  });
+
+test('corosync.conf and its key are written only with the start, which first saves the old files', async context => {
+  const files = [SBD, { ...SBD, path: COROSYNC_CONF }, { ...SBD, path: AUTHKEY }];
+  const saved = { ...backup, hosts: backup.hosts.map(host => ({ ...host, files })) };
+  const { hosts, install, prepare } = createHosts(context, saved);
+  const installation = await prepare();
+  // The restore then ends between the files and the start.
+  hosts.disks.set('/dev/shared', 'data');
+  assert.equal(await install(installation), 'failed');
+  assert.deepEqual(hosts.listPaths('b'), [SBD.path]);
+});
+
+test('a disk of sbd keeps the header that it has got before the plan, or after it', async context => {
+  const { hosts, install, prepare } = createHosts(context);
+  const installation = await prepare();
+  const header = { ...backup.sbdDisks[0], msgwait: 90 };
+  hosts.disks.set('/dev/shared', header);
+  assert.deepEqual((await prepare()).newDisks, []);
+  assert.equal(await install(installation), 'done');
+  assert.deepEqual(hosts.disks.get('/dev/shared'), header);
+});
+
+test('a host keeps its saved address, although it has another network, too', async context => {
+  const { hosts, prepare } = createHosts(context);
+  for (const [i, { outputs }] of hosts.hosts.entries()) outputs.addresses += `\neth1 192.0.2.${i + 1}/24`;
+  assert.deepEqual((await prepare()).addresses, new Map());
+});
+
+for (const [title, outputs, error] of [
+  ['lacks Corosync', { programs: 'systemctl\npacemakerd\n' }, /a: not installed: corosync/],
+  ['has no address', { addresses: '' }, /has no IPv4 address/],
+] as const)
+  test(`a restore changes no host if one ${title}`, async context => {
+    const { hosts, takeErrors, prepare } = createHosts(context);
+    Object.assign(hosts.host('a').outputs, outputs);
+    assert.equal(await prepare(), false);
+    assert.match(takeErrors(), error);
+    assert.deepEqual(hosts.log, []);
+  });
+
+for (const [title, state, dc, outcome] of [
+  ['is done when all nodes have joined', {}, 'a', 'done'],
+  [
+    'is not done without a node, which the restored devices would fence',
+    { in_ccm: false, crmd: 'offline' },
+    'a',
+    'failed',
+  ],
+  ['is not done while a node joins', { join: 'pending' }, 'a', 'failed'],
+  ['is not done without a DC', {}, undefined, 'failed'],
+] as const)
+  test(`the installation ${title}`, async context => {
+    const { session, install, prepare } = createHosts(context);
+    const draft = new CibDraft(readStatedCluster({ nodes: { a: 'online', b: 'online' } }).cib);
+    draft.setNodeState('b', state);
+    session.request = async () => ({ ok: true, output: withAttribute(draft.toCib(), 'dc-uuid', dc) });
+    assert.equal(await install(await prepare()), outcome);
+  });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ROLL_SET } from '../../core/cib/procedure-records.ts';
 import { createCib } from '../../playground/example.ts';
 import { formatText } from '../change.ts';
 import { restoreConfiguration } from './restore.ts';
@@ -48,4 +49,30 @@ property notes: db_REPL_INFO=b
 `,
   );
   assert.ok(kept.includes('standby of a') && kept.includes('db_REPL_INFO'));
+});
+
+test('a remote node of the backup returns, and a removed cluster node, which would be fenced, does not', () => {
+  const backup = createCib('node 1: a\nnode 2: removed\nnode far:remote attributes site=east');
+  assert.equal(
+    formatText(restoreConfiguration(createCib('node 1: a'), backup).cib)
+      .match(/^node \S+/gm)
+      .join(),
+    'node 1:,node far:remote',
+  );
+});
+
+test('a restore brings back no request for a restart, which would keep the resource stopped', () => {
+  const backup = createCib('primitive db Dummy meta $id=cli-restart-db target-role=Stopped');
+  assert.equal(
+    formatText(restoreConfiguration(createCib('node 1: a'), backup).cib),
+    'node 1: a\nprimitive db Dummy\n',
+  );
+});
+
+test('the record of a roll stays, and the constraint of an agent goes with its resource', () => {
+  const { text } = restore(`primitive other Dummy
+location drbd-fence-by-handler-r1-other other -inf: b
+property ${ROLL_SET}: position=1`);
+  assert.match(text, new RegExp(`property ${ROLL_SET}: position=1`));
+  assert.doesNotMatch(text, /other/);
 });
