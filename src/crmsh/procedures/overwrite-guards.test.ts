@@ -70,6 +70,19 @@ test('a restore stops a newer database before its volume', async context => {
   assert.ok(stopTimes.get('volume') > stopTimes.get('database') + 2000);
 });
 
+test('a restore deletes no resource whose stop has failed, and withdraws its stops', async context => {
+  const { site, restore } = await createBackup(context);
+  site.cluster.configure(`primitive volume ocf:pacemaker:Dummy
+    primitive database ocf:pacemaker:Dummy op stop timeout=1s on-fail=block; group archive volume database`);
+  site.cluster.durationsMs.set('database stop', 5000);
+  const before = site.readConfiguration();
+  const { status, errors } = await restore();
+  assert.equal(site.cluster.locate('volume').length, 1);
+  assert.equal(site.readConfiguration(), before);
+  assert.match(errors, /the cluster cannot stop volume, database/);
+  assert.equal(status, 2);
+});
+
 test('a restore on a running cluster leaves a newer key', async context => {
   const { site, restore } = await createBackup(context);
   site.files.set(`b:${KEY}`, 'new');

@@ -72,7 +72,7 @@ export function isCommitted(
   return stops.stopped.every(id => deleted.includes(id));
 }
 
-const findRequest = (cib: XmlElement, key: string) =>
+export const findRequest = (cib: XmlElement, key: string) =>
   listDeletionRequests(cib).find(request => request.key === key);
 
 function findFailedWrite({ attempts }: Past<DeletionAction>): Next | undefined {
@@ -104,7 +104,8 @@ export function decideDeletion(input: ScheduleInput, deletion: Deletion, past: P
     : waitFor(`the stop of ${formatList(stops.stopped)}`);
 }
 
-const refuseStop = (ids: readonly string[]): Next => stop(`the cluster cannot stop ${formatList(ids)}`);
+export const refuseStop = (ids: readonly string[]): Decision<never> =>
+  stop(`the cluster cannot stop ${formatList(ids)}`);
 
 /** Nothing stops if a part of the stops is known to be impossible. */
 function requestStops(input: ScheduleInput, stops: DeletionRequest): Next {

@@ -129,3 +129,18 @@ test('a restore names the primary of the backup, with a warning, only if the age
   assert.match(advise(run(load(unscored, barred))), /db has no primary/);
   assert.doesNotMatch(advise(run(load(unscored, barred))), /crm node attribute/);
 });
+
+test('a restore deletes no volume under a database whose stop has failed', () =>
+  assert.equal(
+    continueRestore(run(report(STOPPING, 'database_stop_0@b=1')), { attempts: ['stop-newer'] }),
+    'stop: the cluster cannot stop volume, database',
+  ));
+
+test('a restore does not delete a single newer resource if its stop has failed', () => {
+  const cib = run(load(SAVED, 'primitive last Dummy op stop on-fail=block; location there last inf: b'));
+  const stopping = addDeletionRequest(cib, { key: 'restore', stopped: ['last'], shielded: [], affected: [] });
+  assert.equal(
+    continueRestore(run(report(stopping, 'last_stop_0@b=1')), { attempts: ['stop-newer'] }),
+    'stop: the cluster cannot stop last',
+  );
+});

@@ -4,14 +4,14 @@ import { type Schedule, type ScheduleInput, schedule } from '../../core/schedule
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, element, withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import { createWrite } from '../change.ts';
-import { planStops } from '../deletion-stops.ts';
+import { planStops, selectActive } from '../deletion-stops.ts';
 import { formatNames } from '../names.ts';
 import { createPlan } from '../plan.ts';
 import { decideAftermath, type Write } from './aftermath.ts';
 import { type Census, listOutages } from './census.ts';
 import { listServices, type Service } from './copies.ts';
 import { act, type Decision, done, type Past, stop, waitFor } from './decision.ts';
-import { withdrawStops } from './deletion.ts';
+import { findRequest, refuseStop, withdrawStops } from './deletion.ts';
 import { describeActivity, findTrouble, listFailureKeys } from './outlook.ts';
 import { hasResources, type Restored, restoreConfiguration } from './restore.ts';
 
@@ -77,8 +77,12 @@ export function decideRestore(input: ScheduleInput, goal: RestoreGoal, past: Pas
   const restore = act({ kind: 'restore', request } as const, 'restore the configuration');
   const newer = planStops(input, cib);
   if (actions.some(({ kind }) => kind === 'stop-newer')) {
+    // `newer` lacks a resource that its failed stop has blocked.
+    const due = [findRequest(input.cib, REQUEST_KEY), newer].flatMap(stops => stops?.stopped ?? []);
+    const active = selectActive(present.status, due);
+    if (active.length === 0) return restore;
     const activity = describeActivity(present);
-    return activity === undefined || newer === undefined ? restore : waitFor(activity);
+    return activity === undefined ? refuseStop(active) : waitFor(activity);
   }
   if (newer === undefined) return restore;
   const stops = createWrite(input.cib, addDeletionRequest(input.cib, { ...newer, key: REQUEST_KEY }));
