@@ -34,6 +34,7 @@ function plan({
   remoteState = 'in_ccm="true" holder="a"',
   constraints = '',
   attributes = '',
+  onB = {},
   onRemote = absent('vm'),
   edit = text => text,
 }) {
@@ -48,13 +49,13 @@ function plan({
     <constraints><rsc_location id="l" rsc="vm" node="r" score="INFINITY"/>${constraints}</constraints>
     <rsc_defaults>${meta('s', 'resource-stickiness', 1)}${meta('t', 'failure-timeout', 20)}</rsc_defaults></configuration><status>
     <node_state ${member('a')}>${history({ vm: record('vm', 'start'), ...onA })}${attributes}</node_state>
-    <node_state ${member('b')}>${history(absent('vm', ...others))}</node_state>
+    <node_state ${member('b')}>${history({ ...absent('vm', ...others), ...onB })}</node_state>
     <node_state id="r" uname="r" remote_node="true" incarnation="1" expected_up="true" ${remoteState}>${history(onRemote)}</node_state>
     </status></cib>`),
   );
-  const { graph, drawing } = schedule({ cib: root, now: instant(1_700_000_000_000) });
+  const { graph, drawing, status } = schedule({ cib: root, now: instant(1_700_000_000_000) });
   const keys = graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
-  return { keys, edges: drawing.edges.map(({ from, to }) => `${from} > ${to}`) };
+  return { status, keys, edges: drawing.edges.map(({ from, to }) => `${from} > ${to}`) };
 }
 
 const RUNNING_GUEST = { machine: record('machine', 'start'), r: record('r', 'start') };
@@ -175,4 +176,74 @@ test('the announcement of a migration does not clear the failures on its target'
         ),
   });
   assert.deepEqual(keys.filter(key => key?.startsWith('vm_')).sort(), ['vm_start_0', 'vm_stop_0']);
+});
+
+const withoutExpiry = text => text.replace(meta('t', 'failure-timeout', 20), '');
+const migration = (operation, options) =>
+  record('vm', operation, { key: `vm_${operation}_0`, ...options }).replace(
+    '/>',
+    ' migrate_source="r" migrate_target="b"/>',
+  );
+
+for (const [title, { departure = 0, arrival = 0, stopKey = '1:1:0:u' }, nodes] of [
+  ['ends a completed migration', {}, ['b']],
+  ['belongs to a later transition', { stopKey: '1:2:0:u' }, ['b', 'r']],
+  ['belongs to another DC', { stopKey: '1:1:0:other' }, ['b', 'r']],
+  ['follows a failed migrate_to', { departure: 1 }, ['b', 'r']],
+  ['follows a failed migrate_from', { arrival: 1 }, ['b', 'r']],
+])
+  test(`a service may be active on ${nodes.join(' and ')} if the stop on a lost remote node ${title}`, () => {
+    const pendingStop = record('vm', 'stop', { exitStatus: 193, call: -1 })
+      .replace('op-status="0"', 'op-status="-1"')
+      .replaceAll('1:1:0:u', stopKey);
+    const { status } = plan({
+      resource: REMOTE_NODE,
+      onA: absent('vm', 'r'),
+      remoteState: 'in_ccm="false" holder=""',
+      onRemote: { vm: migration('migrate_to', { exitStatus: departure, call: 2 }) + pendingStop },
+      edit: withoutExpiry,
+      onB: { vm: migration('migrate_from', { exitStatus: arrival }) },
+    });
+    assert.deepEqual(
+      status.resourceById
+        .get('vm')
+        .activeOn.map(({ name }) => name)
+        .sort(),
+      nodes,
+    );
+  });
+
+test('no service migrates into a guest whose machine has failed', () => {
+  const machine =
+    record('machine', 'start') +
+    record('machine', 'monitor', { exitStatus: 1, call: 2, interval: 5000, key: 'machine_last_failure_0' });
+  const { keys } = plan({
+    resource: GUEST,
+    onA: { ...RUNNING_GUEST, machine },
+    edit: withoutExpiry,
+  });
+  assert.ok(keys.includes('machine_stop_0') && keys.includes('vm_start_0'), keys.join());
+  assert.equal(keys.includes('vm_migrate_to_0'), false);
+});
+
+test('a guest migrates back only when the move of its connection is complete', () => {
+  const ends = text => text.replace('/>', ' migrate_source="a" migrate_target="b"/>');
+  const { keys } = plan({
+    resource: GUEST.replace('</primitive>', `${meta('h', 'allow-migrate', true)}$&`),
+    onA: {
+      machine: record('machine', 'stop'),
+      r: record('r', 'start') + ends(record('r', 'migrate_to', { call: 2, key: 'r_migrate_to_0' })),
+    },
+    onB: {
+      machine: record('machine', 'start'),
+      r: absent('r').r + ends(record('r', 'migrate_from', { call: 2, key: 'r_migrate_from_0' })),
+    },
+    remoteState: 'in_ccm="true" holder="b"',
+    constraints: '<rsc_location id="n" rsc="machine" node="a" score="INFINITY"/>',
+    edit: withoutExpiry,
+  });
+  assert.deepEqual(
+    keys.filter(key => /^(?:r|machine)_(?!monitor)/.test(key)),
+    ['r_stop_0'],
+  );
 });

@@ -75,6 +75,17 @@ for (const [situation, facts, expected] of [
     { ...FAILED, arrival: 'awaited', hasTargetChanged: true },
     'ended Started target:active',
   ],
+  [
+    'after a failure, the target was probed too early',
+    { ...FAILED, hasSourceChanged: false, isTargetResolved: true },
+    'ended Started target:active',
+  ],
+  [
+    'the source has moved on, and the target waits for its connection',
+    { ...ABANDONED, isTargetUnknown: true, target: 'unheld' },
+    'ended Started',
+  ],
+  ['a connection has a pending migrate_from', { ...HELD, arrival: 'pending' }, 'leaving Started'],
   ['after a failure, the target is offline', { ...FAILED, isTargetOnline: false }, 'ended Started'],
 ])
   test(`the state of a migration: ${situation}`, () => {
