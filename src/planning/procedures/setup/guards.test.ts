@@ -9,22 +9,26 @@ import {
 } from '../../../../test/support/clusters/paper-cluster.ts';
 import { formatPrimitive, readStatedCluster } from '../../../../test/support/clusters/stated-cluster.ts';
 import { instant } from '../../../core/base/time.ts';
-import { parseDocument } from '../../../core/corosync/document.ts';
+import { formatDocument, parseDocument } from '../../../core/corosync/document.ts';
 import { CibDraft } from '../../../core/injection/cib-draft.ts';
 import { settle } from '../../../core/rehearsal/settle.ts';
 import { schedule } from '../../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import { stop, waitFor } from '../decision.ts';
-import { decideDevice } from './device-steps.ts';
+import { decideDevice, listClients } from './device-steps.ts';
 import { type HostState, isOnline, listRemoteResets } from './facts.ts';
 import { decideInit, giveInitBack } from './init-steps.ts';
 import { decideInstallation } from './install-steps.ts';
-import { giveJoinBack, hasJoined } from './join-steps.ts';
+import { awaitCluster, decideJoin, giveJoinBack, hasJoined } from './join-steps.ts';
+import { checkChange, deleteFromCib, listVoteWarnings, revertChange } from './reconfigure.ts';
+import { addRemoteNode, findRemoteNode } from './remote-configuration.ts';
 import { decideRemoteRemoval, giveRemoteBack } from './remote-steps.ts';
 import { decideRemoval, giveRemovalBack } from './remove-steps.ts';
 import { decideRestart, giveRestartBack } from './restart-steps.ts';
 import { decideServices, findDanger, findStopObstacle } from './service-steps.ts';
 import { awaitAnswers, type Situation } from './steps.ts';
+import { awaitOnline } from './units.ts';
+import { findLossByChange } from './votes.ts';
 
 const UNITS = ['corosync', 'pacemaker'];
 const STOPPED = { activeUnits: [], stoppedUnits: [...UNITS, 'corosync-qdevice'], votes: undefined };
@@ -268,4 +272,163 @@ test('only a connected remote node with a watchdog would be reset without its co
   assert.deepEqual(list(watched), ['far']);
   assert.deepEqual(list(REMOTE), []);
   assert.deepEqual(list(load(watched, 'primitive far ocf:pacemaker:remote meta target-role=Stopped')), []);
+});
+
+test('a start does not stop a node that runs already', () =>
+  assert.equal(
+    decideServices(
+      observe(),
+      { verb: 'start', all: HOSTS, selected: [N1], first: observe() },
+      { quorate: [] },
+    ),
+    undefined,
+  ));
+
+test('a node is not started successfully before its cluster has quorum', () =>
+  assert.equal(awaitOnline(observe({ status: readStatedCluster({ quorate: false }) }), [N1])?.kind, 'wait'));
+
+test('a restore erases no cluster that has started since its plan', () => {
+  const states = [{ name: 'n1', isUsed: true, isActive: true, enabledUnits: [] }];
+  assert.equal(decideInstallation({ states }, { hosts: [N1], usedHosts: ['n1'] }, recall()).kind, 'stop');
+});
+
+test('a join copies nothing from a member without a configuration, and is not complete with Corosync alone', () => {
+  assert.equal(awaitCluster(observe(), { name: 'n1', isConfigured: false })?.kind, 'wait');
+  assert.equal(hasJoined(observe({ hosts: [N1, { ...N3, activeUnits: ['corosync'] }] }), N3), false);
+});
+
+test('a node that joins again keeps its disabled start at boot, and any other host gets it enabled', () => {
+  const listEnabled = (host: Partial<HostState>) => {
+    const hosts = [WITHOUT_N3[0], { ...N3, ...STOPPED, enabledUnits: [], ...host }];
+    const unchanged = { hosts: [], document: parseDocument(N1.configuration).document };
+    const [copy, node] = [{ kind: 'copy-to-node' }, { name: 'n3', id: 3 }];
+    const now = observe({ hosts }, copy, { kind: 'reload-corosync' });
+    return decideJoin(now, { node, change: unchanged, files: N1, copy })?.action.enabledUnits;
+  };
+  assert.deepEqual(listEnabled({}), []);
+  assert.deepEqual(listEnabled({ hasResources: false }), UNITS);
+  assert.deepEqual(listEnabled({ configuration: formatNodes([3]) }), UNITS);
+});
+
+const WATCHED = readStatedCluster({
+  options: { 'stonith-enabled': 'true', 'have-watchdog': 'true', 'stonith-watchdog-timeout': '10s' },
+});
+const parse = (text: string) => parseDocument(text).document;
+const asPair = (text: string) => parse(text.replace('quorum {', '$&\ntwo_node: 1'));
+
+test('corosync.conf may cost the quorum only in a cluster without services and without a watchdog', () => {
+  const grown = { hosts: [], document: parse(formatNodes([1, 2, 3, 4])) };
+  const check = status => checkChange(observe({ hosts: WITHOUT_N3, status }), grown)?.lines.join();
+  assert.equal(check(ONLINE), undefined);
+  assert.match(check(WATCHED) ?? '', /would have 2 votes and need 3/);
+});
+
+test('a change costs no quorum that is lost already, and none with two_node', () => {
+  const [{ votes }, pair] = [createHost(1, [1]), formatNodes([1, 2])];
+  assert.match(findLossByChange(votes, parse(pair)) ?? '', /would have 1 votes and need 2/);
+  assert.equal(findLossByChange(votes, asPair(pair)), undefined);
+  assert.equal(findLossByChange({ ...votes, isQuorate: false }, parse(pair)), undefined);
+});
+
+test('a change to two nodes warns that sbd would reset the survivor', () => {
+  const count = (status, document) => listVoteWarnings(observe({ status }), { document }).length;
+  assert.equal(count(WATCHED, asPair(formatNodes([1, 2]))), 1);
+  assert.equal(count(WATCHED, parse(formatNodes([1, 2, 3]))), 0);
+  assert.equal(count(ONLINE, asPair(formatNodes([1, 2]))), 0);
+});
+
+test('a change of corosync.conf is not reverted while a member does not answer', () => {
+  const configuration = formatDocument(parse(formatNodes([1, 2, 3, 4])));
+  const facts = { hosts: [N1, N2].map(host => ({ ...host, configuration })), silentHosts: [{ name: 'n3' }] };
+  const revert = status =>
+    revertChange(observe({ ...facts, status }), { hosts: HOSTS, document: parse(configuration) });
+  assert.equal(revert(ONLINE), undefined);
+  assert.equal(revert(readStatedCluster(LEFT))?.action.kind, 'write-corosync');
+});
+
+test('a node is deleted from the CIB on another node that runs', () =>
+  assert.deepEqual(deleteFromCib(observe({ hosts: [N3, { ...N1, ...STOPPED }, N2] }), N3)?.action.hosts, [
+    N2,
+  ]));
+
+test('a node is not erased while the cluster has a service on it', () => {
+  const status = readStatedCluster(LEFT);
+  const activeResources = [{ id: 'db', flags: { managed: true } }];
+  const nodes = status.nodes.map(node => (node.name === 'n3' ? { ...node, activeResources } : node));
+  assert.partialDeepStrictEqual(
+    decideRemoval(observe({ hosts: WITHOUT_N3, status: { ...status, nodes } }), REMOVAL),
+    waitFor('the other nodes'),
+  );
+});
+
+test('a removal does not drop a running Corosync that it cannot stop', () => {
+  const now = observe({ hosts: [N1, N2], status: readStatedCluster(LEFT) });
+  assert.match(decideRemoval(now, REMOVAL)?.lines.join(), /lacks the running node with the id 3/);
+});
+
+test('the client of a removed quorum device is removed where it runs, and where it would start at boot', () => {
+  const enabled = { ...N2, ...STOPPED, enabledUnits: ['corosync-qdevice'] };
+  assert.deepEqual(listClients(observe({ hosts: [N1, enabled, { ...N3, ...STOPPED }] })), [N1, enabled]);
+});
+
+test('a quorum device is prepared before corosync.conf counts on its vote', () => {
+  const decide = (changes: object, clients: readonly HostState[]) =>
+    decideDevice(observe(), { change: { hosts: [], document: parse(N1.configuration), ...changes }, clients })
+      ?.action.kind;
+  assert.equal(decide({}, [N1]), 'prepare-device');
+  assert.equal(decide({ restartsDevice: true }, []), 'prepare-device');
+});
+
+test('a failed restart does not end a maintenance mode that it has not begun', () =>
+  assert.equal(giveRestartBack(observe(), recall({ kind: 'try-daemons' }), RESTART), undefined));
+
+test("a restart records the administrator's maintenance mode, which must outlast it", () => {
+  const status = readStatedCluster({ options: { 'maintenance-mode': 'true' } });
+  assert.partialDeepStrictEqual(
+    decideRestart(observe({ status }, { kind: 'try-daemons' }), RESTART)?.action,
+    {
+      kind: 'begin-maintenance',
+      record: { maintenanceMode: 'true' },
+    },
+  );
+});
+
+test('the maintenance mode does not end while a node with a service runs only Corosync', () => {
+  const draft = new CibDraft(
+    readStatedCluster({
+      resources: formatPrimitive('db'),
+      history: ['n3 db start'],
+      options: { 'maintenance-mode': 'true', 'stonith-enabled': 'true' },
+    }).cib,
+  );
+  draft.setNodeState('n3', { crmd: 'offline', join: 'down', expected: 'down' });
+  const { status } = schedule({ cib: draft.toCib(), now: ONLINE.now });
+  const taken = recall({ kind: 'begin-maintenance', record: { active: [], attributes: [] } });
+  const giveBack = (hosts: readonly HostState[]) =>
+    giveRestartBack(observe({ hosts, status }), taken, RESTART);
+  assert.match(
+    giveBack([N1, N2, { ...N3, stoppedUnits: ['pacemaker'] }])?.lines.join(),
+    /n3 has left .* db active/,
+  );
+  assert.equal(giveBack(HOSTS)?.action.kind, 'end-maintenance');
+});
+
+test('neither a connection nor a part of a clone becomes a guest', () => {
+  const cib = load(
+    REMOTE,
+    'primitive one Dummy; group single one; primitive many Dummy; group inner-group many; clone all inner-group',
+  );
+  const add = (container: string) => addRemoteNode(cib, { name: 'new', address: 'new', container }).message;
+  assert.equal(add('far'), 'far is the connection of a remote node');
+  assert.match(add('many'), /part of a clone/);
+  assert.equal(add('one'), undefined);
+});
+
+test('a service is not removed as a remote node of its name', () =>
+  assert.equal(findRemoteNode(REMOTE, 'web'), undefined));
+
+test('the stop of Corosync can cost the others their quorum after pacemakerd has stopped', () => {
+  const hosts = [WITHOUT_N3[0], { ...WITHOUT_N3[1], activeUnits: ['corosync'], stoppedUnits: ['pacemaker'] }];
+  const goal = { verb: 'stop', all: HOSTS, selected: [N2], first: observe() } as const;
+  assert.match(findDanger(observe({ hosts }), goal) ?? '', /all services would stop/);
 });

@@ -57,3 +57,9 @@ test('only actions that affect a service or a node prevent the end of maintenanc
     <transition><rsc_action resource="web" op="monitor" node="n1" interval="10000"/></transition></pacemaker-result>`);
   assert.deepEqual(listInterventions(report), ['Fence (reboot) n3', 'move address from n1 to n2']);
 });
+
+test('a connection may start after a takeover, but its stop is an intervention', () => {
+  const actions = ['start', 'stop'].map(action => `<rsc_action action="${action}" resource="far" node="a"/>`);
+  const { root } = parseXml(`<result><actions>${actions.join('')}</actions></result>`);
+  assert.deepEqual(listInterventions(root, ['far']), ['stop far on a']);
+});
