@@ -35,6 +35,24 @@ for (const [title, scores, expected, more = ''] of [
     [],
     'location l store role=Promoted -inf: n2',
   ],
+  [
+    'a ban from another node excuses no replica',
+    [1001, -1, 990],
+    [`failed: ${UNREADY}`],
+    'location l store role=Promoted -inf: n3',
+  ],
+  [
+    'a finite score excuses no replica',
+    [1001, -1],
+    [`failed: ${UNREADY}`],
+    'location l store role=Promoted -5: n2',
+  ],
+  [
+    'a ban of another resource excuses no replica',
+    [1001, -1],
+    [`failed: ${UNREADY}`],
+    'primitive web Dummy op monitor interval=9s\nlocation l web role=Promoted -inf: n2',
+  ],
   ['without a primary, the replicas are no further problem', [-1, -1], ['failed: store has no primary']],
 ])
   test(title, () =>
