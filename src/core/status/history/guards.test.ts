@@ -294,11 +294,23 @@ testActions('after a failed migrate_from,', [
     'start c, stop b',
   ],
   [
+    'the failure does not expire between the stops of the source and the target',
+    { history: `${LEFT}, ${REFUSED}, a stop`, change: `${EXPIRES}; ${TO_C}` },
+    'start c, stop b',
+  ],
+  [
     'the failure expires after the stop',
     { history: `${REFUSED}, a stop, b stop`, change: EXPIRES },
     'start b',
   ],
 ]);
+
+test('the failed migrate_from of an instance expires only after its stop', () => {
+  const change = `${EXPIRES}; clone vms vm meta clone-max=1`;
+  const countFailures = (history: string) => plan({ history, change }).status.failures.length;
+  assert.equal(countFailures(`${LEFT}, ${REFUSED}, a stop`), 1);
+  assert.equal(countFailures(`${LEFT}, ${REFUSED}, a stop, b stop`), 0);
+});
 
 test('after a failed migrate_from, a source that was fenced is not fenced again', () => {
   const { status } = plan({ history: `a stop, ${REFUSED}`, nodes: { a: 'fenced' } });

@@ -192,8 +192,9 @@ function readPresence(draft: Draft, node: NodeStatus | undefined): MigrationFact
 }
 
 /**
- * For a pending `migrate_from`: whether the source's history does not show the migration any more, because it was
- * deleted or the source has stopped the resource since. Then only the target shows that the resource may be there.
+ * For a `migrate_from` without a success: whether the source's history does not show the migration any more,
+ * because it was deleted or the source has stopped the resource since. Then only the target shows that the resource may
+ * be there.
  */
 function sourceMovedOn(result: EvaluatedResult): boolean {
   const route = routeOf(result, 'target');
@@ -243,14 +244,14 @@ export function isTargetUnresolved(result: EvaluatedResult): boolean {
   return readArrival(record, from) === 'awaited';
 }
 
-/** A failed `migrate_from` that no stop has followed, and whose source has lost its history. */
+/** A failed `migrate_from` that no stop has followed, and whose source has moved on. */
 function isLoneFailure(result: EvaluatedResult): boolean {
   const { draft, resource, record } = result;
   const route = hasResult(record, OCF.ok) ? undefined : routeOf(result, 'target');
   return (
     route !== undefined &&
-    findMigrateTo(draft, resource.id, route) === undefined &&
-    !hasChangedSince(draft, resource.id, route.target, record)
+    sourceMovedOn(result) &&
+    !hasChangedSince(draft, resource.historyId ?? resource.id, route.target, record)
   );
 }
 
