@@ -54,8 +54,10 @@ function plan({
     </status></cib>`),
   );
   const { graph, drawing, status } = schedule({ cib: root, now: instant(1_700_000_000_000) });
-  const keys = graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
-  return { status, keys, edges: drawing.edges.map(({ from, to }) => `${from} > ${to}`) };
+  const actions = graph.synapses.flatMap(synapse => synapse.actions);
+  const keys = actions.map(({ operationKey }) => operationKey);
+  const places = actions.flatMap(({ operationKey, node }) => (node ? `${operationKey} ${node.name}` : []));
+  return { status, keys, places, edges: drawing.edges.map(({ from, to }) => `${from} > ${to}`) };
 }
 
 const RUNNING_GUEST = { machine: record('machine', 'start'), r: record('r', 'start') };
@@ -65,6 +67,17 @@ test('a service migrates into a guest, unless the machine of the guest is stoppe
     plan({ resource: GUEST, onA: RUNNING_GUEST, constraints }).keys.includes('vm_migrate_to_0');
   assert.equal(migrates(''), true);
   assert.equal(migrates('<rsc_location id="n" rsc="machine" node="b" score="INFINITY"/>'), false);
+});
+
+test('a service migrates into a guest whose machine migrates, or has yet to start', () => {
+  const migrates = options => plan(options).keys.includes('vm_migrate_to_0');
+  const resource = GUEST.replace('</primitive>', `${meta('h', 'allow-migrate', true)}$&`);
+  const constraints = '<rsc_location id="n" rsc="machine" node="b" score="INFINITY"/>';
+  assert.equal(migrates({ resource, onA: RUNNING_GUEST, constraints }), true);
+  assert.equal(
+    migrates({ resource: GUEST, onA: absent('machine', 'r'), remoteState: 'in_ccm="false" holder=""' }),
+    true,
+  );
 });
 
 test('a migration to a remote node waits for the start of its connection', () => {
@@ -213,37 +226,52 @@ for (const [title, { departure = 0, arrival = 0, stopKey = '1:1:0:u' }, nodes] o
     );
   });
 
+const FAILED_MACHINE = record('machine', 'monitor', {
+  exitStatus: 1,
+  call: 2,
+  interval: 5000,
+  key: 'machine_last_failure_0',
+});
+const [STARTED, STOPPED] = ['start', 'stop'].map(operation => record('machine', operation));
+
 test('no service migrates into a guest whose machine has failed', () => {
-  const machine =
-    record('machine', 'start') +
-    record('machine', 'monitor', { exitStatus: 1, call: 2, interval: 5000, key: 'machine_last_failure_0' });
   const { keys } = plan({
     resource: GUEST,
-    onA: { ...RUNNING_GUEST, machine },
+    onA: { ...RUNNING_GUEST, machine: STARTED + FAILED_MACHINE },
     edit: withoutExpiry,
   });
   assert.ok(keys.includes('machine_stop_0') && keys.includes('vm_start_0'), keys.join());
   assert.equal(keys.includes('vm_migrate_to_0'), false);
 });
 
-test('a guest migrates back only when the move of its connection is complete', () => {
-  const ends = text => text.replace('/>', ' migrate_source="a" migrate_target="b"/>');
-  const { keys } = plan({
-    resource: GUEST.replace('</primitive>', `${meta('h', 'allow-migrate', true)}$&`),
-    onA: {
-      machine: record('machine', 'stop'),
-      r: record('r', 'start') + ends(record('r', 'migrate_to', { call: 2, key: 'r_migrate_to_0' })),
-    },
-    onB: {
-      machine: record('machine', 'start'),
-      r: absent('r').r + ends(record('r', 'migrate_from', { call: 2, key: 'r_migrate_from_0' })),
-    },
-    remoteState: 'in_ccm="true" holder="b"',
-    constraints: '<rsc_location id="n" rsc="machine" node="a" score="INFINITY"/>',
-    edit: withoutExpiry,
+const ends = text => text.replace('/>', ' migrate_source="a" migrate_target="b"/>');
+
+/** The connection has migrated from a to b, and only its stop on a remains. The machine must run on a. */
+for (const [title, onA, onB, actions] of [
+  ['migrates back only when the move of its connection is complete', STOPPED, STARTED, 'r_stop_0 a'],
+  [
+    'that has failed is not held on the target of its connection',
+    STOPPED,
+    STARTED + FAILED_MACHINE,
+    'machine_start_0 a, machine_stop_0 b, r_start_0 a, r_stop_0 a, r_stop_0 b',
+  ],
+  ['is not drawn to the target of its connection', STARTED, STOPPED, 'r_start_0 a, r_stop_0 a, r_stop_0 b'],
+])
+  test(`a guest ${title}`, () => {
+    const { places } = plan({
+      resource: GUEST.replace('</primitive>', `${meta('h', 'allow-migrate', true)}$&`),
+      onA: {
+        machine: onA,
+        r: record('r', 'start') + ends(record('r', 'migrate_to', { call: 2, key: 'r_migrate_to_0' })),
+      },
+      onB: {
+        machine: onB,
+        r: absent('r').r + ends(record('r', 'migrate_from', { call: 2, key: 'r_migrate_from_0' })),
+      },
+      remoteState: 'in_ccm="true" holder="b"',
+      constraints: '<rsc_location id="n" rsc="machine" node="a" score="INFINITY"/>',
+      edit: withoutExpiry,
+    });
+    const changes = places.filter(key => /^(?:r|machine)_(?!monitor)/.test(key));
+    assert.equal(changes.sort().join(', '), actions);
   });
-  assert.deepEqual(
-    keys.filter(key => /^(?:r|machine)_(?!monitor)/.test(key)),
-    ['r_stop_0'],
-  );
-});

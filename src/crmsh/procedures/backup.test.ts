@@ -87,6 +87,14 @@ test('a damaged, foreign or newer file is refused before any command runs on a h
       /the entry of etc\/x is not valid/,
     ],
     [withFile({ path: '/etc/x', mode: '600', user: 'root', group: 'root' }), /no valid corosync.conf/],
+    ...[
+      { path: '/etc/../root/x' },
+      { mode: '6 0' },
+      { user: 'a b' },
+      { group: '-R' },
+      { content: 'a\nb' },
+    ].map(odd => [withFile({ ...backup.hosts[0].files[0], ...odd }), /the entry of .* is not valid/]),
+    [formatBackup({ ...backup, created: 'yesterday' }), /it has no date/],
     [formatBackup({ ...backup, cib: '<cib' }), /its configuration is damaged/],
     [
       formatBackup({ ...backup, cib: backup.cib.replace('<resources>', '<resources><odd/>') }),
@@ -99,5 +107,21 @@ test('a damaged, foreign or newer file is refused before any command runs on a h
     assert.equal(status, 1);
   }
   assert.match((await crm('cluster restore /none/x')).errors, /cannot restore \/none\/x: no such file/);
+  assert.deepEqual(scripts, []);
+});
+
+test('a restore with a wrong argument is refused before any command runs on a host', async context => {
+  const { crm, file, scripts } = await createBackup(context);
+  scripts.length = 0;
+  for (const [words, error] of [
+    ['', /usage: restore FILE/],
+    [`${file} b`, /usage: restore FILE/],
+    [`${file} --plna`, /plna/],
+    [`${file} --timeout soon`, /soon/],
+  ]) {
+    const { status, errors } = await crm(`cluster restore -y ${words}`);
+    assert.match(errors, error);
+    assert.equal(status, 1);
+  }
   assert.deepEqual(scripts, []);
 });

@@ -149,6 +149,35 @@ test('a host keeps its saved address, although it has another network, too', asy
   assert.deepEqual((await prepare()).addresses, new Map());
 });
 
+test('a restore of two links needs two shared networks, and gives each link its own', async context => {
+  const { hosts, session, takeErrors } = createHosts(context);
+  const nodes = NAMES.map((name, i) => ({
+    id: i + 1,
+    name,
+    addresses: new Map(['192.0.2', '10.0.0'].map((network, link) => [link, `${network}.${i + 1}`])),
+  }));
+  const prepare = () =>
+    prepareHosts(session, { backup, corosync: createConfiguration({ name: 'shop', nodes }), isPlan: false });
+  assert.equal(await prepare(), false);
+  assert.match(takeErrors(), /the backup has 2 links between the nodes, and the hosts share only 1/);
+  for (const [i, { outputs }] of hosts.hosts.entries()) outputs.addresses += `\neth1 203.0.113.${i + 1}/24`;
+  assert.deepEqual(Object.fromEntries((await prepare()).addresses), {
+    '192.0.2.1': '198.51.100.1',
+    '192.0.2.2': '198.51.100.2',
+    '10.0.0.1': '203.0.113.1',
+    '10.0.0.2': '203.0.113.2',
+  });
+});
+
+test('a host that is not in the backup restores no other hosts', async context => {
+  const { hosts, session, takeErrors } = createHosts(context);
+  const nodes = [{ id: 2, name: 'b', addresses: new Map([[0, '192.0.2.2']]) }];
+  const other = createConfiguration({ name: 'shop', nodes });
+  assert.equal(await prepareHosts(session, { backup, corosync: other, isPlan: false }), false);
+  assert.match(takeErrors(), /this host is not a node of the backup \(b\)/);
+  assert.deepEqual(hosts.log, []);
+});
+
 for (const [title, outputs, error] of [
   ['lacks Corosync', { programs: 'systemctl\npacemakerd\n' }, /a: not installed: corosync/],
   ['has no address', { addresses: '' }, /has no IPv4 address/],

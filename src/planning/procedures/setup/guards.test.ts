@@ -27,7 +27,7 @@ import { decideRemoval, giveRemovalBack } from './remove-steps.ts';
 import { decideRestart, giveRestartBack } from './restart-steps.ts';
 import { decideServices, findDanger, findStopObstacle } from './service-steps.ts';
 import { awaitAnswers, type Situation } from './steps.ts';
-import { awaitOnline } from './units.ts';
+import { AWAIT_ONLINE, awaitOnline, START } from './units.ts';
 import { findLossByChange } from './votes.ts';
 
 const UNITS = ['corosync', 'pacemaker'];
@@ -286,6 +286,57 @@ test('a start does not stop a node that runs already', () =>
 
 test('a node is not started successfully before its cluster has quorum', () =>
   assert.equal(awaitOnline(observe({ status: readStatedCluster({ quorate: false }) }), [N1])?.kind, 'wait'));
+
+const ALONE = { quorate: [], mayRun: false };
+const withoutQuorum = (host: HostState) => ({ ...host, votes: { ...host.votes, isQuorate: false } });
+
+/** Corosync's default times give a ring 8 s. */
+for (const [title, verb, count, peers, activity, seconds, end] of [
+  [
+    'a minority beside hosts that may run',
+    'start',
+    1,
+    { ...ALONE, mayRun: true },
+    'the quorum',
+    8,
+    undefined,
+  ],
+  ['a majority', 'start', 2, ALONE, 'the quorum', 20, undefined],
+  ['all nodes', 'start', 3, ALONE, AWAIT_ONLINE, 180, 'stop'],
+  ['a node beside a quorum', 'start', 1, { ...ALONE, quorate: [N2] }, AWAIT_ONLINE, 180, 'stop'],
+  ['a node that had a quorum', 'restart', 1, ALONE, AWAIT_ONLINE, 180, 'stop'],
+] as const)
+  test(`the ${verb} of ${title} waits ${seconds} s for the quorum, and then ${end ? 'fails' : 'succeeds'}`, () => {
+    const hosts = HOSTS.slice(0, count).map(withoutQuorum);
+    const now = observe({ hosts, status: readStatedCluster({ quorate: false }) }, START);
+    const goal = { verb, all: HOSTS, selected: hosts, first: observe() };
+    const decideAfter = (waited: number) =>
+      decideServices({ ...now, waitedMs: new Map([[activity, waited * 1000]]) }, goal, peers);
+    assert.partialDeepStrictEqual(decideAfter(seconds - 1), waitFor(activity));
+    assert.equal(decideAfter(seconds + 1)?.kind, end);
+  });
+
+test('the start of the first node does not wait for a quorum', () => {
+  const now = observe({ hosts: [withoutQuorum(N1)], status: readStatedCluster({ quorate: false }) }, START);
+  assert.equal(
+    decideServices(now, { verb: 'start', all: HOSTS, selected: [N1], first: now }, ALONE),
+    undefined,
+  );
+});
+
+test('a restart stops no cluster manager after somebody has ended the maintenance mode', () => {
+  const decide = (mode: string) =>
+    decideRestart(
+      observe(
+        { status: readStatedCluster({ options: { 'maintenance-mode': mode } }) },
+        { kind: 'try-daemons' },
+        { kind: 'begin-maintenance', record: { active: [], attributes: [] } },
+      ),
+      RESTART,
+    );
+  assert.equal(decide('true')?.action.kind, 'stop-manager');
+  assert.match(decide('false')?.lines.join(), /maintenance-mode has no effect/);
+});
 
 test('a restore erases no cluster that has started since its plan', () => {
   const states = [{ name: 'n1', isUsed: true, isActive: true, enabledUnits: [] }];
