@@ -309,9 +309,8 @@ export class LabWorkload {
       await this.#cluster.waitUntilOnline();
       await this.#settle();
     });
-    this.#figures.set(
-      'fencings in the whole run, of which one is needed [count]',
-      this.#hosts.readFencedHosts().length,
-    );
+    const fencings = this.#hosts.readFencedHosts().length;
+    this.#figures.set('fencings in the whole run, of which one is needed [count]', fencings);
+    if (fencings > 1) console.error(this.#hosts.saveLogs());
   }
 }
