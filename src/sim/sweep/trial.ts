@@ -1,6 +1,6 @@
 /** One run of the sweep: an operation, with faults at some of its steps. No administrator cleans up. */
 import { expectDefined } from '../../core/base/assert.ts';
-import { isConfigured } from '../../core/daemons/controller/node/local-probes.ts';
+import { isConfigured } from '../../core/cib/resource-index.ts';
 import type { EffectOf } from '../../core/daemons/daemon-messages.ts';
 import type { ExecutorAction, ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';

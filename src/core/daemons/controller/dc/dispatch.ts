@@ -2,6 +2,7 @@
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
+import { isConfigured } from '../../../cib/resource-index.ts';
 import {
   type ControllerMessage,
   MAX_QUEUE_TIME,
@@ -19,7 +20,6 @@ import type { GraphAction } from '../../../transition/graph.ts';
 import { assertCurrentCib, assertDispatch } from '../assertions.ts';
 import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';
-import { isConfigured } from '../node/local-probes.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
 import {
   deleteClusterState,

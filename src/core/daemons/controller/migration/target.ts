@@ -3,6 +3,7 @@
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { isRemoteNode } from '../../../cib/remote-nodes.ts';
+import { isConfigured } from '../../../cib/resource-index.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
@@ -12,7 +13,6 @@ import { isPending, type OperationRecord } from '../../../operation-history/oper
 import { hostNow } from '../../host-clock.ts';
 import { addRecords, deleteRecords, listRecords } from '../node/history.ts';
 import { writeResourceHistory } from '../node/history-writes.ts';
-import { isConfigured } from '../node/local-probes.ts';
 import { deleteResourceHistory } from '../node/orders.ts';
 import type { IncomingMigration } from '../state.ts';
 import { areSameInputs, executingNode, isJoinAccepted, type Turn, updateLocal } from '../turn.ts';

@@ -4,14 +4,13 @@
  */
 import { withEntry } from '../../../base/map-edits.ts';
 import { milliseconds } from '../../../base/time.ts';
+import { isConfigured } from '../../../cib/resource-index.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
-import { stripInstanceNumber } from '../../../model/names.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { OCF } from '../../../model/operation-status.ts';
 import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
-import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { acceptOrder } from './waiting-orders.ts';
 
@@ -36,12 +35,6 @@ export function probeUnrecordedResources(turn: Turn): void {
     updateLocal(turn, { unrecordedResources });
     if (!hasHistory && !waitsForDc) runLocally(turn, 'monitor', action);
   }
-}
-
-export function isConfigured(cib: XmlElement | undefined, resource: string): boolean {
-  const resources = cib === undefined ? undefined : sectionOf(cib, 'resources');
-  const id = stripInstanceNumber(resource);
-  return resources !== undefined && [...walk(resources)].some(element => attribute(element, 'id') === id);
 }
 
 /** The order that has caused an action. */

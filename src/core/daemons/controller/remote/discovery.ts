@@ -1,3 +1,4 @@
+import { findResourcePart } from '../../../cib/resource-index.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { parseBoolean } from '../../../model/boolean.ts';
 import { parseInterval } from '../../../model/interval.ts';
@@ -10,9 +11,10 @@ import { nodeStateOf } from '../node/history.ts';
  * a tag or a template makes that uncertain: only the scheduler evaluates them.
  */
 export function isProbeCertain(cib: XmlElement, resource: string, node: NodeName): boolean {
-  const tops = sectionOf(cib, 'resources')?.children.filter(({ name }) => name !== 'template') ?? [];
-  const findTop = (id: string | undefined) =>
-    id === undefined ? undefined : tops.find(xml => [...walk(xml)].some(part => idOf(part) === id));
+  const findTop = (id: string | undefined) => {
+    const top = findResourcePart(cib, id)?.top;
+    return top?.name === 'template' ? undefined : top;
+  };
   const top = findTop(stripInstanceNumber(resource));
   if (top === undefined || areProbesDisabled(cib, node)) return false;
   const select = (discovery: string) =>
@@ -29,8 +31,7 @@ export function isProbeCertain(cib: XmlElement, resource: string, node: NodeName
 
 /** Whether the primitive itself defines an enabled recurring operation. */
 export function hasMonitor(cib: XmlElement, resource: string): boolean {
-  const id = stripInstanceNumber(resource);
-  const primitive = [...walk(sectionOf(cib, 'resources') ?? cib)].find(xml => idOf(xml) === id);
+  const primitive = findResourcePart(cib, stripInstanceNumber(resource))?.xml;
   const operations = (primitive && child(primitive, 'operations'))?.children ?? [];
   return operations.some(
     xml =>

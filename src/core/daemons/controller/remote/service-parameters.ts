@@ -10,11 +10,10 @@ import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { updateState } from '../../../base/turn.ts';
 import { digestOfParameterMap, isDigestedParameter } from '../../../cib/operation-digests.ts';
 import { findLastHistory, readRemoteStates } from '../../../cib/remote-states.ts';
-import { sectionOf } from '../../../cib/sections.ts';
+import { isConfigured } from '../../../cib/resource-index.ts';
 import { peerCan } from '../../../cluster/protocol.ts';
 import type { ServiceParameters } from '../../../messages/controller.ts';
 import { decodeServiceParameters, encodeServiceParameters } from '../../../messages/controller-codec.ts';
-import { stripInstanceNumber } from '../../../model/names.ts';
 import { sortByCall } from '../../../operation-history/call-order.ts';
 import { isReload } from '../../../operation-history/format-record.ts';
 import {
@@ -23,7 +22,7 @@ import {
   type OperationRecord,
   readOperationRecords,
 } from '../../../operation-history/operation-record.ts';
-import { child, idOf, walk, type XmlElement } from '../../../xml/element.ts';
+import { child, type XmlElement } from '../../../xml/element.ts';
 import type { ControllerState, History } from '../state.ts';
 import { multicast, send, type Turn } from '../turn.ts';
 
@@ -89,9 +88,8 @@ export function loadParameters(turn: Turn, status: readonly XmlElement[]): void 
 export function dropObsoleteParameters(turn: Turn): void {
   const { serviceParameters, cib, cibAgreed } = turn.state;
   if (serviceParameters.size === 0 || !cibAgreed || cib === undefined) return;
-  const configured = new Set([...walk(sectionOf(cib, 'resources') ?? cib)].map(idOf));
   for (const [name, [service]] of serviceParameters) {
-    if (service === undefined || configured.has(stripInstanceNumber(service.resource))) continue;
+    if (service === undefined || isConfigured(cib, service.resource)) continue;
     if (readRecords(cib, service).length > 0) continue;
     updateState(turn, { serviceParameters: withoutEntry(turn.state.serviceParameters, name) });
     turn.effects.push({ kind: 'save-status', name, content: undefined });

@@ -11,6 +11,7 @@
 
 import { milliseconds } from '../../../base/time.ts';
 import { findLastHistory, readRemoteStates } from '../../../cib/remote-states.ts';
+import { isConfigured } from '../../../cib/resource-index.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords } from '../../../operation-history/format-record.ts';
@@ -28,7 +29,7 @@ import { hostNow } from '../../host-clock.ts';
 import { findMigrationsTo, selectLostMigration } from '../migration/protocol.ts';
 import { readResources, withOnlyLock } from '../node/history.ts';
 import { acknowledgeResults } from '../node/history-writes.ts';
-import { formatLocalKey, isConfigured } from '../node/local-probes.ts';
+import { formatLocalKey } from '../node/local-probes.ts';
 import { isWrittenAhead } from '../node/orders.ts';
 import { saveHistory } from '../node/saved-history.ts';
 import { rejectOrders } from '../node/waiting-orders.ts';
