@@ -146,8 +146,8 @@ export interface LocalState {
   readonly runningParameters: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** The agents of the services of an earlier connection, until their next result or cleanup. */
   readonly inheritedAgents: ReadonlyMap<string, ResourceHistory['agent']>;
-  /** Resources that have no history although they may be active. */
-  readonly unrecordedResources: ReadonlyMap<string, UnrecordedResource>;
+  /** Resources that have no history although they may be active, each with an operation that has its parameters. */
+  readonly unrecordedResources: ReadonlyMap<string, ExecutorAction>;
   /** Live migrations to this node, by source node and resource; see `migration/protocol.ts`. */
   readonly incomingMigrations: ReadonlyMap<string, IncomingMigration>;
   /** Inputs of their last check. While they are the same, there is nothing to do. */
@@ -205,13 +205,6 @@ interface LoadCheck extends LoadReport {
 }
 
 export type Listing = Extract<ExecutorReply, { readonly kind: 'listed' }>;
-
-interface UnrecordedResource {
-  /** An operation with the parameters that the resource runs with. */
-  readonly action: ExecutorAction;
-  /** `resources` section of the CIB in which the resource was last found. */
-  readonly configuredIn?: XmlElement;
-}
 
 export type HistoryRequest = Extract<
   ControllerMessage,

@@ -2,10 +2,9 @@
  * Probes that this node starts by itself. The DC probes only configured resources. A resource that is neither configured
  * nor in the history would stay active unnoticed.
  */
-import { withEntry } from '../../../base/map-edits.ts';
+import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { isConfigured } from '../../../cib/resource-index.ts';
-import { sectionOf } from '../../../cib/sections.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
@@ -16,7 +15,7 @@ import { acceptOrder } from './waiting-orders.ts';
 
 /** Handles the executor's report that a resource without a history may be active. */
 export function addUnrecordedResource(turn: Turn, action: ExecutorAction): void {
-  const unrecordedResources = withEntry(turn.state.local.unrecordedResources, action.resource, { action });
+  const unrecordedResources = withEntry(turn.state.local.unrecordedResources, action.resource, action);
   updateLocal(turn, { unrecordedResources });
 }
 
@@ -24,16 +23,11 @@ export function addUnrecordedResource(turn: Turn, action: ExecutorAction): void 
 export function probeUnrecordedResources(turn: Turn): void {
   const { cib, local } = turn.state;
   if (local.executor !== 'ready') return;
-  const resources = cib && sectionOf(cib, 'resources');
-  for (const [resource, { action, configuredIn }] of local.unrecordedResources) {
+  for (const [resource, action] of local.unrecordedResources) {
     const hasHistory = local.history?.has(resource);
-    if (!hasHistory && configuredIn !== undefined && configuredIn === resources) continue;
-    const waitsForDc = !hasHistory && isConfigured(cib, resource);
-    const unrecordedResources = new Map(turn.state.local.unrecordedResources);
-    unrecordedResources.delete(resource);
-    if (waitsForDc && resources) unrecordedResources.set(resource, { action, configuredIn: resources });
-    updateLocal(turn, { unrecordedResources });
-    if (!hasHistory && !waitsForDc) runLocally(turn, 'monitor', action);
+    if (!hasHistory && isConfigured(cib, resource)) continue;
+    updateLocal(turn, { unrecordedResources: withoutEntry(turn.state.local.unrecordedResources, resource) });
+    if (!hasHistory) runLocally(turn, 'monitor', action);
   }
 }
 
