@@ -61,23 +61,19 @@ function plan({
 }
 
 const RUNNING_GUEST = { machine: record('machine', 'start'), r: record('r', 'start') };
+const MIGRATING_GUEST = GUEST.replace('</primitive>', `${meta('h', 'allow-migrate', true)}$&`);
+const MACHINE_TO_B = '<rsc_location id="n" rsc="machine" node="b" score="INFINITY"/>';
+const migrates = options =>
+  plan({ resource: GUEST, onA: RUNNING_GUEST, ...options }).keys.includes('vm_migrate_to_0');
 
 test('a service migrates into a guest, unless the machine of the guest is stopped in the same transition', () => {
-  const migrates = constraints =>
-    plan({ resource: GUEST, onA: RUNNING_GUEST, constraints }).keys.includes('vm_migrate_to_0');
-  assert.equal(migrates(''), true);
-  assert.equal(migrates('<rsc_location id="n" rsc="machine" node="b" score="INFINITY"/>'), false);
+  assert.equal(migrates({}), true);
+  assert.equal(migrates({ constraints: MACHINE_TO_B }), false);
 });
 
 test('a service migrates into a guest whose machine migrates, or has yet to start', () => {
-  const migrates = options => plan(options).keys.includes('vm_migrate_to_0');
-  const resource = GUEST.replace('</primitive>', `${meta('h', 'allow-migrate', true)}$&`);
-  const constraints = '<rsc_location id="n" rsc="machine" node="b" score="INFINITY"/>';
-  assert.equal(migrates({ resource, onA: RUNNING_GUEST, constraints }), true);
-  assert.equal(
-    migrates({ resource: GUEST, onA: absent('machine', 'r'), remoteState: 'in_ccm="false" holder=""' }),
-    true,
-  );
+  assert.equal(migrates({ resource: MIGRATING_GUEST, constraints: MACHINE_TO_B }), true);
+  assert.equal(migrates({ onA: absent('machine', 'r'), remoteState: 'in_ccm="false" holder=""' }), true);
 });
 
 test('a migration to a remote node waits for the start of its connection', () => {
@@ -259,7 +255,7 @@ for (const [title, onA, onB, actions] of [
 ])
   test(`a guest ${title}`, () => {
     const { places } = plan({
-      resource: GUEST.replace('</primitive>', `${meta('h', 'allow-migrate', true)}$&`),
+      resource: MIGRATING_GUEST,
       onA: {
         machine: onA,
         r: record('r', 'start') + ends(record('r', 'migrate_to', { call: 2, key: 'r_migrate_to_0' })),

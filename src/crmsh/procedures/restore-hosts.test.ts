@@ -50,7 +50,8 @@ function createHosts(context: TestContext, saved = backup) {
     install: async (installation, { isInterrupted = false } = {}) =>
       (await installHosts(session, { ...clock, isInterrupted: () => isInterrupted }, installation)).outcome,
     takeErrors,
-    prepare: () => prepareHosts(session, { backup: saved, corosync, isPlan: false }),
+    prepare: (savedCorosync = corosync) =>
+      prepareHosts(session, { backup: saved, corosync: savedCorosync, isPlan: false }),
   };
 }
 
@@ -150,18 +151,17 @@ test('a host keeps its saved address, although it has another network, too', asy
 });
 
 test('a restore of two links needs two shared networks, and gives each link its own', async context => {
-  const { hosts, session, takeErrors } = createHosts(context);
+  const { hosts, takeErrors, prepare } = createHosts(context);
   const nodes = NAMES.map((name, i) => ({
     id: i + 1,
     name,
     addresses: new Map(['192.0.2', '10.0.0'].map((network, link) => [link, `${network}.${i + 1}`])),
   }));
-  const prepare = () =>
-    prepareHosts(session, { backup, corosync: createConfiguration({ name: 'shop', nodes }), isPlan: false });
-  assert.equal(await prepare(), false);
+  const twoLinks = createConfiguration({ name: 'shop', nodes });
+  assert.equal(await prepare(twoLinks), false);
   assert.match(takeErrors(), /the backup has 2 links between the nodes, and the hosts share only 1/);
   for (const [i, { outputs }] of hosts.hosts.entries()) outputs.addresses += `\neth1 203.0.113.${i + 1}/24`;
-  assert.deepEqual(Object.fromEntries((await prepare()).addresses), {
+  assert.deepEqual(Object.fromEntries((await prepare(twoLinks)).addresses), {
     '192.0.2.1': '198.51.100.1',
     '192.0.2.2': '198.51.100.2',
     '10.0.0.1': '203.0.113.1',
@@ -170,10 +170,10 @@ test('a restore of two links needs two shared networks, and gives each link its 
 });
 
 test('a host that is not in the backup restores no other hosts', async context => {
-  const { hosts, session, takeErrors } = createHosts(context);
+  const { hosts, takeErrors, prepare } = createHosts(context);
   const nodes = [{ id: 2, name: 'b', addresses: new Map([[0, '192.0.2.2']]) }];
   const other = createConfiguration({ name: 'shop', nodes });
-  assert.equal(await prepareHosts(session, { backup, corosync: other, isPlan: false }), false);
+  assert.equal(await prepare(other), false);
   assert.match(takeErrors(), /this host is not a node of the backup \(b\)/);
   assert.deepEqual(hosts.log, []);
 });
