@@ -4,6 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { isProgram } from '../system/program-file.ts';
 import { type Account, findAccount } from './account.ts';
 import { listFolder, readText } from './files.ts';
+import { readSettingsFile, unlessUnreadable } from './settings-file.ts';
 
 export interface Parameters {
   readonly pgdata?: string | undefined;
@@ -32,15 +33,23 @@ function listDebianClusters() {
   return listFolder(DEBIAN).flatMap(version =>
     listFolder(join(DEBIAN, version)).flatMap(name => {
       const folder = join(DEBIAN, version, name);
-      const data = /^\s*data_directory\s*=?\s*'([^']+)'/m.exec(
-        readText(join(folder, 'postgresql.conf')) ?? '',
-      )?.[1];
-      return data === undefined ? [] : { version, name: `${version}-${name}`, folder, data };
+      const named = readSettingsFile(join(folder, 'postgresql.conf')).flatMap(([setting, value]) =>
+        setting.toLowerCase() === 'data_directory' ? value : [],
+      );
+      const data = named.at(-1);
+      return data === undefined ? [] : { version, name: `${version}-${name}`, folder, data, named };
     }),
   );
 }
 
-/** The databases in the usual places of Debian, RHEL and the upstream packages. */
+/** An overridden setting also counts: a running server keeps its files when a new line names another folder. */
+function findDebianCluster(data: string) {
+  const clusters = listDebianClusters();
+  const isData = (path: string): boolean => unlessUnreadable(() => resolveLinks(path)) === data;
+  return clusters.find(cluster => isData(cluster.data)) ?? clusters.find(({ named }) => named.some(isData));
+}
+
+/** The databases in the usual places of the distributions and the upstream packages. The set-up lets the server confirm its choice. */
 export const listDataFolders = (): readonly string[] =>
   [
     ...listDebianClusters().map(({ data }) => data),
@@ -61,7 +70,7 @@ export function findInstance({ pgdata = '', bindir, user }: Parameters): Instanc
   const account = findAccount(user || 'postgres');
   if (account === undefined) return `there is no account ${user || 'postgres'}: install PostgreSQL`;
   const data = resolveLinks(pgdata);
-  const debian = listDebianClusters().find(cluster => resolveLinks(cluster.data) === data);
+  const debian = findDebianCluster(data);
   const version = debian?.version ?? Number.parseInt(readText(join(data, 'PG_VERSION')) ?? '', 10);
   const folders = bindir
     ? [bindir]

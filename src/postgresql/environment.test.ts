@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
+import { test } from 'node:test';
+import { FakeDatabase } from '../../test/support/hosts/fake-postgresql.ts';
+import { readServerEnvironment, saveVariables, selectUnsaved } from './environment.ts';
+
+test('saved variables return unchanged, and only their account can read them', context => {
+  const db = new FakeDatabase(context);
+  const KEY = "it's\na \\n #secret";
+  saveVariables(db.context.instance, { KEY });
+  saveVariables(db.context.instance, { EMPTY: '' });
+  assert.deepEqual(readServerEnvironment(db.context.instance), { KEY, EMPTY: '' });
+  assert.equal(statSync(db.locate('side/environment')).mode & 0o777, 0o600);
+});
+
+test("Debian's file stays the place of its variables, and those of a login are not saved", context => {
+  const db = new FakeDatabase(context);
+  const instance = { ...db.context.instance, debianName: '15-main' };
+  db.write('side/environment', "KEY = 'old'");
+  db.write('data/environment', "KEY = 'new'\nno.name = 1");
+  assert.deepEqual(readServerEnvironment(instance), { KEY: 'new' });
+  const running = { KEY: 'old', SSH_TTY: '1', NOTIFY_SOCKET: '/run', PGBACKREST_STANZA: 'shop' };
+  assert.deepEqual(selectUnsaved(instance, running), { PGBACKREST_STANZA: 'shop' });
+});
