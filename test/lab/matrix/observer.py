@@ -1,7 +1,7 @@
 """observer.py FOLDER: five times a second, appends what the kernel of this host has to FOLDER/HOST.copies."""
 import json, os, re, socket, struct, sys, time
 
-PROGRAMS = {'mariadbd', 'postgres', 'redis-server', 'apache2', 'nginx', 'haproxy', 'unit', 'restarted-unit', 'jobs'}
+PROGRAMS = {'mariadbd', 'postgres', 'redis-server', 'apache2', 'nginx', 'haproxy', 'unit', 'restarted-unit', 'jobs', 'sloppy'}
 GET_ADDRESSES = struct.pack('IHHIIB7x', 24, 22, 0x301, 0, 0, socket.AF_INET)
 # The family and the prefix length come ten bytes before the address. A /32 is not the resource's.
 ADDRESS = re.compile(b'\x02\x18.{10}' + re.escape(socket.inet_aton('10.77.9.100')), re.DOTALL)

@@ -286,6 +286,25 @@ const JOBS: Service = {
   },
 };
 
+/** Each of its stops leaves the unit failed, and nothing of the service. systemd mounts its cache for the first start, and keeps it. */
+const SLOPPY_UNIT = defineUnit(
+  'sloppy',
+  8006,
+  `ExecStartPre=ls /var/cache/sloppy
+ExecStop=pkill -F /run/sloppy.pid
+ExecStopPost=rmdir /var/cache/sloppy
+[Unit]
+RequiresMountsFor=/var/cache/sloppy`,
+);
+const SLOPPY: Service = {
+  ...SLOPPY_UNIT,
+  files: {
+    ...SLOPPY_UNIT.files,
+    '/etc/systemd/system/var-cache-sloppy.mount': '[Mount]\nWhat=cache\nWhere=/var/cache/sloppy\nType=tmpfs\n',
+  },
+  faults: { 'moved and moved back': { moves: 2 }, ...SLOPPY_UNIT.faults },
+};
+
 const setLinkDown = (seconds: number) => ({
   onHost: `ip link set front down; sleep ${seconds}; ip link set front up`,
 });
@@ -344,6 +363,7 @@ export const SERVICES = [
   defineUnit('unit', 8001, ''),
   defineUnit('restarted-unit', 8002, 'Restart=on-failure\nRestartSec=2'),
   JOBS,
+  SLOPPY,
   IP_ADDRESS,
   FILE_SYSTEM,
 ];
