@@ -248,6 +248,11 @@ export type ExecutorEvent =
       readonly stderr: string;
       /** For `listsParts`: `process 812 (nginx)`, `address 10.0.0.1 on eth0`, `mount /srv`. */
       readonly parts?: readonly string[];
+      /** For a verified stop: the processes that have delayed it, and those that it has killed, in the form of `parts`. */
+      readonly awaited?: readonly string[];
+      readonly killed?: readonly string[];
+      /** The status is that of `env`, which has not found the agent's interpreter. */
+      readonly executedNothing?: true;
     }
   | {
       readonly kind: 'spawn-failed';
@@ -307,6 +312,8 @@ export type ExecutorEffect =
       readonly timeLeftMs?: number;
       /** An earlier run of this verified stop has reported success, and has left a part. */
       readonly repeatsStop?: true;
+      /** Unlike other stops, this one does not run without its secrets. */
+      readonly needsSecrets?: true;
     }
   /** Follows each monitor that has found the service active. The world posts the event `hint`, until `unwatch`. */
   | ({ readonly kind: 'watch' } & Service)

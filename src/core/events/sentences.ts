@@ -204,7 +204,8 @@ export function describeResult(event: FactOfKind<'result'>): string {
       : `${resource} works again on ${node}`;
   const task = event.notification === undefined ? operation : `${event.notification} notification`;
   const verb = SUCCESSES.get(operation) ?? `completed its ${task} on`;
-  return `${resource} ${verb} ${node} (${formatElapsed(durationMs)})`;
+  const reason = event.exitReason === undefined ? '' : `: ${event.exitReason}`;
+  return `${resource} ${verb} ${node} (${formatElapsed(durationMs)})${reason}`;
 }
 
 const PRECISION_NOTES: Readonly<Record<Precision, string>> = {

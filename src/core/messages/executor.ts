@@ -31,6 +31,8 @@ export interface ExecutorAction {
   readonly userData?: string;
   /** Only in `pacemaker-remoted`, which has no table of options. */
   readonly options?: ExecutorOptions;
+  /** Only in `pacemaker-remoted`; see `RemoteAction`. */
+  readonly isFirstProbe?: true;
   /** Only in the record of an active resource: an operation that has started and not ended. */
   readonly unfinished?: string;
 }
@@ -169,6 +171,15 @@ export type ExecutorReply =
 
 export type ExecutorListing = Extract<ExecutorReply, { readonly kind: 'listed' }>;
 
+/** Why a resource is known to be stopped. */
+export type StopProof =
+  /** Its agent has reported that. */
+  | 'stopped'
+  /** A start has followed that executed nothing. The next stop is needless. */
+  | 'nothing-executed'
+  /** That stop has executed nothing either. */
+  | 'agent-unusable';
+
 /** The actions of one node. */
 export interface NodeListing {
   readonly running: readonly ExecutorAction[];
@@ -186,6 +197,8 @@ export interface NodeListing {
    * active. It has the parameters of the resource.
    */
   readonly begun: readonly ExecutorAction[];
+  /** For the executor that takes over. Absent up to 0.5.0. */
+  readonly stopped?: readonly (readonly [resource: string, proof: StopProof])[];
 }
 
 /** A connection to a remote node, with the actions on that node since the connection was opened. */

@@ -104,6 +104,7 @@ export const encodeAction = (action: RemoteAction): AttributeValues => ({
   lrmd_monitors_early: action.options?.monitorsEarly,
   lrmd_kills_service: action.options?.killsService,
   lrmd_verifies_stop: action.options?.verifiesStop,
+  lrmd_first_probe: action.isFirstProbe,
 });
 
 function readOptions(source: XmlElement): RemoteAction['options'] {
@@ -123,6 +124,7 @@ export const readAction = (source: XmlElement): RemoteAction => ({
   ...omitUndefined({
     userData: readOptionalName(source, 'lrmd_rsc_userdata_str'),
     options: readOptions(source),
+    isFirstProbe: readFlag(source, 'lrmd_first_probe'),
   }),
   parameters: readParameters(source),
 });

@@ -34,6 +34,8 @@ export interface RemoteAction extends RemoteOperation {
   readonly parameters: Readonly<Record<string, string>>;
   /** Not in Pacemaker. The holder repeats a monitor itself. */
   readonly options?: Omit<ExecutorOptions, 'monitorRetries'>;
+  /** Not in Pacemaker. The probe follows a cleanup or a new connection, so the resource is no longer known to be stopped. */
+  readonly isFirstProbe?: true;
 }
 
 /** A channel is the connection of one tool on the remote node to a service of the cluster. */

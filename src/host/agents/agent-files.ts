@@ -87,12 +87,13 @@ interface SecretRequest {
   readonly resource: string;
   readonly action: string;
   readonly parameters: Readonly<Record<string, string>>;
+  readonly needsSecrets?: true;
 }
 
-/** A stop does not depend on the secrets. */
+/** The stop of a service that may run does not depend on the secrets. */
 export async function readSecrets(
   folder: string,
-  { resource, action, parameters }: SecretRequest,
+  { resource, action, parameters, needsSecrets }: SecretRequest,
 ): Promise<ResolvedParameters> {
   if (!hasSecrets(parameters)) return { ok: true, parameters };
   const reading = secretQueue
@@ -100,5 +101,6 @@ export async function readSecrets(
     .catch(({ message }: Error) => failWith(message));
   if (action !== 'stop') return reading;
   const secrets = await waitAtMost(reading, STOP_PATIENCE_MS);
+  if (needsSecrets) return secrets ?? failWith('the disk with the secrets does not answer');
   return secrets?.ok ? secrets : { ok: true, parameters };
 }

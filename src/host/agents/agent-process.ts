@@ -30,6 +30,8 @@ export interface ExitResult {
   readonly signal?: string;
   readonly stdout: string;
   readonly stderr: string;
+  /** See the executor's event `exited`. */
+  readonly executedNothing?: true;
 }
 
 export interface ExitHandlers {

@@ -43,7 +43,14 @@ class RunnerUnderTest {
     });
   }
 
-  run(effect: number, standard: string, type: string, action: string, parameters = {}): Promise<AgentEvent> {
+  run(
+    effect: number,
+    standard: string,
+    type: string,
+    action: string,
+    parameters = {},
+    more = {},
+  ): Promise<AgentEvent> {
     const event = new Promise<AgentEvent>(resolve => this.#callbacks.set(effect, resolve));
     const provider = standard === 'ocf' ? { provider: 'test' } : {};
     this.agents.spawn({
@@ -53,6 +60,7 @@ class RunnerUnderTest {
       action,
       parameters,
       resource: 'thing:1',
+      ...more,
     });
     return event;
   }
@@ -115,6 +123,15 @@ test('an agent gets secret values from the store; without them, only a stop runs
   const failed = await run(1, 'start');
   assert.ok(failed.kind === 'spawn-failed' && failed.reason === 'no-secrets');
   assert.equal(await output(run(2, 'stop')), 'lrm://\n');
+  const needless = await runner.run(
+    4,
+    'ocf',
+    'Secret',
+    'stop',
+    { password: 'lrm://' },
+    { needsSecrets: true },
+  );
+  assert.ok(needless.kind === 'spawn-failed' && needless.reason === 'no-secrets');
   new SecretStore(join(root, 'secrets')).write({ resource: 'thing', parameter: 'password' }, 'x');
   assert.equal(await output(run(3, 'start')), 'x\n');
 });
@@ -136,6 +153,20 @@ test('a missing agent and an agent without permission to execute are distinguish
   }
   assert.deepEqual(reasons, ['not-installed', 'denied', 'not-installed', 'not-installed']);
 });
+
+for (const [text, executedNothing] of [
+  ['#!/usr/bin/env missing-interpreter\n', true],
+  ['#!/usr/bin/env sh\r\n', true],
+  ['#!/usr/bin/env sh\nenv missing-command\n', undefined],
+  ['#!/bin/sh\nmissing-command\n', undefined],
+])
+  test(`the agent ${JSON.stringify(text)} has executed ${executedNothing ? 'nothing' : 'something'}`, async () => {
+    script('ocf/resource.d/test/Header', '');
+    writeFileSync(join(root, 'ocf/resource.d/test/Header'), text);
+    const event = await new RunnerUnderTest().run(1, 'ocf', 'Header', 'start');
+    assert.ok(event.kind === 'exited' && event.status >= 126);
+    assert.equal(event.executedNothing, executedNothing);
+  });
 
 test('the result has the exit status and at most 64 KiB of each output', async () => {
   script('ocf/resource.d/test/Loud', 'head -c 200000 /dev/zero | tr "\\0" x; echo bad >&2; exit 7');

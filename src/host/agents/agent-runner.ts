@@ -21,7 +21,7 @@ import { MetadataCache, readFileVersion } from './metadata-cache.ts';
 import { ProcessRecords } from './process-records.ts';
 import type { ProcessOwner } from './process-tree.ts';
 import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
-import { findHeaderMistake } from './script-header.ts';
+import { findHeaderMistake, lacksEnvInterpreter } from './script-header.ts';
 import { createSecretFilter } from './secret-filter.ts';
 import { Systemd } from './systemd.ts';
 import { toUnitName } from './systemd-unit.ts';
@@ -254,7 +254,7 @@ export class AgentRunner {
     log?.watchErrors(call.resource);
     const handlers: ExitHandlers = {
       exited: async result => {
-        const explained = await addHeaderMistake(result, program);
+        const explained = await markMissingInterpreter(await addHeaderMistake(result, program), program);
         this.#removeRunning(effect, child.pid);
         if (result.status === 0) storeOutput?.(result.stdout);
         if (result.status !== undefined) this.#recorder.recordEnd(call);
@@ -333,6 +333,18 @@ async function addHeaderMistake(result: ExitResult, { path }: Program): Promise<
   return mistake === undefined
     ? result
     : { ...result, stderr: `ocf-exit-reason:${mistake}\n${result.stderr}` };
+}
+
+/** The result stays an exit: as a missing agent, its probe would count as "stopped". */
+async function markMissingInterpreter(
+  result: ExitResult,
+  { path, environment }: Program,
+): Promise<ExitResult> {
+  const { PATH } = environment;
+  if (PATH === undefined || (result.status !== 126 && result.status !== 127)) return result;
+  const search = readProgram(path, () => lacksEnvInterpreter(path, PATH));
+  const isMissing = await waitAtMost(search, HEADER_PATIENCE_MS).catch(() => false);
+  return isMissing ? { ...result, executedNothing: true } : result;
 }
 
 /** `ocf_log` and `ocf_run` print nothing, and many agents report a failure only with these. */

@@ -3,6 +3,8 @@ import { access } from 'node:fs/promises';
 
 /** The kernel reads no more of the first line. */
 const HEADER_BYTES = 256;
+/** With Windows line ends, the CR is a part of the name. */
+const ENV_HEADER = /^#![ \t]*(?:\/usr)?\/bin\/env[ \t]+(\w[\w.+-]*\r?)[ \t\n]/;
 
 export async function findHeaderMistake(path: string): Promise<string | undefined> {
   const [line = ''] = (await readHeader(path)).split('\n');
@@ -18,6 +20,14 @@ export async function findHeaderMistake(path: string): Promise<string | undefine
     () => undefined,
     () => `the interpreter ${interpreter} in the first line of ${path} is not installed`,
   );
+}
+
+/** Whether the first line is `#!/usr/bin/env NAME`, and no folder of `searchPath` has that program. Then no line of the script runs. */
+export async function lacksEnvInterpreter(path: string, searchPath: string): Promise<boolean> {
+  const [, name] = ENV_HEADER.exec(await readHeader(path)) ?? [];
+  if (name === undefined) return false;
+  const searches = searchPath.split(':').map(folder => access(`${folder}/${name}`, constants.X_OK));
+  return (await Promise.allSettled(searches)).every(({ status }) => status === 'rejected');
 }
 
 /** Empty if the file cannot be read. With callbacks, which cost each monitor less than `fs/promises`. */

@@ -35,6 +35,8 @@ export function isSettled(state: UnitState): boolean {
 /** Name, description, load state, active state, sub-state, followed unit, path, and number, type and path of the job. */
 type UnitRow = readonly [string, string, string, string, string, string, string, number, string, string];
 
+type PropertyName = `${'Unit' | 'Service'}.${string}`;
+
 /** Queries about one unit. They reject after `signal` has aborted. */
 export class Unit {
   readonly name: string;
@@ -45,6 +47,11 @@ export class Unit {
     this.name = name;
     this.#systemd = systemd;
     this.#signal = signal;
+  }
+
+  /** With the same connection and signal. */
+  selectOther(name: string): Unit {
+    return new Unit(this.#systemd, name, this.#signal);
   }
 
   /** Reads the state and the job at one moment. A unit without a file has a state, too; an invalid name has none. */
@@ -61,13 +68,17 @@ export class Unit {
     return { description, activeState, path, job: jobNumber === 0 ? undefined : job };
   }
 
-  async readProperty({ path }: UnitState, name: `${'Unit' | 'Service'}.${string}`): Promise<unknown> {
+  async readProperty({ path }: UnitState, name: PropertyName): Promise<unknown> {
     const body = `org.freedesktop.systemd1.${name}`.split(/\.(?=\w+$)/);
     const [variant] = await this.#systemd.call(
       { path, interface: 'org.freedesktop.DBus.Properties', member: 'Get', signature: 'ss', body },
       this.#signal,
     );
     return (variant as { readonly value: unknown }).value;
+  }
+
+  async readNumber(state: UnitState, name: PropertyName): Promise<number> {
+    return Number(await this.readProperty(state, name));
   }
 
   /** Why a failed service has failed, such as `exit-code`. */

@@ -12,6 +12,7 @@
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { formatServiceMetadata } from './lsb-metadata.ts';
+import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { readJournal } from './systemd-journal.ts';
 import {
@@ -259,7 +260,8 @@ class UnitAction {
       this.#delay = this.#describeSurvivors();
       await wait(POLL_MS);
     }
-    return toResult(EXIT.ok);
+    // The unit is stopped, with or without this explanation.
+    return toResult(EXIT.ok, await describeStopFailure(this.#unit, state).catch(() => undefined));
   }
 
   /** A reload takes longer than most stops. If the unit starts here again at once, neither action needs one. */

@@ -21,6 +21,8 @@ export interface HostObject {
   readonly mask?: Buffer | undefined;
   /** For a mount. */
   readonly device?: string;
+  /** An access mounts another file system here, or below. */
+  readonly isAutofs?: true;
 }
 
 export interface Network {
@@ -85,8 +87,14 @@ export function readMounts(): readonly HostObject[] {
   const lines = readFileSync(MOUNTS, 'utf8').trimEnd().split('\n');
   return lines.map(line => {
     const [name, device] = [decode(line.split(' ')[4]), decode(line.split(' - ')[1]?.split(' ')[1])];
+    const isAutofs = line.includes(' - autofs ');
     // A word such as `tmpfs` is no device.
-    return { key: `mount ${name}`, name, ...(device.includes('/') && { device }) };
+    return {
+      key: `mount ${name}`,
+      name,
+      ...(device.includes('/') && { device }),
+      ...(isAutofs && { isAutofs }),
+    };
   });
 }
 

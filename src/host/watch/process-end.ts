@@ -1,5 +1,6 @@
 /** Whether the end of a process or of a systemd unit is a proven crash. After any other end, a script may be about to start it again. */
 import { constants } from 'node:os';
+import { CLD_EXITED } from '../agents/systemd-commands.ts';
 import type { Unit } from '../agents/systemd-unit.ts';
 
 /**
@@ -23,8 +24,6 @@ const CRASH_SIGNALS: readonly number[] = (
   ] as const
 ).map(name => constants.signals[name]);
 const LAST_SIGNAL = 31;
-/** In `ExecMainCode`. With another code, `ExecMainStatus` is a signal. */
-const CLD_EXITED = 1;
 
 /** `status`: as `waitpid` returns it. */
 export function judgeEnd(status: number | undefined): ProcessEnd {
@@ -43,14 +42,12 @@ export async function hasUnitCrashed(unit: Unit): Promise<boolean> {
   if (failure === undefined) return false;
   // systemd has ended the main process for this fault.
   if (failure === 'watchdog' || failure === 'oom-kill') return true;
-  const read = async (name: Parameters<Unit['readProperty']>[1]): Promise<number> =>
-    Number(await unit.readProperty(state, name));
   const [code, status, processEnd, unitEnd, remainsAfterExit] = await Promise.all([
-    read('Service.ExecMainCode'),
-    read('Service.ExecMainStatus'),
-    read('Service.ExecMainExitTimestampMonotonic'),
-    read('Unit.ActiveExitTimestampMonotonic'),
-    read('Service.RemainAfterExit'),
+    unit.readNumber(state, 'Service.ExecMainCode'),
+    unit.readNumber(state, 'Service.ExecMainStatus'),
+    unit.readNumber(state, 'Service.ExecMainExitTimestampMonotonic'),
+    unit.readNumber(state, 'Unit.ActiveExitTimestampMonotonic'),
+    unit.readNumber(state, 'Service.RemainAfterExit'),
   ]);
   // At a stop job, the unit leaves the state `active` before its main process ends, unless it was active without one.
   if (processEnd > unitEnd || remainsAfterExit) return false;

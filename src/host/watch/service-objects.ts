@@ -4,9 +4,16 @@
  * 1. One that a parameter names is the service's own if it has appeared during a start, and not if it existed before.
  * 2. Without such a record, as after a start by hand, only the usual agents have one, and only if there is no choice.
  * 3. `IPaddr2` takes over an address that it finds on its link, and removes it at the stop.
+ * 4. A mount that the failed stop command of a unit has left stays its own: `systemctl reset-failed` deletes the evidence.
  */
 import type { Service } from '../../core/daemons/contract.ts';
-import { isAddressAgent, listManagedObjects, listNamedObjects, selectNamed } from './host-objects.ts';
+import {
+  isAddressAgent,
+  listManagedObjects,
+  listNamedObjects,
+  readMounts,
+  selectNamed,
+} from './host-objects.ts';
 import type { ServiceRecords } from './service-records.ts';
 
 const listKeys = (objects: readonly { readonly key: string }[]): readonly string[] => [
@@ -52,6 +59,17 @@ export class ServiceObjects {
 
   recordStop({ resource }: Service): void {
     this.#records.update(resource, { objects: [] });
+  }
+
+  /** `found`: see `unit-mounts.ts`. Returns the keys of the unit's mounts that exist. */
+  renewUnitMounts({ resource }: Service, found: readonly string[]): readonly string[] {
+    // Another resource may have mounted it during the start of the unit.
+    const isClaimed = (key: string): boolean =>
+      this.#records.listOthers(resource).some(other => this.#records.get(other).objects.includes(key));
+    const own = [...this.#records.get(resource).objects, ...found.filter(key => !isClaimed(key))];
+    const objects = own.length === 0 ? [] : listKeys(readMounts()).filter(key => own.includes(key));
+    this.#records.update(resource, { objects });
+    return objects;
   }
 
   /** The keys of the objects that exist. */

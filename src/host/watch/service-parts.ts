@@ -120,13 +120,13 @@ export class ServiceParts {
     const { status } = event;
     const listing =
       agent.stop !== undefined && isStopped
-        ? agent.stop.endRemains().then(processes => this.#describe(agent, processes))
+        ? agent.stop.endRemains().then(processes => this.#countListing(this.#describe(agent, processes)))
         : this.#countListing(Promise.resolve(recording).then(() => this.#list(agent, status)));
     return listing
       .catch((error: Error) => [`parts that cannot be listed (${error.message})`])
       .then(parts => {
         if (isStopped && parts.length === 0) this.#recordStop(agent);
-        return { ...event, parts };
+        return { ...event, parts, ...agent.stop?.listDelays() };
       });
   }
 
@@ -166,8 +166,13 @@ export class ServiceParts {
     return this.#describe(agent, roots);
   }
 
-  #describe(service: Service, processes: readonly ProcessEntry[]): readonly string[] {
-    return [...this.#objects.list(service), ...processes.map(entry => `process ${describeProcess(entry)}`)];
+  async #describe(service: Service, processes: readonly ProcessEntry[]): Promise<readonly string[]> {
+    const unit = this.#options.findUnit(service.agent);
+    const objects =
+      unit === undefined
+        ? this.#objects.list(service)
+        : this.#objects.renewUnitMounts(service, await this.units.listLeftMounts(unit));
+    return [...objects, ...processes.map(entry => `process ${describeProcess(entry)}`)];
   }
 
   /** Never rejects. */

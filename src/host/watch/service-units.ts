@@ -11,6 +11,7 @@ import { findSystemdAddress, Refusal, SystemdConnection } from '../agents/system
 import { Unit } from '../agents/systemd-unit.ts';
 import { hasUnitCrashed } from './process-end.ts';
 import { signalProcess, waitForKilled } from './process-handle.ts';
+import { listLeftMounts } from './unit-mounts.ts';
 
 const UNIT_FOLDER = '/run/systemd/units';
 const QUERY_TIMEOUT_MS = 5000;
@@ -74,21 +75,29 @@ export class ServiceUnits {
     return waitForKilled(await rejectOnAbort(killing, signal));
   }
 
-  async listProcesses(name: string): Promise<readonly ProcessEntry[]> {
+  listProcesses(name: string): Promise<readonly ProcessEntry[]> {
+    return this.#list(name, async unit => (await findOwnProcesses(unit)).processes);
+  }
+
+  /** See `unit-mounts.ts`. */
+  listLeftMounts(name: string): Promise<readonly string[]> {
+    return this.#list(name, listLeftMounts).catch(ignoreUnloadedUnit);
+  }
+
+  async #list<Item>(name: string, query: (unit: Unit) => Promise<readonly Item[]>): Promise<readonly Item[]> {
     const connection = this.#connection;
     if (connection === undefined) return [];
     const signal = AbortSignal.timeout(QUERY_TIMEOUT_MS);
-    const listing = connection.use(() => findOwnProcesses(new Unit(connection, name, signal)));
-    return (await rejectOnAbort(listing, signal)).processes;
+    const listing = connection.use(() => query(new Unit(connection, name, signal)));
+    return rejectOnAbort(listing, signal);
   }
 }
 
 /** systemd unloads a stopped unit when its last process has ended. */
-const listUnitProcesses = (unit: Unit): Promise<readonly number[]> =>
-  unit.listProcesses().catch((error: unknown) => {
-    if (error instanceof Refusal && ['NoSuchUnit', 'InvalidArgs'].includes(error.code)) return [];
-    throw error;
-  });
+function ignoreUnloadedUnit(error: unknown): readonly never[] {
+  if (error instanceof Refusal && ['NoSuchUnit', 'InvalidArgs'].includes(error.code)) return [];
+  throw error;
+}
 
 interface UnitProcesses {
   readonly processes: readonly ProcessEntry[];
@@ -98,7 +107,8 @@ interface UnitProcesses {
 
 /** With `KillMode=process` or `none`, the other processes are meant to stay: jobs of cron, logins, or containers. */
 async function findOwnProcesses(unit: Unit): Promise<UnitProcesses> {
-  const processes = (await listUnitProcesses(unit)).flatMap(pid => readProcess(pid) ?? []);
+  const members: readonly number[] = await unit.listProcesses().catch(ignoreUnloadedUnit);
+  const processes = members.flatMap(pid => readProcess(pid) ?? []);
   const state = processes.length > 0 && unit.name.endsWith('.service') ? await unit.readState() : undefined;
   const mode = state && (await unit.readProperty(state, 'Service.KillMode'));
   if (state === undefined || (mode !== 'process' && mode !== 'none'))

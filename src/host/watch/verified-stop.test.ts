@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { awaitFile, daemon, ServiceHost, service } from '../../../test/support/hosts/service-host.ts';
@@ -27,13 +28,14 @@ describe('verify-stop', { concurrency: true }, () => {
     assert.deepEqual([listSignals(host), isRunning(job)], [[`SIGTERM ${job.pid}`], false]);
   });
 
-  test('a worker that ignores SIGTERM is killed after the grace and five seconds', async context => {
+  test('a worker that ignores SIGTERM is killed near the end of the timeout', async context => {
     const host = new ServiceHost(context);
     await host.act('start', web, daemon('web'));
     const [worker] = await host.find('web-worker', 'web');
     const beganAt = performance.now();
-    assert.deepEqual(await host.act('stop', { ...web, ...FIRST }, STOP), []);
-    assert.ok(performance.now() - beganAt >= 6000);
+    assert.deepEqual(await host.act('stop', { ...web, timeLeftMs: 10_000 }, STOP), []);
+    assert.ok(performance.now() - beganAt >= 7400);
+    assert.deepEqual(host.lastEvent.killed, [`process ${worker.pid} (sleep)`]);
     assert.deepEqual(listSignals(host), [`SIGTERM ${worker.pid}`, `killed ${worker.pid}`]);
   });
 
@@ -70,14 +72,22 @@ describe('verify-stop', { concurrency: true }, () => {
     assert.deepEqual(host.signals, []);
   });
 
-  test('a daemon may take longer than a job to save its data', async context => {
-    const host = new ServiceHost(context);
-    const server = 'trap "sleep 6; echo >saved; exit" TERM; echo $$ >web; sleep 100 & wait';
-    await host.act('start', web, `setsid -f sh -c '${server}'; ${awaitFile('web')}`);
-    await host.find('web');
-    assert.deepEqual(await host.act('stop', { ...web, ...REPEATED }), []);
-    await host.run('test -e saved');
-  });
+  for (const [title, handler] of [
+    ['a server below a start script has the time to save its data', 'sleep 6; echo >saved; exit'],
+    [
+      'a process that a server starts at SIGTERM has the time to save the data',
+      'trap "" TERM; (sleep 3; echo >saved) & exit',
+    ],
+  ])
+    test(title, async context => {
+      const host = new ServiceHost(context);
+      writeFileSync(join(host.folder, 'server'), `trap '${handler}' TERM; echo $$ >db; sleep 100 & wait`);
+      await host.act('start', web, `setsid -f sh -c 'echo $$ >web; sh server & wait'; ${awaitFile('db')}`);
+      const [server] = await host.find('db', 'web');
+      assert.deepEqual(await host.act('stop', { ...web, ...FIRST }, STOP), []);
+      await host.run('test -e saved');
+      assert.ok(host.lastEvent.awaited.includes(`process ${server.pid} (sh)`));
+    });
 
   test('a first stop that fails, or ends after its timeout, causes no signal', async context => {
     const host = new ServiceHost(context);
@@ -145,7 +155,7 @@ test('the service is killed before the timeout of a repeated stop that hangs', c
   const stops = [true, true, false].map(isRepetition => createStop(400_000, { isRepetition }));
   const [hanging, ended, first] = stops;
   ended.stop.endAgent();
-  context.mock.timers.tick(290_000);
+  context.mock.timers.tick(350_000);
   assert.deepEqual(hanging.calls, []);
   context.mock.timers.tick(10_000);
   assert.deepEqual([hanging.calls, ended.calls, first.calls], [['kill'], [], []]);

@@ -2,21 +2,19 @@
  * `verify-stop`: ends the processes that are left after an agent has reported its stop as done. Invariants:
  *
  * 1. While a main process runs, nothing gets a signal before the stop was repeated, unless the timeout has no room for that.
- * 2. Then each process gets SIGTERM after a grace, and later SIGKILL. A main process may be saving its data, so it has most of
- *    the timeout for that.
+ * 2. Then each process gets SIGTERM after a grace, and SIGKILL only near the end of the timeout. Any of them may be saving
+ *    data: below a start script, a database is not the main process.
  * 3. SIGKILL comes before the timeout, also if the repeated stop hangs. No signal follows the timeout.
  */
 import { formatList } from '../../core/daemons/executor/run-log.ts';
+import { findKillReserve } from '../../core/daemons/executor/verify-stop.ts';
 import type { ProcessEntry } from '../../system/process-table.ts';
 import type { Log } from '../log.ts';
+import { identify } from './process-census.ts';
 import { describeProcess, signalProcess, waitForEnd } from './process-handle.ts';
 
 const GRACE_MS = 1000;
-/** From SIGTERM to SIGKILL. */
-const TERM_MS = 5000;
 const MIN_TIME_FOR_REPETITION_MS = 6000;
-/** The end of the timeout is kept for the kill: this share of the time left, and at least that time. */
-const KILL_RESERVE = { share: 0.25, minMs: 1500 };
 const MAX_LOGGED_PROCESSES = 20;
 
 export interface Remains {
@@ -44,6 +42,8 @@ const formatProcesses = (entries: readonly ProcessEntry[]): string =>
 export class VerifiedStop {
   readonly #options: StopOptions;
   readonly #deadline: number;
+  readonly #awaited = new Set<string>();
+  readonly #killed = new Set<string>();
   readonly #timer: NodeJS.Timeout | undefined;
   #killing: Promise<void> | undefined;
 
@@ -66,19 +66,15 @@ export class VerifiedStop {
     let remains = await find();
     if (remains.main.length > 0 && !isRepetition && this.#timeLeft() >= MIN_TIME_FOR_REPETITION_MS) {
       log('info', `waits for ${formatProcesses(remains.main)}`);
+      const beganAt = performance.now();
       await settle(remains.main, this.#timeLeft() / 2);
+      if (performance.now() - beganAt >= GRACE_MS) this.#recordWait(remains.main);
       remains = await find();
       if (remains.main.length > 0) return [...new Set([...remains.main, ...remains.own])];
     }
-    const killAt = performance.now() + this.#timeUntilKill();
-    const steps: readonly ((left: Remains) => Promise<void>)[] = [
-      ({ own }) => waitForEnd(own, Math.min(GRACE_MS, this.#timeUntilKill() / 2)),
-      left => this.#terminate(left, killAt),
-      () => this.#kill(),
-    ];
-    for (const step of steps) {
-      if (remains.own.length === 0 || this.#timeLeft() === 0) break;
-      await step(remains);
+    remains = await this.#terminate(remains);
+    if (remains.own.length > 0 && this.#timeLeft() > 0) {
+      await this.#kill();
       remains = await find();
     }
     if (remains.own.length === 0 && remains.main.length > 0)
@@ -86,19 +82,43 @@ export class VerifiedStop {
     return remains.own;
   }
 
-  async #terminate({ main, own }: Remains, killAt: number): Promise<void> {
-    this.#options.log('notice', `sends SIGTERM to ${formatProcesses(own)}`);
-    // A stopped process handles no signal.
-    for (const signal of ['SIGTERM', 'SIGCONT'] as const)
-      for (const entry of own) signalProcess(entry, signal);
-    await waitForEnd(own, Math.min(TERM_MS, killAt - performance.now()));
-    const ownMain = main.filter(entry => own.includes(entry));
-    await waitForEnd(ownMain, killAt - performance.now());
+  /** For the event `exited`. */
+  listDelays(): Readonly<Record<'awaited' | 'killed', readonly string[]>> {
+    const toParts = (processes: ReadonlySet<string>) => [...processes].map(text => `process ${text}`);
+    return { awaited: toParts(this.#awaited), killed: toParts(this.#killed) };
+  }
+
+  /** A process can leave its last work to a new one, which gets the same treatment. Returns what is left for SIGKILL. */
+  async #terminate(first: Remains): Promise<Remains> {
+    const { find, log } = this.#options;
+    const killAt = performance.now() + this.#timeUntilKill();
+    const signalled = new Set<string>();
+    let remains = first;
+    while (performance.now() < killAt && remains.own.some(entry => !signalled.has(identify(entry)))) {
+      await waitForEnd(remains.own, Math.min(GRACE_MS, (killAt - performance.now()) / 2));
+      remains = await find();
+      const { own } = remains;
+      if (own.length === 0 || this.#timeLeft() === 0) break;
+      log('notice', `sends SIGTERM to ${formatProcesses(own)}`);
+      // A stopped process handles no signal.
+      for (const signal of ['SIGTERM', 'SIGCONT'] as const)
+        for (const entry of own) signalProcess(entry, signal);
+      for (const entry of own) signalled.add(identify(entry));
+      this.#recordWait(own);
+      await waitForEnd(own, killAt - performance.now());
+      remains = await find();
+    }
+    return remains;
+  }
+
+  #recordWait(entries: readonly ProcessEntry[]): void {
+    for (const entry of entries) this.#awaited.add(describeProcess(entry));
   }
 
   #kill(): Promise<void> {
     const { kill, log } = this.#options;
     this.#killing = kill(AbortSignal.timeout(this.#timeLeft())).then(killed => {
+      for (const text of killed) this.#killed.add(text);
       if (killed.length > 0) log('warning', `has killed ${formatList(killed, MAX_LOGGED_PROCESSES)}`);
     });
     return this.#killing;
@@ -110,6 +130,6 @@ export class VerifiedStop {
 
   #timeUntilKill(): number {
     const timeLeft = this.#timeLeft();
-    return Math.max(0, timeLeft - Math.max(timeLeft * KILL_RESERVE.share, KILL_RESERVE.minMs));
+    return Math.max(0, timeLeft - findKillReserve(timeLeft));
   }
 }

@@ -7,7 +7,7 @@ export interface Fault {
   onDisk?: string;
   /** It starts the service by hand. After a monitor has found the service stopped, no manager can prevent a second copy. */
   isBetweenMonitors?: boolean;
-  /** The outage that the fault itself can cause, if that is a matter of chance. */
+  /** The outage that the fault itself can cause, if that is a matter of chance or the price of an option. */
   ownGapSeconds?: number;
   /** How often an administrator then moves the service to the other node. */
   moves?: number;

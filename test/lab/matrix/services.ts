@@ -24,6 +24,7 @@ export const NEEDED_FILES = [
 ];
 export const ADDRESS = '10.77.9.100';
 const LONG_FAULT_SECONDS = 40;
+const STOP_TIMEOUT_SECONDS = 60;
 
 export interface Service {
   id: string;
@@ -123,6 +124,8 @@ const POSTGRESQL: Service = {
     'moved with clients': moveBeside(`(echo "begin; lock stock;"; sleep 200) | ${POSTGRES}/psql -U postgres`),
     'moved with a job that ignores SIGTERM': {
       onHost: `${AS_POSTGRES}/psql -c "copy (select) to program 'cat; env --ignore-signal=TERM ${BACKGROUND_JOB}'"`,
+      // `verify-stop` cannot tell it from a server that saves its data.
+      ownGapSeconds: STOP_TIMEOUT_SECONDS,
       moves: 1,
     },
     'scripted pause': pause({
@@ -300,7 +303,8 @@ const SLOPPY: Service = {
   ...SLOPPY_UNIT,
   files: {
     ...SLOPPY_UNIT.files,
-    '/etc/systemd/system/var-cache-sloppy.mount': '[Mount]\nWhat=cache\nWhere=/var/cache/sloppy\nType=tmpfs\n',
+    '/etc/systemd/system/var-cache-sloppy.mount':
+      '[Mount]\nWhat=cache\nWhere=/var/cache/sloppy\nType=tmpfs\n',
   },
   faults: { 'moved and moved back': { moves: 2 }, ...SLOPPY_UNIT.faults },
 };
@@ -377,4 +381,4 @@ export const formatPrimitive = ({
   definition,
   intervalSeconds,
 }: Pick<Service, 'id' | 'definition' | 'intervalSeconds'>) =>
-  `primitive ${id} ${definition.replace(/\s+/g, ' ')} op monitor interval=${intervalSeconds}s timeout=20s op start timeout=120s op stop timeout=60s`;
+  `primitive ${id} ${definition.replace(/\s+/g, ' ')} op monitor interval=${intervalSeconds}s timeout=20s op start timeout=120s op stop timeout=${STOP_TIMEOUT_SECONDS}s`;

@@ -10,6 +10,7 @@ import type { TestContext } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Service } from '../../../src/core/daemons/contract.ts';
 import { trackOperation } from '../../../src/core/daemons/executor/options.ts';
+import type { AgentEvent } from '../../../src/host/agents/agent-runner.ts';
 import { subscribeToExit } from '../../../src/host/watch/exit-reports.ts';
 import { signalProcess } from '../../../src/host/watch/process-handle.ts';
 import { ServiceParts } from '../../../src/host/watch/service-parts.ts';
@@ -77,6 +78,8 @@ export class ServiceHost {
   readonly hints: string[] = [];
   /** The lines of the log about signals of `verify-stop`. */
   readonly signals: string[] = [];
+  /** The event of the last agent. */
+  lastEvent: AgentEvent | undefined;
   parts!: ServiceParts;
   watches!: ServiceWatch;
   readonly #processes: ProcessEntry[] = [];
@@ -134,9 +137,10 @@ export class ServiceHost {
     } as const;
     await this.parts.runAgent(agent, () => this.run(script));
     return new Promise(resolve =>
-      this.parts.passEvent({ kind: 'exited', effect, status, stdout: '', stderr: '' }, event =>
-        resolve(event.kind === 'exited' ? event.parts : undefined),
-      ),
+      this.parts.passEvent({ kind: 'exited', effect, status, stdout: '', stderr: '' }, event => {
+        this.lastEvent = event;
+        resolve(event.kind === 'exited' ? event.parts : undefined);
+      }),
     );
   }
 

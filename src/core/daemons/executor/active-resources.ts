@@ -13,7 +13,7 @@ import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { describeInterruption } from '../../operation-history/interruption.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
 import type { Outcome } from './outcome.ts';
-import { isConnectionAction, type Turn } from './state.ts';
+import { isClusterService, isConnectionAction, type Turn } from './state.ts';
 
 /** Actions whose work can continue without their agent, and end with an active or promoted service. */
 const NEEDS_STOP_IF_INTERRUPTED = new Set(['start', 'promote', 'migrate_from', 'migrate_to']);
@@ -75,7 +75,3 @@ function saveActiveResource(turn: Turn, action: ExecutorAction): void {
   // A connection ends with this executor.
   if (!isConnectionAction(action)) turn.effects.push({ kind: 'save-active-resource', resource, action });
 }
-
-/** A fence device has no process that could stay active. */
-const isClusterService = ({ asker, agent }: ExecutorAction): boolean =>
-  asker === 'controller' && agent.standard !== 'stonith';

@@ -14,6 +14,7 @@
  * 8. Rules 1, 2, 3 and 5 also hold for each remote node; see `remote/connections.ts`.
  * 9. The options of a resource only run its agent earlier or once more, or end its processes at a stop; see
  *    `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`.
+ * 10. A stop succeeds without its agent only if the resource is known to be stopped; see `stopped-resources.ts`.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -128,7 +129,8 @@ function handleEvent(turn: Turn, event: Event): void {
       const run = turn.state.runs.get(event.effect);
       if (run?.kind === 'metadata') finishMetadataRun(turn, run, undefined, event.error);
       else if (run?.kind === 'alert') reportAlert(turn, run, { succeeded: false, outcome: event.error });
-      else if (run !== undefined) endRun(turn, run, createSpawnFailure(run.action, event));
+      else if (run !== undefined)
+        endRun(turn, { ...run, executedNothing: true }, createSpawnFailure(run.action, event));
       return;
     }
     case 'link-opened':

@@ -22,5 +22,6 @@ export function listNode(work: NodeWork, results: readonly ExecutorResult[]): No
     unacknowledged: [...unacknowledged],
     known: [...work.resourceActions.values()],
     begun: [...work.activeResources.values()],
+    stopped: [...work.stoppedResources],
   };
 }

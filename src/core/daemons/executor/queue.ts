@@ -23,6 +23,7 @@ import {
   setRun,
   type Turn,
 } from './state.ts';
+import { setStopProof } from './stopped-resources.ts';
 
 /** A restarted `pacemakerd` may request the same action again; it runs once. */
 export function submitAction(turn: Turn, action: ExecutorAction): void {
@@ -206,6 +207,7 @@ function removeRecurring(turn: Turn, name: string, key: string, reason: 'cancell
 /** Deletes the records of a resource that was removed from the cluster. Its waiting actions are cancelled. */
 export function clearResource(turn: Turn, resource: string): void {
   deleteResourceAction(turn, resource);
+  setStopProof(turn, resource, undefined);
   endWatch(turn, resource);
   clearFailures(turn, resource);
   dropRecurring(turn, resource);

@@ -41,7 +41,8 @@ import {
   setRun,
   type Turn,
 } from './state.ts';
-import { describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
+import { acceptNeedlessStop, isNeedlessStop, updateStopProof } from './stopped-resources.ts';
+import { addWaitReason, describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
 /** For an action without a timeout. */
 const DEFAULT_TIMEOUT = seconds(20);
@@ -84,6 +85,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     ...tracking,
     ...(isVerifiedStop && { timeLeftMs: run.deadline - turn.env.now }),
     ...(isVerifiedStop && run.remains !== undefined && { repeatsStop: true }),
+    ...(isNeedlessStop(turn.state, run) && { needsSecrets: true }),
   });
 }
 
@@ -101,7 +103,10 @@ export function handleExit(
 ): void {
   const { parts, stderr: errorOutput } = exit;
   const outcome = judgeParts(turn, run, { outcome: interpretExit(run.action, exit), parts, errorOutput });
-  if (outcome !== undefined) endRun(turn, run, outcome, errorOutput);
+  if (outcome === undefined) return;
+  // Each part is a sign of a copy that runs.
+  const ended = exit.executedNothing && !parts?.length ? { ...run, executedNothing: true } : run;
+  endRun(turn, ended, addWaitReason(run, outcome, exit), errorOutput);
 }
 
 /** Runs the second stop, if all killed processes have ended. */
@@ -121,7 +126,7 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   if (pauseForRetry(turn, run, agentOutcome, errorOutput)) return;
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
-  const outcome = getFinalOutcome(run, agentOutcome, errorOutput);
+  const outcome = getFinalOutcome(run, acceptNeedlessStop(turn, run, agentOutcome), errorOutput);
   if (outcome === undefined || repeatIfAllowed(turn, { run, outcome, errorOutput })) return;
   const trusted = distrustProbe(turn, run.action, outcome);
   recordOutcome(turn, run, addErrorOutput(run, trusted, errorOutput), errorOutput);
@@ -194,6 +199,7 @@ function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string):
 function recordOutcome(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): void {
   const { action, queuedAt, startedAt } = run;
   recordActionEnd(turn, action, outcome);
+  updateStopProof(turn, run, outcome);
   updateWatch(turn, action, outcome);
   if (action.interval === 0 || run.ending?.reason === 'cancelled') {
     logActionRun(turn, run, outcome, errorOutput);

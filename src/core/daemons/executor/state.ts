@@ -3,7 +3,13 @@
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { type Duration, earliest, type Instant, type StepTime } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
-import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
+import type {
+  AlertCall,
+  ExecutorAction,
+  ExecutorClient,
+  ExecutorResult,
+  StopProof,
+} from '../../messages/executor.ts';
 import { isConnectionAgent } from '../../messages/executor-remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { AgentReference, EffectId, ExecutorEffect, FlightRecord } from '../contract.ts';
@@ -34,6 +40,8 @@ export interface ExecutorState {
   readonly resourceActions: ReadonlyMap<string, ExecutorAction>;
   /** For each resource that may be active, the action that started it; see `active-resources.ts`. */
   readonly activeResources: ReadonlyMap<string, ExecutorAction>;
+  /** See `stopped-resources.ts`. */
+  readonly stoppedResources: ReadonlyMap<string, StopProof>;
   /** Requests that wait for a running agent, by agent key: see `formatAgentKey`. */
   readonly metadataRequests: ReadonlyMap<
     string,
@@ -58,6 +66,7 @@ export type NodeWork = Pick<
   | 'runs'
   | 'resourceActions'
   | 'activeResources'
+  | 'stoppedResources'
   | 'metadataRequests'
   | 'failingUntil'
 >;
@@ -132,6 +141,8 @@ export type Run = {
       readonly misses?: number;
       /** No agent runs: the processes of the service are being killed, until `deadline` at most. */
       readonly isKilling?: true;
+      /** Only at its end: no line of the agent has run. */
+      readonly executedNothing?: boolean;
     }
   | { readonly kind: 'metadata'; readonly agent: AgentReference }
   | { readonly kind: 'alert'; readonly alert: AlertCall }
@@ -150,6 +161,7 @@ export const NO_WORK: NodeWork = {
   runs: new Map(),
   resourceActions: new Map(),
   activeResources: new Map(),
+  stoppedResources: new Map(),
   metadataRequests: new Map(),
   failingUntil: new Map(),
 };
@@ -185,6 +197,14 @@ export const getQueueName = ({ asker, resource, call }: ExecutorAction): string 
 /** No agent runs for it: see `remote/connection-actions.ts`. */
 export const isConnectionAction = ({ asker, agent, node }: ExecutorAction): boolean =>
   asker === 'controller' && node === undefined && isConnectionAgent(agent);
+
+/** A fence device has no process that could stay active. */
+export const isClusterService = ({ asker, agent }: ExecutorAction): boolean =>
+  asker === 'controller' && agent.standard !== 'stonith';
+
+/** In `pacemaker-remoted`, only the parameter shows that a monitor recurs. */
+export const isProbeAction = ({ operation, interval, parameters }: ExecutorAction): boolean =>
+  operation === 'monitor' && interval === 0 && !Number(parameters.CRM_meta_interval);
 
 export const formatRecurringKey = (action: Pick<ExecutorAction, 'operation' | 'interval'>): string =>
   `${action.operation}_${action.interval}`;

@@ -24,6 +24,7 @@ import {
   setRecurring,
   type Turn,
 } from './state.ts';
+import { readStopProofs } from './stopped-resources.ts';
 
 /** Between the first runs of two recurring operations, so that not all agents start at the same time. */
 const START_SPACING_MS = 20;
@@ -65,14 +66,11 @@ function takeOverConnection(turn: Turn, listing: ConnectionListing): void {
 }
 
 /** `unsaved`: the active resources that have no record on disk. */
-function takeOverNode(
-  turn: Turn,
-  { known, recurring, unacknowledged }: NodeListing,
-  unsaved: readonly ExecutorAction[],
-): void {
+function takeOverNode(turn: Turn, listing: NodeListing, unsaved: readonly ExecutorAction[]): void {
+  const { known, recurring, unacknowledged } = listing;
   const activeResources = new Map(turn.state.activeResources);
   for (const action of unsaved) activeResources.set(action.resource, action);
-  turn.state = { ...turn.state, activeResources };
+  turn.state = { ...turn.state, activeResources, stoppedResources: readStopProofs(listing) };
   for (const action of known) recordResourceAction(turn, action);
   for (const [i, action] of recurring.entries()) {
     const name = getQueueName(action);

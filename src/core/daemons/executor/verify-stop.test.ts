@@ -5,6 +5,7 @@ import { NO_PARTS_REASON } from '../../model/executor-options.ts';
 
 const SERVER = ['process 812 (mariadbd)'];
 const LEFT = 'the stop has left process 812 (mariadbd)';
+const WAITED = 'verify-stop waited for process 812 (mariadbd)';
 
 function setUp(operation, options = {}, properties = {}) {
   const bench = new ExecutorBench();
@@ -27,18 +28,18 @@ function setUp(operation, options = {}, properties = {}) {
   return { bench, exit, leaveServer };
 }
 
-test('a stop is repeated until nothing is left, before any other action, with half of its timeout', () => {
+test('a stop is repeated until nothing is left, before any other action, with most of its timeout', () => {
   const { bench, exit } = setUp('stop', {}, { timeout: 60_000 });
   assert.equal(bench.lastSpawn.stopsService, true);
   assert.equal(bench.lastSpawn.repeatsStop, undefined);
   bench.request({ kind: 'execute', action: createAction(2, 'start') });
   exit(0, SERVER);
   bench.advanceTo(100);
-  assert.equal(bench.lastSpawn.parameters.CRM_meta_timeout, '29950');
+  assert.equal(bench.lastSpawn.parameters.CRM_meta_timeout, '47920');
   assert.equal(bench.lastSpawn.timeLeftMs, 59_900);
   assert.equal(bench.lastSpawn.repeatsStop, true);
   exit(0, []);
-  assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', 'result 1 stop 0/0', 'spawn 3 web start']);
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', `result 1 stop 0/0 ${WAITED}`, 'spawn 3 web start']);
   assert.ok(bench.messages.includes(`notice stop of web is repeated: ${LEFT}`));
 });
 
@@ -69,7 +70,7 @@ test('a repetition that fails is repeated while a part is left, and fails no sto
   exit(1, SERVER);
   bench.advanceTo(300);
   exit(1, []);
-  assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', 'spawn 3 web stop', 'result 1 stop 0/0']);
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', 'spawn 3 web stop', `result 1 stop 0/0 ${WAITED}`]);
 });
 
 test('stop-escalation follows the timeout, and the second stop is verified, too', () => {
@@ -87,7 +88,7 @@ test('the removal of the option lets a repeated stop succeed', () => {
   bench.request({ kind: 'set-options', options: {} });
   bench.advanceTo(100);
   exit(0, SERVER);
-  assert.equal(bench.takeLog().at(-1), 'result 1 stop 0/0');
+  assert.equal(bench.takeLog().at(-1), `result 1 stop 0/0 ${WAITED}`);
 });
 
 test('a start without parts succeeds with a reason', () => {
@@ -143,4 +144,18 @@ test('a repetition of a stop is logged if it fails', () => {
   bench.messages.length = 0;
   exit(1, SERVER);
   assert.match(bench.messages.join(), /stop/);
+});
+
+test("the reason of a stop names the awaited and the killed processes, and keeps the agent's words", () => {
+  const { bench } = setUp('stop');
+  const delays = { parts: [], awaited: SERVER, killed: SERVER };
+  bench.feed({
+    kind: 'exited',
+    effect: 1,
+    status: 0,
+    stdout: '',
+    stderr: 'ocf-exit-reason:no pid file',
+    ...delays,
+  });
+  assert.deepEqual(bench.takeLog(), [`result 1 stop 0/0 ${WAITED}, and killed ${SERVER}; no pid file`]);
 });

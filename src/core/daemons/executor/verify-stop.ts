@@ -12,7 +12,7 @@ import { NO_PARTS_REASON } from '../../model/executor-options.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { type Outcome, REGULAR_STATUSES } from './outcome.ts';
 import { formatList, isExpected, logActionRun } from './run-log.ts';
-import { type ActionRun, setRun, type Turn } from './state.ts';
+import { type ActionRun, isProbeAction, setRun, type Turn } from './state.ts';
 
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 1000;
@@ -20,16 +20,44 @@ const MAX_PAUSE_MS = 1000;
 const MIN_RUN_MS = 500;
 const MAX_NAMED_PARTS = 5;
 const MIN_SHARE_MS = 10_000;
+const KILL_RESERVE = { share: 0.1, usualMs: 5000, maxShare: 0.25, minMs: 1500 };
+
+/** The end of the timeout that is kept for SIGKILL and the check after it. Until then, a process may save its data. */
+export function findKillReserve(timeLeftMs: number): number {
+  const { share, usualMs, maxShare, minMs } = KILL_RESERVE;
+  return Math.max(timeLeftMs * share, Math.min(usualMs, timeLeftMs * maxShare), minMs);
+}
 
 /**
  * The timeout that the agent of a repetition sees. Many agents use SIGKILL just before it. A supervisor then starts the
  * service again, and the host needs time to end both.
  */
 export const shareTimeout = (timeLeftMs: number): number =>
-  Math.floor(Math.min(timeLeftMs, Math.max(timeLeftMs / 2, MIN_SHARE_MS)));
+  Math.floor(Math.min(timeLeftMs, Math.max(timeLeftMs - 2 * findKillReserve(timeLeftMs), MIN_SHARE_MS)));
 
 export const describeRemains = (parts: readonly string[]): string =>
   `the stop has left ${formatList(parts, MAX_NAMED_PARTS)}`;
+
+/** The reason of a stop that has succeeded names what has delayed it, for the event history. */
+export function addWaitReason(
+  { remains = [] }: ActionRun,
+  outcome: Outcome,
+  {
+    awaited = [],
+    killed = [],
+  }: { readonly awaited?: readonly string[]; readonly killed?: readonly string[] },
+): Outcome {
+  const parts = [...new Set([...awaited, ...killed, ...remains])];
+  if (parts.length === 0 || outcome.exitStatus !== OCF.ok) return outcome;
+  const kill = killed.length === 0 ? '' : `, and killed ${formatList(killed, MAX_NAMED_PARTS)}`;
+  return addReason(outcome, `verify-stop waited for ${formatList(parts, MAX_NAMED_PARTS)}${kill}`);
+}
+
+/** The earlier reason can be the failed stop command of a unit. */
+const addReason = (outcome: Outcome, reason: string): Outcome => ({
+  ...outcome,
+  exitReason: outcome.exitReason === undefined ? reason : `${reason}; ${outcome.exitReason}`,
+});
 
 interface InspectedRun {
   readonly outcome: Outcome;
@@ -52,15 +80,11 @@ export function judgeParts(turn: Turn, run: ActionRun, inspected: InspectedRun):
   }
   if (!pauseStop(turn, run, parts))
     return hasSucceeded
-      ? { ...outcome, exitStatus: OCF.unknownError, exitReason: describeRemains(parts) }
+      ? addReason({ ...outcome, exitStatus: OCF.unknownError }, describeRemains(parts))
       : outcome;
   if (!hasSucceeded) logActionRun(turn, run, outcome, errorOutput);
   return undefined;
 }
-
-/** In `pacemaker-remoted`, only the parameter shows that a monitor recurs. */
-const isProbe = ({ operation, interval, parameters }: ActionRun['action']): boolean =>
-  operation === 'monitor' && interval === 0 && !Number(parameters.CRM_meta_interval);
 
 function judgeProbe(
   { state }: Turn,
@@ -69,7 +93,7 @@ function judgeProbe(
   parts: readonly string[],
 ): Outcome {
   if (
-    !isProbe(action) ||
+    !isProbeAction(action) ||
     outcome.exitStatus !== OCF.notRunning ||
     !state.activeResources.has(action.resource)
   )
@@ -81,7 +105,7 @@ function judgeProbe(
 /** A change of this reason is a new result. So a failure does not get it: it would count twice. */
 export function addNoPartsReason({ action }: ActionRun, outcome: Outcome): Outcome {
   const isActive = action.operation !== 'stop' && REGULAR_STATUSES.includes(outcome.exitStatus);
-  return isActive && (isProbe(action) || isExpected(action, outcome))
+  return isActive && (isProbeAction(action) || isExpected(action, outcome))
     ? { ...outcome, exitReason: NO_PARTS_REASON }
     : outcome;
 }

@@ -237,3 +237,14 @@ test('a quick notification is recorded only after a slow one', () => {
   });
   assert.deepEqual(recorded, [900, 200]);
 });
+
+for (const [operation, sentence] of [
+  ['stop', 'web stopped on n2 (0.2 s): a reason'],
+  ['start', 'web started on n2 (0.2 s)'],
+])
+  test(`a successful ${operation} with an exit reason has the sentence "${sentence}"`, () => {
+    const record = createRecord(4, operation, { 'exit-reason': 'a reason' });
+    const recorder = new LoneRecorder({ n2: { history: { web: [] } } });
+    const [event] = recorder.setNode('n2', { history: { web: [record] } });
+    assert.deepEqual(describeEvent(event), [sentence]);
+  });

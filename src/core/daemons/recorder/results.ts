@@ -96,9 +96,11 @@ function observeResult(turn: Turn, result: Result): void {
     node,
   };
   const time = findEndTime(turn, result);
+  // A stop that has succeeded can have waited for a process, or have had a command that failed.
+  const needsReason = outcome === 'failed' || subject.operation === 'stop';
   const fact = {
     ...({ kind: 'result', ...subject, outcome, executionStatus, exitStatus, durationMs } as const),
-    ...(exitReason && outcome === 'failed' ? { exitReason: toPrintableLine(exitReason) } : {}),
+    ...(exitReason && needsReason ? { exitReason: toPrintableLine(exitReason) } : {}),
     ...(errorLine && outcome === 'failed' && { errorLine: toPrintableLine(errorLine) }),
     ...(isService(history) && judgeService(result, time)),
   };

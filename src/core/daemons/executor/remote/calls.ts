@@ -28,6 +28,7 @@ import {
   formatAgentKey,
   formatRecurringKey,
   getQueue,
+  isProbeAction,
   NO_WORK,
   type Queue,
   type Run,
@@ -37,7 +38,7 @@ import { addNoPartsReason } from '../verify-stop.ts';
 import { type Connection, changeWork, isRegistered, log, sendCommand } from './connection.ts';
 import type { Call } from './connection-state.ts';
 import { loseConnection } from './link.ts';
-import { hideForeignSecrets, readOutcome } from './remote-outcome.ts';
+import { hideForeignSecrets, isSpawnFailure, readOutcome } from './remote-outcome.ts';
 
 const DEFAULT_TIMEOUT = seconds(20);
 /** The time for ending an agent, and for the way of its result. */
@@ -62,6 +63,13 @@ function selectOptions({ state }: Turn, run: NodeRun): Pick<RemoteAction, 'optio
   if (run.kind !== 'action') return {};
   const { monitorRetries: _, ...options } = getOptions(state, run.action);
   return isAnyOptionOn(options) ? { options } : {};
+}
+
+/** A cleanup deletes only the records of this executor. The daemon has a proof of its own: see `stopped-resources.ts`. */
+function markFirstProbe({ daemon, work }: Connection, run: NodeRun): Pick<RemoteAction, 'isFirstProbe'> {
+  if (!daemon?.supportsOptions || run.kind !== 'action' || !isProbeAction(run.action)) return {};
+  const { resource, call } = run.action;
+  return work.resourceActions.get(resource)?.call === call ? { isFirstProbe: true } : {};
 }
 
 function findCheckTime(turn: Turn, run: NodeRun): Instant {
@@ -104,7 +112,7 @@ function sendCall(turn: Turn, connection: Connection, run: NodeRun): void {
     sendCommand(turn, connection, { kind: 'register-resource', resource, agent, dropsRecurring: true });
   }
   setCall(connection, run.effect, { checkAt: findCheckTime(turn, run) });
-  const order = { ...action, ...selectOptions(turn, run) };
+  const order = { ...action, ...selectOptions(turn, run), ...markFirstProbe(connection, run) };
   const purpose = { kind: 'execute', run: run.effect } as const;
   sendCommand(turn, connection, { kind: 'execute', action: order, reportsChangesOnly: false }, purpose);
 }
@@ -185,7 +193,8 @@ function finishCall(
         getOptions(turn.state, run.action).verifiesStop && !connection.daemon?.verifiesStops;
       const isOurDaemon = connection.daemon?.keepsResults;
       const errors = isOurDaemon ? errorOutput : hideForeignSecrets(errorOutput, run.action.parameters);
-      endRun(inner, run, isUnverified ? addNoPartsReason(run, outcome) : outcome, errors);
+      const ended = { ...run, executedNothing: isSpawnFailure(outcome) };
+      endRun(inner, ended, isUnverified ? addNoPartsReason(run, outcome) : outcome, errors);
     } else {
       // If the agent has printed to standard error, Pacemaker's daemon sends only that.
       const isXml = outcome.exitStatus === OCF.ok && outcome.output?.trimStart().startsWith('<');

@@ -46,13 +46,14 @@ export function changeWork(turn: Turn, connection: Connection, change: (turn: Tu
   change(inner);
   const { queues, queueIndex, runs, resourceActions, activeResources, metadataRequests, failingUntil } =
     inner.state;
-  const { nextEffect, nextResult, unacknowledged } = inner.state;
+  const { stoppedResources, nextEffect, nextResult, unacknowledged } = inner.state;
   connection.work = {
     queues,
     queueIndex,
     runs,
     resourceActions,
     activeResources,
+    stoppedResources,
     metadataRequests,
     failingUntil,
   };

@@ -37,6 +37,11 @@ export function readOutcome(result: RemoteResult): {
   };
 }
 
+/** The agent is missing or not executable. An agent that has run and returns these exit statuses has the status `done`. */
+export const isSpawnFailure = ({ status, exitStatus }: Outcome): boolean =>
+  status === EXECUTION.notInstalled ||
+  (status === EXECUTION.error && exitStatus === OCF.insufficientPrivileges);
+
 /** Pacemaker's daemon hides no secret. Only the remote node has the values of `cibsecret`, so an output that can have one is dropped. */
 export function hideForeignSecrets(output: string, parameters: Readonly<Record<string, string>>): string {
   const entries = Object.entries(parameters).filter(([name]) => !name.startsWith('CRM_meta_'));

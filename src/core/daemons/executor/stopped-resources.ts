@@ -1,0 +1,90 @@
+/**
+ * A start that executed nothing needs no stop. Suppose the agent has been removed from an idle node. Its start fails there,
+ * and so would the stop that follows, for which the node would be fenced. Invariants:
+ *
+ * 1. Only the agent proves that a resource is stopped: by a probe or a stop. A cleanup deletes that proof, and so does the
+ *    crash of the executor.
+ * 2. The stop is tried all the same, and its result counts if the agent runs: somebody may have started the service by hand.
+ * 3. A stop that executes nothing succeeds only directly after such a start of a stopped resource, or after a probe
+ *    that finds the agent still unusable. Any other stop can be for a migration that has failed on the other node.
+ */
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
+import type { ExecutorAction, NodeListing, StopProof } from '../../messages/executor.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import type { Outcome } from './outcome.ts';
+import { type ActionRun, type ExecutorState, isClusterService, isProbeAction, type Turn } from './state.ts';
+
+const NOTHING_TO_STOP: Outcome = {
+  status: EXECUTION.done,
+  exitStatus: OCF.ok,
+  exitReason: 'no stop was needed, because the start had executed nothing',
+};
+
+/** A stop is repeated only after its agent has run, and has failed or left a part of the service. */
+export const isNeedlessStop = (
+  { stoppedResources }: ExecutorState,
+  { action, remains, misses }: Omit<ActionRun, 'effect'>,
+): boolean =>
+  action.operation === 'stop' &&
+  stoppedResources.get(action.resource) === 'nothing-executed' &&
+  remains === undefined &&
+  misses === undefined;
+
+/** Returns the outcome that counts. */
+export const acceptNeedlessStop = ({ state }: Turn, run: ActionRun, outcome: Outcome): Outcome =>
+  run.executedNothing && isNeedlessStop(state, run) ? NOTHING_TO_STOP : outcome;
+
+export function updateStopProof(turn: Turn, run: ActionRun, outcome: Outcome): void {
+  if (!isClusterService(run.action)) return;
+  const { resource, isFirstProbe } = run.action;
+  // After a cleanup during the run, only the next probe counts.
+  if (!turn.state.resourceActions.has(resource)) return;
+  const proof = isFirstProbe ? undefined : turn.state.stoppedResources.get(resource);
+  setStopProof(turn, resource, findNextProof(proof, run, outcome));
+}
+
+function findNextProof(
+  proof: StopProof | undefined,
+  { action, executedNothing }: ActionRun,
+  { status, exitStatus }: Outcome,
+): StopProof | undefined {
+  const hasReturned = (expected: number): boolean => status === EXECUTION.done && exitStatus === expected;
+  switch (action.operation) {
+    case 'stop':
+      if (!hasReturned(OCF.ok)) return undefined;
+      return executedNothing ? 'agent-unusable' : 'stopped';
+    case 'start':
+      // An agent that has run may have done a part of its work, whatever it returns.
+      return proof !== undefined && executedNothing ? 'nothing-executed' : undefined;
+    case 'monitor':
+      // A recurring monitor also reports that for a crashed service, whose workers may be left.
+      if (hasReturned(OCF.notRunning)) return isProbeAction(action) ? 'stopped' : proof;
+      // `self-heal` probes before each attempt. That must not bring the fencing that the start has avoided.
+      if (executedNothing && isProbeAction(action) && proof !== 'stopped') return proof && 'nothing-executed';
+      return status === EXECUTION.cancelled ? proof : undefined;
+    case 'notify':
+      return proof;
+    default:
+      // Even if it executed nothing: before `migrate_from`, the other node has sent the service here.
+      return undefined;
+  }
+}
+
+export function setStopProof(turn: Turn, resource: string, proof: StopProof | undefined): void {
+  const proofs = turn.state.stoppedResources;
+  if (proofs.get(resource) === proof) return;
+  const stoppedResources =
+    proof === undefined ? withoutEntry(proofs, resource) : withEntry(proofs, resource, proof);
+  turn.state = { ...turn.state, stoppedResources };
+}
+
+/**
+ * An executor of 0.5.0 lists no proofs. A resource that it has used and not left active is stopped, or its probe has failed.
+ * In that case the DC orders a stop before any start, and the result of that stop replaces the entry.
+ */
+export function readStopProofs({ stopped, known, begun }: NodeListing): ReadonlyMap<string, StopProof> {
+  if (stopped !== undefined) return new Map(stopped);
+  const active = new Set(begun.map(({ resource }) => resource));
+  const isInactive = (action: ExecutorAction) => isClusterService(action) && !active.has(action.resource);
+  return new Map(known.filter(isInactive).map(({ resource }) => [resource, 'stopped']));
+}

@@ -1,0 +1,94 @@
+/** The commands of a service unit, and whether those of its stop have failed. systemd calls the stop job done in either case. */
+import { constants } from 'node:os';
+import type { Unit, UnitState } from './systemd-unit.ts';
+
+export const START_SETTINGS = ['ExecStartPre', 'ExecStart', 'ExecStartPost'] as const;
+export const STOP_SETTINGS = ['ExecStop', 'ExecStopPost'] as const;
+type Setting = (typeof START_SETTINGS | typeof STOP_SETTINGS)[number];
+
+/** As the code of a process's end. With another code above 0, the status is a signal. */
+export const CLD_EXITED = 1;
+/** For systemd, a main process that one of these has ended has not failed. */
+const CLEAN_SIGNALS: readonly number[] = (['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGPIPE'] as const).map(
+  name => constants.signals[name],
+);
+/** The results of a unit that a command can cause. */
+const COMMAND_RESULTS = ['exit-code', 'signal', 'core-dump', 'timeout'];
+
+/** Program, arguments, the prefix `-`, four times, and the id, code and status of the last process. */
+type CommandRow = readonly [
+  string,
+  readonly string[],
+  boolean,
+  bigint,
+  bigint,
+  bigint,
+  bigint,
+  number,
+  number,
+  number,
+];
+
+export interface UnitCommand {
+  readonly setting: Setting;
+  readonly program: string;
+  /** It can contain a password. */
+  readonly line: string;
+  /** It has not run since the unit's start, or a reload of systemd has deleted its result. */
+  readonly lacksResult: boolean;
+  /** `has failed with exit status 1` */
+  readonly failure: string | undefined;
+}
+
+export async function readCommands(
+  unit: Unit,
+  state: UnitState,
+  settings: readonly Setting[],
+): Promise<readonly UnitCommand[]> {
+  const lists = settings.map(async setting => {
+    const rows = (await unit.readProperty(state, `Service.${setting}`)) as readonly CommandRow[];
+    return rows.map(([program, words, mayFail, , , , , pid, code, status]) => ({
+      setting,
+      program,
+      line: words.join(' '),
+      lacksResult: !mayFail && pid === 0,
+      failure: mayFail || pid === 0 ? undefined : describeFailedEnd({ code, status }),
+    }));
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+function describeFailedEnd({
+  code,
+  status,
+}: Readonly<Record<'code' | 'status', number>>): string | undefined {
+  if (code === 0) return 'has not ended';
+  if (code !== CLD_EXITED) return `was ended by signal ${status}`;
+  return status === 0 ? undefined : `has failed with exit status ${status}`;
+}
+
+/** A sentence, if a stop command of the unit's last run has failed. */
+export async function describeStopFailure(unit: Unit, state: UnitState): Promise<string | undefined> {
+  const result = await unit.readFailure(state);
+  if (result === undefined) return undefined;
+  const commands = await readCommands(unit, state, STOP_SETTINGS);
+  const failed = commands.find(({ failure }) => failure !== undefined);
+  if (failed !== undefined) {
+    const timeout = result === 'timeout' ? ', and the unit has timed out' : '';
+    return `the stop command of ${unit.name} (${failed.setting}=${failed.program}) ${failed.failure}${timeout}`;
+  }
+  const mayBeCause = COMMAND_RESULTS.includes(result) && commands.some(({ lacksResult }) => lacksResult);
+  if (!mayBeCause || (await hasOtherCause(unit, state))) return undefined;
+  return `${unit.name} has failed (${result}) during or after its stop command`;
+}
+
+/** Whether the start or the main process explains why the unit has failed. */
+async function hasOtherCause(unit: Unit, state: UnitState): Promise<boolean> {
+  const [startedAt, activeAt, code, status] = await Promise.all([
+    unit.readNumber(state, 'Unit.InactiveExitTimestampMonotonic'),
+    unit.readNumber(state, 'Unit.ActiveEnterTimestampMonotonic'),
+    unit.readNumber(state, 'Service.ExecMainCode'),
+    unit.readNumber(state, 'Service.ExecMainStatus'),
+  ]);
+  return activeAt < startedAt || (status !== 0 && (code === CLD_EXITED || !CLEAN_SIGNALS.includes(status)));
+}
