@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 import {
@@ -30,7 +31,6 @@ test('a server starts as a standby, and no setting of a person can promote it', 
   const managed = {
     restart_after_crash: 'off',
     wal_log_hints: 'on',
-    restore_command: '',
     recovery_target_time: '',
   };
   for (const [name, value] of Object.entries(managed)) assert.equal(readSetting(db, name), value, name);
@@ -62,9 +62,23 @@ for (const sign of ['unusable', 'replace'])
 
 test('a promotion writes the record first and stamps its timeline; a demotion restarts the server', async context => {
   const db = await startStandby(context);
-  db.write('data/pg_wal/00000001.history', '');
+  const command = readSetting(db, 'restore_command')?.replaceAll("''", "'") ?? '';
+  const request = (target: string) =>
+    spawnSync('sh', ['-c', command.replaceAll('%p', `pg_wal/${target}`).replaceAll('%f', 'old.history')], {
+      cwd: db.locate('data'),
+    }).status;
+  db.write('data/pg_wal/old.history', 'ancestors\n');
+  rmSync(db.locate('data/standby.signal'));
+  assert.equal(request('RECOVERYHISTORY'), 1, 'a promotion by a person');
+  db.write('data/standby.signal', '');
+  db.setProgram('pg_ctl', 'echo promote >>events; rm data/standby.signal; cp run/stamp .');
   await promote(db.context);
-  assert.match(db.read('data/pg_wal/00000001.history') ?? '', /^# promotion \w+$/);
+  db.write('run/stamp', db.read('stamp') ?? '');
+  assert.equal(request('RECOVERYXLOG'), 1);
+  assert.equal(request('RECOVERYHISTORY'), 0);
+  assert.match(db.read('data/pg_wal/RECOVERYHISTORY') ?? '', /^ancestors\n# next promotion \w+$/);
+  db.write('data/standby.signal', '');
+  assert.equal(request('RECOVERYHISTORY'), 1, 'the search for a later timeline');
   await demote(db.context);
   assert.deepEqual(db.events, ['start as standby', 'record a', 'promote', 'start as standby']);
 });

@@ -7,6 +7,9 @@ import { chooseCourse } from '../core/postgresql/decision.ts';
 import type { Context } from './context.ts';
 import { getSidePath, hasSideFile, hasUsableData, isDiskFull, readControl } from './data-folder.ts';
 import { moveDurably } from './files.ts';
+import { returnTimelines } from './free-timeline.ts';
+import { attempt, logDecision } from './log.ts';
+import { addAccepted, findManualWork, noticeNewData } from './manual-work.ts';
 import { promoteServer, reportPrimary, tendPrimary } from './primary.ts';
 import { ProgramTimeout } from './programs.ts';
 import { readServerFacts } from './queries.ts';
@@ -14,6 +17,7 @@ import { endRepair, isRepairing } from './repair-process.ts';
 import { publishStop, reportWithoutServer, SCORES } from './reports.ts';
 import {
   findPostmaster,
+  hasRecoverySignal,
   hasStandbySignal,
   listServerProcesses,
   startServer,
@@ -30,21 +34,13 @@ const LEAVING_SECONDS = 60;
 
 const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
 
-/** For work whose failure is no failure of the action. */
-async function attempt(work: () => unknown): Promise<void> {
-  try {
-    await work();
-  } catch (error) {
-    process.stderr.write(`${describeError(error)}\n`);
-  }
-}
-
 /** A refused connection, a slow query or a silent cluster is no reason to restart the database. The next monitor tries again. */
 async function tend(
   context: Context,
   options: { readonly mayRepair?: boolean; readonly successor?: string | undefined } = {},
 ): Promise<void> {
-  const { run, cluster } = context;
+  const { instance, run, cluster } = context;
+  await attempt(() => addAccepted(instance, []));
   try {
     if (isRepairing(context)) {
       await cluster.read();
@@ -63,7 +59,9 @@ async function tend(
         silentSince: error instanceof ProgramTimeout ? (run.state?.silentSince ?? uptime()) : undefined,
       }),
     );
-    await attempt(() => cluster.publish({ state: formatState('hindered', describeError(error)) }));
+    const state = formatState('hindered', describeError(error));
+    await attempt(() => cluster.publish({ state }));
+    await attempt(() => logDecision(context, 'state', state));
   }
 }
 
@@ -75,18 +73,25 @@ function rejectRewind({ instance, run }: Context): boolean {
   return true;
 }
 
-/** Starts no server on data that wait for a copy. */
+/** Starts no server on data that wait for a copy, or for a person's recovery. */
 async function launch(context: Context): Promise<void> {
   const { instance, run, cluster } = context;
-  if (!hasUsableData(instance)) return run.update({ expectsServer: false });
-  const [control, reading] = [readControl(instance), await cluster.read()];
+  noticeNewData(instance);
+  if (!hasUsableData(instance) || hasRecoverySignal(instance)) return run.update({ expectsServer: false });
+  const control = readControl(instance);
+  const reading = await cluster.read();
+  const isManual = findManualWork(instance, control.position) !== undefined;
+  // The other nodes start at the same time, and choose their scores when their servers are ready.
+  if (isManual) await publishStop(context);
   if ((reading.record?.system ?? control.position.system) !== control.position.system)
     throw new Error(`${instance.data} has another database than the cluster`);
   if (isDiskFull(instance)) throw new Error(`the disk of ${instance.data} is full`);
+  returnTimelines(instance);
   run.update({ expectsServer: true, hasCrashed: !control.isShutDown });
   try {
     await startServer(context, control);
   } catch (error) {
+    if (isManual) throw error;
     if (
       !rejectRewind(context) &&
       chooseCourse({ ...reading, ...observeStandby(context, reading) }).kind !== 'copy'
@@ -107,7 +112,11 @@ async function start(context: Context): Promise<number> {
 
 async function shutDown(context: Context): Promise<void> {
   const { instance, run } = context;
-  const wasPromoted = isPromoted(context);
+  let wasPromoted = false;
+  await attempt(() => {
+    // In maintenance mode, a person can have replaced the data of the promoted server.
+    wasPromoted = isPromoted(context) && findManualWork(instance) === undefined;
+  });
   await endRepair(context);
   if (wasPromoted && findPostmaster(instance))
     await attempt(() => reportPrimary(context, readServerFacts(instance, 2000)));

@@ -1,22 +1,30 @@
 /** The facts on the disk of a copy. None needs a running server. */
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type Mark,
-  type Position,
-  parseHistory,
-  parseLsn,
-  STAMP_PREFIX,
-} from '../core/postgresql/position.ts';
-import { listFolder, MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
+import { type Mark, type Position, parseHistory, parseLsn } from '../core/postgresql/position.ts';
+import { deleteDurably, listFolder, MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { runProgram } from './programs.ts';
 
-/**
- * Files beside the data. `replace`: a person has given up the data and the mark. `unusable`: a rewind has begun, or has failed.
- * `rewound`: the server has not accepted a connection since the end of a rewind.
- */
-type SideFile = 'mark' | 'pgpass' | 'address' | 'replace' | 'unusable' | 'rewound';
+/** Files beside the data. */
+type SideFile =
+  | 'mark'
+  | 'pgpass'
+  | 'address'
+  /** A person has given up the data and the mark. */
+  | 'replace'
+  /** A repair has begun to change the data, or has failed. */
+  | 'unusable'
+  /** The server has not accepted a connection since the end of a rewind. */
+  | 'rewound'
+  /** The timelines without a stamp that count as the agent's. */
+  | 'timelines'
+  /** The manual work beside which a primary has run. */
+  | 'bypassed'
+  /** A person has decided the next promotion. It has the command that reads the archive. */
+  | 'free-timeline'
+  /** The timelines whose history files that promotion has taken from the archive. */
+  | 'borrowed';
 
 export const getSidePath = ({ side }: Instance, name: SideFile): string => join(side, name);
 export const hasSideFile = (instance: Instance, name: SideFile): boolean =>
@@ -25,6 +33,22 @@ export const hasSideFile = (instance: Instance, name: SideFile): boolean =>
 export function writeSideFile(instance: Instance, name: SideFile, text = ''): void {
   mkdirSync(instance.side, { recursive: true, mode: 0o700 });
   writeDurably(getSidePath(instance, name), text);
+}
+
+export const readSideFile = (instance: Instance, name: SideFile): string | undefined =>
+  readText(getSidePath(instance, name));
+
+export function readSideJson<Content>(instance: Instance, name: SideFile): Content | undefined {
+  const text = readSideFile(instance, name);
+  try {
+    return text === undefined ? undefined : JSON.parse(text);
+  } catch {
+    throw new Error(`${getSidePath(instance, name)} is damaged`);
+  }
+}
+
+export function deleteSideFiles(instance: Instance, ...names: readonly SideFile[]): void {
+  for (const name of names) if (hasSideFile(instance, name)) deleteDurably(getSidePath(instance, name));
 }
 
 export const hasUsableData = (instance: Instance): boolean =>
@@ -46,17 +70,24 @@ export function readMark(instance: Instance): Mark | undefined {
   }
 }
 
-const getHistoryPath = ({ data }: Instance, timeline: number): string =>
+export const getHistoryPath = ({ data }: Instance, timeline: number): string =>
   join(data, 'pg_wal', `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`);
 
 export const readTimelines = (instance: Instance, timeline: number) =>
   parseHistory(timeline, readText(getHistoryPath(instance, timeline)) ?? '');
 
-export function stampTimeline(instance: Instance, timeline: number): void {
-  const path = getHistoryPath(instance, timeline);
-  const text = readText(path);
-  if (text !== undefined)
-    writeDurably(path, `${text}${STAMP_PREFIX}${Math.random().toString(36).slice(2, 10)}\n`, 0o640);
+/** With the ending `.ready`, this file asks for the archiving of a file of the WAL. With `.done`, it allows its deletion. */
+export const getStatusPath = ({ data }: Instance, name: string, status: 'ready' | 'done'): string =>
+  join(data, 'pg_wal/archive_status', `${name}.${status}`);
+
+/** The files of the WAL that wait for the archiver. */
+export const listReady = ({ data }: Instance): readonly string[] =>
+  listFolder(join(data, 'pg_wal/archive_status')).flatMap(name => /^(.+)\.ready$/.exec(name)?.[1] ?? []);
+
+/** The server then does not archive the file. */
+export function markDone(instance: Instance, name: string): void {
+  writeFileSync(getStatusPath(instance, name, 'done'), '');
+  rmSync(getStatusPath(instance, name, 'ready'), { force: true });
 }
 
 export interface Control {

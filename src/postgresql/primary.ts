@@ -5,20 +5,16 @@ import { isExpectedFailure } from '../core/base/failure.ts';
 import { COMMITS_WAIT, formatState } from '../core/postgresql/attributes.ts';
 import { planPromotion, planReplication, type Report, type Step } from '../core/postgresql/decision.ts';
 import { holds } from '../core/postgresql/position.ts';
+import { formatRecord } from '../core/postgresql/record.ts';
 import { readProcess } from '../system/process-table.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
-import {
-  getSidePath,
-  hasSideFile,
-  listSegments,
-  readMark,
-  readPassword,
-  stampTimeline,
-} from './data-folder.ts';
+import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from './data-folder.ts';
 import { measureDisk, readText } from './files.ts';
 import { findNewestKept } from './kept-folders.ts';
-import { runProgram, waitUntil } from './programs.ts';
+import { log } from './log.ts';
+import { waitUntil } from './programs.ts';
+import { endRecovery } from './promotion.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
 import { moveMark, SCORES } from './reports.ts';
 import { findPostmaster, reloadServer } from './server.ts';
@@ -39,6 +35,10 @@ export async function promoteServer(context: Context): Promise<void> {
   const { local, facts } = observeStandby(context, reading);
   const steps = planPromotion({ ...reading, local: withReceivedWal(local, facts) });
   if (isExpectedFailure(steps)) throw new Error(steps.message);
+  const reason = reading.record
+    ? `it is in the record (${formatRecord(reading.record)})`
+    : 'it has the WAL of all nodes';
+  log(instance, `promotion: ${reason}, and lacks the mark of no present node`);
   await performSteps(context, reading, steps, context.timeoutMs);
   for (const step of steps) if (step.kind === 'write') run.update({ generation: step.record.generation });
 }
@@ -67,18 +67,6 @@ async function setAwaited(context: Context, awaited: string | undefined): Promis
     query(instance, 'SHOW synchronous_standby_names').trim() === formatStandbyNames(context, awaited);
   if (findPostmaster(instance)?.isReady && !(await waitUntil(isApplied, 2000)))
     throw new Error('PostgreSQL does not reload its settings, so commits can wait: correct postgresql.conf');
-}
-
-/** The server first applies all WAL that it has. */
-async function endRecovery({ instance, timeoutMs }: Context): Promise<void> {
-  runProgram(instance, ['pg_ctl', 'promote', '--no-wait', '-D', instance.data]);
-  const isPromoted = (): boolean => {
-    if (findPostmaster(instance)?.isReady === false) return false;
-    // `IDENTIFY_SYSTEM` has no valid timeline in a connection from before the promotion.
-    return query(instance, 'SELECT pg_is_in_recovery()', timeoutMs).trim() === 'f';
-  };
-  if (!(await waitUntil(isPromoted, timeoutMs))) throw new Error('PostgreSQL has not ended its recovery');
-  stampTimeline(instance, readServerFacts(instance, timeoutMs).position.timeline.id);
 }
 
 /**

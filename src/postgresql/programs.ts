@@ -1,15 +1,17 @@
 /** Runs the programs of PostgreSQL under the database's account. */
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { quoteForShell } from '../system/ssh/host-command.ts';
 import { isRoot, runAsRoot } from './account.ts';
+import { readServerEnvironment } from './environment.ts';
 import type { Instance } from './instance.ts';
 
 type Command = readonly [program: string, ...words: string[]];
 
 /** Unlike `su`, `setpriv` opens no session. It gives the account its groups, which Debian's server needs for its key. */
-function prepare({ account, programs }: Instance, [program, ...words]: Command) {
-  const path = join(programs, program);
+export function prepareProgram({ account, programs }: Instance, [program, ...words]: Command) {
+  const path = resolve('/', programs, program);
   const inherited = Object.entries(process.env).filter(([name]) => !/^(?:PG|NODE_|HOME$)/.test(name));
   const options = { cwd: '/', env: { ...Object.fromEntries(inherited), LC_ALL: 'C' } };
   const ids = [`--reuid=${account.uid}`, `--regid=${account.gid}`, '--init-groups'];
@@ -33,7 +35,7 @@ export function runProgram(
   command: Command,
   { input = '', timeoutMs = 20_000 } = {},
 ): string {
-  const { file, args, options } = prepare(instance, command);
+  const { file, args, options } = prepareProgram(instance, command);
   const { status, stdout, stderr, error } = runAsRoot(() =>
     spawnSync(file, args, { ...options, input, timeout: timeoutMs, killSignal: 'SIGKILL', encoding: 'utf8' }),
   );
@@ -44,9 +46,38 @@ export function runProgram(
 }
 
 export function spawnProgram(instance: Instance, command: Command, spawnOptions: SpawnOptions): ChildProcess {
-  const { file, args, options } = prepare(instance, command);
+  const { file, args, options } = prepareProgram(instance, command);
   return runAsRoot(() => spawn(file, args, { ...options, ...spawnOptions }));
 }
+
+/**
+ * Starts a program with the variables of the server. The account chooses them, so they are set only after `setpriv` has left root.
+ * They can have secrets, so they are no arguments.
+ */
+export function spawnAsServer(
+  instance: Instance,
+  [program, ...words]: Command,
+  spawnOptions: SpawnOptions,
+): ChildProcess {
+  const exports = Object.entries(readServerEnvironment(instance)).map(
+    ([name, value]) => `export ${name}=${quoteForShell(value)}\n`,
+  );
+  const script = 'eval "unset SERVER_VARIABLES; $SERVER_VARIABLES"; exec "$@"';
+  const command = [
+    '/bin/sh',
+    '-c',
+    script,
+    'sh',
+    resolve('/', instance.programs, program),
+    ...words,
+  ] as const;
+  const env = { ...prepareProgram(instance, command).options.env, SERVER_VARIABLES: exports.join('') };
+  return spawnProgram(instance, command, { ...spawnOptions, env });
+}
+
+/** The administrator's value, without the settings of the agent. */
+export const readConfigured = (instance: Instance, name: string): string =>
+  runProgram(instance, ['postgres', '-C', name, '-D', instance.configuration]).trim();
 
 /** Returns whether the condition has become true in time. */
 export async function waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {

@@ -1,10 +1,12 @@
 /** Queries the local server. A replication connection does not count for `max_connections`, so it also works when all are in use. */
+
+import type { PlacedReport } from '../core/postgresql/decision.ts';
 import { type Position, parseLsn } from '../core/postgresql/position.ts';
 import { readTimelines } from './data-folder.ts';
 import type { Instance } from './instance.ts';
 import { runProgram } from './programs.ts';
 import { findPostmaster } from './server.ts';
-import { formatConnection } from './settings.ts';
+import { formatConnection, formatSource } from './settings.ts';
 
 export const PSQL = ['psql', '-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d'] as const;
 
@@ -25,6 +27,28 @@ export function query(instance: Instance, input: string, timeoutMs = 10_000): st
     ].join(' '),
   });
   return runProgram(instance, [...PSQL, connection], { input, timeoutMs });
+}
+
+export const formatRepairSource = (instance: Instance, { node, address }: PlacedReport): string =>
+  formatSource(instance, address ?? { host: node, port: 5432 }, 'pacemaker repair');
+
+export const queryPrimary = (
+  instance: Instance,
+  primary: PlacedReport,
+  input: string,
+  timeoutMs = 0,
+): string =>
+  runProgram(instance, [...PSQL, `${formatRepairSource(instance, primary)} replication=database`], {
+    input,
+    timeoutMs,
+  });
+
+/** A report can be old. Throws unless the server at its address is still that primary. */
+export function checkPrimary(instance: Instance, primary: PlacedReport, timeoutMs = 0): void {
+  const { node, position } = primary;
+  const answer = queryPrimary(instance, primary, 'SELECT pg_is_in_recovery();\nIDENTIFY_SYSTEM;', timeoutMs);
+  if (!answer.startsWith(`f\n${position.system}|${position.timeline.id}|`))
+    throw new Error(`${node} is no longer the primary`);
 }
 
 interface Sender {

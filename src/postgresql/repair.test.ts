@@ -14,7 +14,7 @@ const repair = ({ context: { instance, run } }: FakeDatabase, kind: Repair['kind
     instance,
     node: 'a',
     runFolder: run.path,
-    repair: { kind, primary: SUCCESSOR, fork: 200 },
+    repair: { kind, reason: 'a test', primary: SUCCESSOR, fork: 200 },
   });
 const list = (db: FakeDatabase, path: string) => listFolder(db.locate(path));
 
@@ -43,7 +43,12 @@ test('the files of timelines that have ended before the fork are not kept', cont
   const ancestors = [0, 10, 20].map((begin, i) => ({ id: i + 1, begin }));
   for (const timeline of [1, 2, 4]) db.write(`data/pg_wal/${nameSegment(timeline)}`, '');
   const position = { ...SUCCESSOR.position, ancestors, timeline: { id: 5, begin: 30 } };
-  keepWal(db.context.instance, { kind: 'rewind', primary: { ...SUCCESSOR, position }, fork: 20 });
+  keepWal(db.context.instance, {
+    kind: 'rewind',
+    reason: 'a test',
+    primary: { ...SUCCESSOR, position },
+    fork: 20,
+  });
   assert.deepEqual(list(db, 'side/kept-00001-wal'), [2, 4].map(nameSegment));
 });
 
@@ -94,7 +99,7 @@ test('a repair stops the server, and keeps the newest WAL even above its share o
   for (const folder of ['side/kept-00001-wal', 'data/pg_wal']) db.write(`${folder}/00000001.history`, '#');
   await repair(db, 'rewind');
   assert.equal(findPostmaster(db.context.instance), undefined);
-  assert.deepEqual(list(db, 'side'), ['kept-00002-wal', 'rewound']);
+  assert.deepEqual(list(db, 'side'), ['kept-00002-wal', 'rewound', 'timelines']);
 });
 
 test('after an interrupted rewind, the copy gets the settings from before that rewind', async context => {

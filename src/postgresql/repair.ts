@@ -1,6 +1,6 @@
 /** Rewinds or replaces the data of a copy. After a power cut between any two steps, the next monitor finds the right repair again. */
 import { once } from 'node:events';
-import { appendFileSync, cpSync, existsSync, lstatSync, mkdirSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
 import { formatState } from '../core/postgresql/attributes.ts';
@@ -9,11 +9,19 @@ import { getSidePath, hasSideFile, readControl, writeSideFile } from './data-fol
 import { deleteDurably, flush, listFolder, MEGABYTE, measureDisk, moveDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { keepWal, listKept, nameKept } from './kept-folders.ts';
+import { log } from './log.ts';
+import { findManualWork } from './manual-work.ts';
 import { getLastLines, runProgram, spawnProgram } from './programs.ts';
-import { formatSlotDeletion, nameSlot, PSQL } from './queries.ts';
+import {
+  checkPrimary,
+  formatRepairSource,
+  formatSlotDeletion,
+  nameSlot,
+  PSQL,
+  queryPrimary,
+} from './queries.ts';
 import { RunFolder } from './run-state.ts';
 import { stopServer, writeStandbySignal } from './server.ts';
-import { formatSource } from './settings.ts';
 
 export interface RepairJob {
   readonly instance: Instance;
@@ -29,10 +37,13 @@ const STOP_PATIENCE_MS = 600_000;
 export async function performRepair(job: RepairJob): Promise<void> {
   const { instance, repair } = job;
   try {
-    checkPrimary(job);
+    preparePrimary(job);
     // The shutdown can recycle WAL. Otherwise the kept data folder has it.
     if (repair.kind === 'rewind') keepWal(instance, repair);
     await stopServer(instance, STOP_PATIENCE_MS);
+    // The decision is older than the waits for the primary and for the stop.
+    const work = findManualWork(instance);
+    if (work !== undefined) throw new Error(work.reason);
     saveOwnFiles(instance);
     if (repair.kind === 'copy' || !(await rewind(job))) await copy(job);
     deleteDurably(getOwnFiles(instance));
@@ -43,25 +54,16 @@ export async function performRepair(job: RepairJob): Promise<void> {
   }
 }
 
-const log = (instance: Instance, text: string): void =>
-  appendFileSync(instance.log, `${new Date().toISOString()} pacemaker: ${text}\n`, { mode: 0o640 });
-
-const getSource = ({ instance, repair: { primary } }: RepairJob): string =>
-  formatSource(instance, primary.address ?? { host: primary.node, port: 5432 }, 'pacemaker repair');
+const getSource = ({ instance, repair }: RepairJob): string => formatRepairSource(instance, repair.primary);
 
 /** No file changes unless the server at that address is the primary of the decision. */
-function checkPrimary(job: RepairJob): void {
-  const { node, position } = job.repair.primary;
-  const ask = (input: string, options = '') =>
-    runProgram(job.instance, [...PSQL, getSource(job) + options], { input, timeoutMs: 0 });
-  const answer = ask(
-    `SELECT pg_is_in_recovery();\nIDENTIFY_SYSTEM;\n${formatSlotDeletion(nameSlot(job.node))}`,
-    ' replication=database',
-  );
-  if (!answer.startsWith(`f\n${position.system}|${position.timeline.id}|`))
-    throw new Error(`${node} is no longer the primary`);
+function preparePrimary(job: RepairJob): void {
+  const { instance, node, repair } = job;
+  checkPrimary(instance, repair.primary);
+  queryPrimary(instance, repair.primary, formatSlotDeletion(nameSlot(node)));
   // pg_rewind of PostgreSQL 15 reads the timeline from the last checkpoint. It also needs an ordinary connection, like this one.
-  if (job.repair.kind === 'rewind') ask('CHECKPOINT');
+  if (repair.kind === 'rewind')
+    runProgram(instance, [...PSQL, getSource(job)], { input: 'CHECKPOINT', timeoutMs: 0 });
 }
 
 const getOwnFiles = ({ side }: Instance): string => join(side, 'own-files');

@@ -1,5 +1,5 @@
 /** The state of a started resource between its actions. It is under /run, so a full disk does not affect it, and a boot deletes it. */
-import { mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFileSync } from '../system/replace-file.ts';
 import { runAsRoot } from './account.ts';
@@ -20,11 +20,13 @@ interface RunState {
   /** The last sign of progress of a server that accepts no connections yet. */
   readonly recovery?: { readonly sign: string; readonly since: number };
   readonly repair?: { readonly pid: number; readonly startTime: string } | undefined;
+  /** The last decision of each topic. */
+  readonly logged?: Readonly<Record<string, string>>;
   /** The repairs since the standby has last streamed. */
   readonly attempts?: { readonly count: number; readonly next: number } | undefined;
 }
 
-type RunFile = 'state' | 'postgresql.conf' | 'progress';
+type RunFile = 'state' | 'postgresql.conf' | 'progress' | 'stamp';
 
 export class RunFolder {
   readonly path: string;
@@ -50,6 +52,11 @@ export class RunFolder {
       }
     });
     return true;
+  }
+
+  delete(name: RunFile): void {
+    const path = join(this.path, name);
+    if (existsSync(path)) runAsRoot(() => unlinkSync(path));
   }
 
   /** Absent unless the agent has started the resource. */

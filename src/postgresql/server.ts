@@ -20,11 +20,12 @@ import {
 } from '../system/process-table.ts';
 import { runAsRoot } from './account.ts';
 import type { Context } from './context.ts';
-import type { Control } from './data-folder.ts';
+import { type Control, readControl } from './data-folder.ts';
 import { readText, writeDurably } from './files.ts';
-import type { Instance } from './instance.ts';
-import { getLastLines, runProgram, spawnProgram, waitUntil } from './programs.ts';
-import { writeSettings } from './settings.ts';
+import { type Instance, resolveLinks } from './instance.ts';
+import { log } from './log.ts';
+import { getLastLines, runProgram, spawnAsServer, waitUntil } from './programs.ts';
+import { REPLICATION_ROLE, writeSettings } from './settings.ts';
 
 interface Postmaster {
   readonly pid: number;
@@ -63,6 +64,9 @@ export function reloadServer(instance: Instance): void {
 /** A promotion deletes this file. */
 export const hasStandbySignal = ({ data }: Instance): boolean => existsSync(join(data, 'standby.signal'));
 
+/** A restore has left it. A start by the agent would ignore the person's recovery target. */
+export const hasRecoverySignal = ({ data }: Instance): boolean => existsSync(join(data, 'recovery.signal'));
+
 export function writeStandbySignal(instance: Instance): void {
   if (!hasStandbySignal(instance)) writeDurably(join(instance.data, 'standby.signal'), '');
 }
@@ -78,7 +82,11 @@ function createSocketFolder({ debianName, account }: Instance): void {
 }
 
 /** Starts a standby that follows no primary. A long recovery continues after the return, because promotions wait for all starts. */
-export async function startServer(context: Context, { limits, isShutDown }: Control): Promise<void> {
+export async function startServer(
+  context: Context,
+  { limits, isShutDown }: Control,
+  { timeline }: { readonly timeline?: number } = {},
+): Promise<void> {
   const { instance, run } = context;
   writeStandbySignal(instance);
   writeSettings(context, {});
@@ -90,15 +98,20 @@ export async function startServer(context: Context, { limits, isShutDown }: Cont
   if (Number.isNaN(oldPid) || readProcess(oldPid) !== undefined)
     rmSync(join(instance.data, 'postmaster.pid'), { force: true });
   const options = ['-D', instance.configuration, `--config_file=${join(run.path, 'postgresql.conf')}`];
+  if (timeline !== undefined) options.push(`--recovery_target_timeline=${timeline}`);
+  // A server on other data would accept writes, and no stop would find it.
+  const configured = runProgram(instance, ['postgres', '-C', 'data_directory', ...options]).trim();
+  if (configured !== '' && resolveLinks(configured) !== instance.data)
+    throw new Error(`data_directory is ${configured}, but the parameter pgdata is ${instance.data}`);
   const raised = Object.entries(limits)
     .filter(([name, value]) => Number(runProgram(instance, ['postgres', '-C', name, ...options])) < value)
     .map(([name, value]) => `--${name}=${value}`);
-  const log = openSync(instance.log, 'a+', 0o640);
+  const output = openSync(instance.log, 'a+', 0o640);
   try {
-    const { size } = fstatSync(log);
-    const child = spawnProgram(instance, ['postgres', ...options, ...raised], {
+    const { size } = fstatSync(output);
+    const child = spawnAsServer(instance, ['postgres', ...options, ...raised], {
       detached: true,
-      stdio: ['ignore', log, log],
+      stdio: ['ignore', output, output],
     });
     child.unref();
     const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
@@ -108,16 +121,47 @@ export async function startServer(context: Context, { limits, isShutDown }: Cont
       isShutDown ? 15_000 : 3000,
     );
     if (findPostmaster(instance) === undefined)
-      throw new Error(`PostgreSQL has not started: ${readFatalError(log, size)}`);
+      throw new Error(`PostgreSQL has not started: ${readFatalError(output, size)}`);
   } finally {
-    closeSync(log);
+    closeSync(output);
   }
 }
 
-function readFatalError(log: number, offset: number): string {
+function readFatalError(output: number, offset: number): string {
   const buffer = Buffer.alloc(16_384);
-  const text = buffer.toString('utf8', 0, readSync(log, buffer, { position: offset }));
+  const text = buffer.toString('utf8', 0, readSync(output, buffer, { position: offset }));
   return /(?:FATAL|PANIC): +(?!the database system is)(.*)/.exec(text)?.[1] ?? getLastLines(text);
+}
+
+/** The time that the archiver and the other receivers of WAL get during a stop. */
+const GRACE_MS = 5000;
+
+/** A shutdown waits for each sender and for the archiver, and so would the next primary (rule 14). */
+function endStragglers(instance: Instance): void {
+  const titled = listServerProcesses(instance).map(({ pid }) => ({
+    pid,
+    title: readProcessFile(pid, 'cmdline') ?? '',
+  }));
+  const senders = titled.filter(({ title }) => title.includes(': walsender '));
+  for (const { pid } of senders.filter(({ title }) => !title.includes(`: walsender ${REPLICATION_ROLE} `))) {
+    log(instance, `the stop ends the sender ${pid}: it serves no node of the cluster`);
+    sendSignal(pid, 'SIGTERM');
+  }
+  const archiver = titled.find(({ title }) => /: archiver\b/.test(title));
+  // The server takes the end of its archiver for a crash. That is harmless once the standbys have the last checkpoint.
+  if (archiver === undefined || senders.length > 0 || !hasLastCheckpoint(instance)) return;
+  log(instance, 'the stop ends the archiver: the remaining files are archived after the next start');
+  for (const { pid } of listProcesses().filter(({ session }) => session === archiver.pid))
+    sendSignal(pid, 'SIGKILL');
+}
+
+/** A stop also works without the programs, and without the control file. */
+function hasLastCheckpoint(instance: Instance): boolean {
+  try {
+    return readControl(instance).isShutDown;
+  } catch {
+    return false;
+  }
 }
 
 /** A clean shutdown sends all WAL to the standbys. After `patienceMs`, the server ends as in a crash, which loses no commit. */
@@ -130,7 +174,14 @@ export async function stopServer(instance: Instance, patienceMs: number): Promis
     if (postmaster === undefined) break;
     sendSignal(postmaster.pid, signal);
     sendSignal(postmaster.pid, 'SIGCONT');
-    await waitUntil(() => !belongsTo(instance.data, readProcess(postmaster.pid)), timeoutMs);
+    let nextLook = performance.now() + GRACE_MS;
+    await waitUntil(() => {
+      if (performance.now() > nextLook) {
+        endStragglers(instance);
+        nextLook = performance.now() + 1000;
+      }
+      return !belongsTo(instance.data, readProcess(postmaster.pid));
+    }, timeoutMs);
   }
   await killAll(() => listServerProcesses(instance));
 }

@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import type { Address } from '../core/postgresql/decision.ts';
+import { quoteForShell } from '../system/ssh/host-command.ts';
 import type { Context } from './context.ts';
 import { getSidePath } from './data-folder.ts';
 import { MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
@@ -59,6 +60,16 @@ function listDefaults({ data }: Instance): Record<string, string> {
   };
 }
 
+/**
+ * A promotion deletes standby.signal, requests the history of the old timeline, and copies it into that of the new one. This command
+ * answers only that request, and adds the stamp. So no timeline of the agent ever exists without its stamp, on the disk or in the archive.
+ */
+function formatStampCommand({ run }: Context): string {
+  const stamp = quoteForShell(join(run.path, 'stamp')).replaceAll('%', '%%');
+  const isPromotion = `test ! -e standby.signal && test %p = pg_wal/RECOVERYHISTORY && test -s ${stamp}`;
+  return `${isPromotion} && { test ! -e pg_wal/%f || cat pg_wal/%f; } >%p && cat ${stamp} >>%p`;
+}
+
 const listManaged = (context: Context, { awaited, source }: RoleSettings): Record<string, string> => ({
   synchronous_standby_names: formatStandbyNames(context, awaited),
   primary_conninfo: source === undefined ? '' : formatSource(context.instance, source, context.node),
@@ -68,7 +79,7 @@ const listManaged = (context: Context, { awaited, source }: RoleSettings): Recor
   // Such a restart would be one of a primary.
   restart_after_crash: 'off',
   // An archive would lead a crashed primary to the timeline of its successor, past the changes in its own files.
-  restore_command: '',
+  restore_command: formatStampCommand(context),
   recovery_target_timeline: 'latest',
   // At a target, the server would promote itself.
   ...Object.fromEntries(['', '_lsn', '_name', '_time', '_xid'].map(kind => [`recovery_target${kind}`, ''])),

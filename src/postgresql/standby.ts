@@ -14,13 +14,20 @@ import {
 import { readProcessFile } from '../system/process-table.ts';
 import type { Reading } from './cluster.ts';
 import type { Context } from './context.ts';
-import { getSidePath, hasSideFile, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
-import { deleteDurably, MEGABYTE } from './files.ts';
+import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
+import { MEGABYTE } from './files.ts';
 import { findNewestKept } from './kept-folders.ts';
+import { logDecision } from './log.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
 import { beginRepair } from './repair-process.ts';
-import { moveMark, reportWithoutServer, SCORES } from './reports.ts';
-import { findPostmaster, listServerProcesses, reloadServer, stopServer } from './server.ts';
+import { moveMark, reportWithoutServer, SCORES, withManualWork } from './reports.ts';
+import {
+  findPostmaster,
+  hasRecoverySignal,
+  listServerProcesses,
+  reloadServer,
+  stopServer,
+} from './server.ts';
 import { formatSource, writeSettings } from './settings.ts';
 
 /** A standby that lacks more is not made the synchronous one, because commits would wait for it. */
@@ -28,12 +35,19 @@ export const MAX_LAG_BYTES = 16 * MEGABYTE;
 /** A recovery that stays in one WAL file for this time cannot get the next one. */
 const STUCK_SECONDS = 120;
 
-export function observeStandby(
-  context: Context,
-  reading: Reading,
-): { readonly local: Report; readonly facts?: ServerFacts } {
+interface Observation {
+  readonly local: Report;
+  readonly facts?: ServerFacts;
+}
+
+export function observeStandby(context: Context, reading: Reading): Observation {
+  const observation = observeServer(context, reading);
+  return { ...observation, local: withManualWork(context, { ...reading, local: observation.local }) };
+}
+
+function observeServer(context: Context, reading: Reading): Observation {
   const { instance, node } = context;
-  if (!hasUsableData(instance)) return { local: reportWithoutServer(context) };
+  if (!hasUsableData(instance) || hasRecoverySignal(instance)) return { local: reportWithoutServer(context) };
   const postmaster = findPostmaster(instance);
   const mark = readMark(instance);
   if (!postmaster?.isReady) {
@@ -52,7 +66,8 @@ export function observeStandby(
   }
   let facts = readServerFacts(instance);
   // A recovery at its end wakes each second to look for WAL.
-  if (!facts.isStreaming && facts.recoveryWait === null) facts = readServerFacts(instance);
+  if (!facts.isStreaming && [null, 'RestoreCommand'].includes(facts.recoveryWait))
+    facts = readServerFacts(instance);
   const isAtEnd = !facts.isStreaming && facts.recoveryWait === 'RecoveryRetrieveRetryInterval';
   return {
     local: {
@@ -96,6 +111,7 @@ export async function tendStandby(context: Context, { mayRepair = false } = {}):
   const reading = await cluster.read();
   const { local, facts } = observeStandby(context, reading);
   const course = chooseCourse({ ...reading, local });
+  logDecision(context, 'course', `${course.kind}, because ${course.reason}`);
   const primary = course.kind === 'follow' ? course.primary : undefined;
   // A primary that shuts down still sends its last WAL.
   const keepsSource = course.kind === 'wait' && facts?.isStreaming;
@@ -111,10 +127,16 @@ export async function tendStandby(context: Context, { mayRepair = false } = {}):
       state: run.read('progress') ?? formatState('repairing', `a ${course.kind} is due`),
     });
   }
-  await cluster.publish({ report, kept: findNewestKept(instance), ...judge(context, view, course, facts) });
+  const { score, state } = judge(context, view, course, facts);
+  await cluster.publish({ report, kept: findNewestKept(instance), score, state });
+  logDecision(context, 'state', state);
   if (facts === undefined) return;
-  if (hasSideFile(instance, 'rewound')) deleteDurably(getSidePath(instance, 'rewound'));
-  if (facts.isStreaming) run.update({ attempts: undefined });
+  deleteSideFiles(instance, 'rewound');
+  if (facts.isStreaming) {
+    run.update({ attempts: undefined });
+    // Another node has got the promotion that the person has decided.
+    deleteSideFiles(instance, 'free-timeline');
+  }
   dropCopySlots(instance, facts, []);
   if (mayRepair && hasOutgrownLimits(context, facts) && (await cluster.isManaged())) {
     // The next monitor starts it with the values of the primary.

@@ -41,7 +41,7 @@ const STEPS = {
   'promotion: the record has changed': 'pg_ctl exec promote',
   'promotion: the new timeline has a WAL file': 'postgres unlink standby.signal',
   'promotion: the new timeline has a history': 'postgres unlink pg_wal/RECOVERYHISTORY',
-  'promotion: the server accepts writes': '* rename /*/pg_wal/*.history',
+  'promotion: the server accepts writes': '* unlink */PostgreSQL-*/stamp',
   'rewind: the WAL is copied': '* rename */kept-*-wal',
   'rewind: the server has stopped': '* rename */unusable',
   'rewind: the files are half changed': 'pg_rewind unlink *',

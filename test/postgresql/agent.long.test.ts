@@ -1,25 +1,27 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { OCF } from '../../src/core/model/operation-status.ts';
 import { awaitAs } from '../../src/postgresql/account.ts';
 import { writeSideFile } from '../../src/postgresql/data-folder.ts';
-import { listKept } from '../../src/postgresql/kept-folders.ts';
 import { ProgramTimeout, runProgram, spawnProgram, waitUntil } from '../../src/postgresql/programs.ts';
 import { PSQL } from '../../src/postgresql/queries.ts';
 import { performSetup } from '../../src/postgresql/setup.ts';
-import { createSite, type Host, REQUIRES_POSTGRESQL } from './site.ts';
+import {
+  awaitRows,
+  createSite,
+  type Host,
+  type Hosts,
+  insert,
+  listKinds,
+  REQUIRES_POSTGRESQL,
+  readRows,
+} from './site.ts';
 
-type Hosts = [Host, Host, Host];
-
-const readRows = (host: Host): string => host.sql("SELECT string_agg(id::text, ' ' ORDER BY id) FROM t");
-const awaitRows = (host: Host, rows: string) => host.site.monitorUntil(() => readRows(host) === rows);
-const insert = (host: Host, id: number) => host.sql(`INSERT INTO t VALUES (${id})`);
 const assertCommitWaits = (host: Host, id: number) =>
   assert.throws(() => host.sql(`INSERT INTO t VALUES (${id})`, 2000), ProgramTimeout);
-const listKinds = (host: Host) => listKept(host.instance).map(path => basename(path).split('-')[2]);
 const announce = (host: Host, event: string, lists: Record<string, string>) => {
   const [type = '', operation = ''] = event.split('-');
   return host.perform('notify', { notify_type: type, notify_operation: operation, ...lists });

@@ -13,18 +13,19 @@ import {
 } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { performCall } from '../../src/core/cib/perform-call.ts';
 import { sectionOf } from '../../src/core/cib/sections.ts';
 import type { ClientReply, ClientRequest } from '../../src/core/messages/client.ts';
-import { listRecordedNodes, readRecord } from '../../src/core/postgresql/record.ts';
+import { createRecordWrite, listRecordedNodes, readRecord } from '../../src/core/postgresql/record.ts';
 import { element, type XmlElement } from '../../src/core/xml/element.ts';
 import { awaitAs, findAccount, isRoot } from '../../src/postgresql/account.ts';
 import { runAction } from '../../src/postgresql/agent.ts';
 import { listFolder, readText } from '../../src/postgresql/files.ts';
 import { findInstance, type Instance } from '../../src/postgresql/instance.ts';
+import { listKept } from '../../src/postgresql/kept-folders.ts';
 import { runProgram } from '../../src/postgresql/programs.ts';
 import { PSQL } from '../../src/postgresql/queries.ts';
 import { killAll, listServerProcesses } from '../../src/postgresql/server.ts';
@@ -70,7 +71,7 @@ export class Host {
 
   /** All servers share one host, so each keeps its port in a file beside its data. */
   async install({ hasData }: { readonly hasData: boolean }): Promise<void> {
-    const settings = `port = ${this.port}\nlisten_addresses = '127.0.0.1'\nunix_socket_directories = '${this.folder}'\nshared_buffers = 2MB\nwal_keep_size = 8MB\nmin_wal_size = 2MB\nwal_sender_timeout = 10min\n`;
+    const settings = `port = ${this.port}\nlisten_addresses = '127.0.0.1'\nunix_socket_directories = '${this.folder}'\nshared_buffers = 2MB\nwal_keep_size = 8MB\nmin_wal_size = 2MB\nwal_sender_timeout = 10min\n${this.site.settings}\n`;
     writeFileSync(join(this.folder, 'host.conf'), settings);
     if (hasData) {
       runProgram(
@@ -133,8 +134,35 @@ export class Host {
     }).trim();
   }
 
-  crash(): Promise<void> {
-    return awaitAs(this.instance.account, () => killAll(() => listServerProcesses(this.instance)));
+  /** Runs pg_ctl as a person would. */
+  control(action: 'start' | 'stop' | 'promote'): void {
+    const { data, log } = this.instance;
+    runProgram(this.instance, ['pg_ctl', action, '-t', '180', '-D', data, '-l', log], { timeoutMs: 0 });
+  }
+
+  /** Runs a script in the folder of the host, under the account of the database. */
+  shell(script: string): string {
+    return runProgram(
+      this.instance,
+      ['/bin/sh', '-ec', `cd ${this.folder}; PATH=${BINDIR}:$PATH; ${script}`],
+      { timeoutMs: 0 },
+    ).trim();
+  }
+
+  /** The options with which a program of PostgreSQL connects to this server. */
+  get address(): string {
+    return `-h ${this.folder} -p ${this.port}`;
+  }
+
+  /** Stores a person's decision, as the scripts of the shell do. */
+  decide(store: (instance: Instance) => void): Promise<void> {
+    return awaitAs(this.instance.account, () => store(this.instance));
+  }
+
+  async crash(): Promise<void> {
+    await awaitAs(this.instance.account, () => killAll(() => listServerProcesses(this.instance)));
+    // The first process of a container can be slow to reap the owner of this lock.
+    rmSync(join(this.folder, `.s.PGSQL.${this.port}.lock`), { force: true });
   }
 
   async losePower(): Promise<void> {
@@ -149,6 +177,8 @@ export class Site {
   readonly folder = mkdtempSync(join(tmpdir(), 'pg-'));
   readonly hosts: Host[] = [];
   cib: XmlElement;
+  /** Further lines for the postgresql.conf of each host. */
+  settings = '';
   isStrict = false;
   areWritesProvisional = false;
 
@@ -170,6 +200,14 @@ export class Site {
   get recorded(): string {
     const record = readRecord(sectionOf(this.cib, 'crm_config') ?? this.cib, 'db');
     return record === undefined ? '' : listRecordedNodes(record).join(' ');
+  }
+
+  /** As a takeover does. */
+  recordPrimary(host: Host): void {
+    const properties = sectionOf(this.cib, 'crm_config') ?? this.cib;
+    const { system, generation } = readRecord(properties, 'db') ?? assert.fail('no record');
+    const record = { system, generation: generation + 1, primary: host.name };
+    this.answer(host, { kind: 'cib', ...createRecordWrite(properties, 'db', record) });
   }
 
   answer(host: Host, request: ClientRequest): ClientReply {
@@ -220,8 +258,13 @@ export class Site {
 }
 
 /** The first host is the primary, with the table `t`, and the second its synchronous standby. */
-export async function createSite(context: TestContext, names: readonly string[]): Promise<Site> {
+export async function createSite(
+  context: TestContext,
+  names: readonly string[],
+  prepare?: (site: Site) => void,
+): Promise<Site> {
   const site = new Site(names);
+  prepare?.(site);
   context.after(async () => {
     for (const host of site.hosts) await host.run('stop', { timeout: '1' });
     rmSync(site.folder, { recursive: true });
@@ -241,3 +284,11 @@ export async function createSite(context: TestContext, names: readonly string[])
   }
   return site;
 }
+
+export type Hosts = [Host, Host, Host];
+
+export const readRows = (host: Host): string =>
+  host.sql("SELECT string_agg(id::text, ' ' ORDER BY id) FROM t");
+export const awaitRows = (host: Host, rows: string) => host.site.monitorUntil(() => readRows(host) === rows);
+export const insert = (host: Host, id: number) => host.sql(`INSERT INTO t VALUES (${id})`);
+export const listKinds = (host: Host) => listKept(host.instance).map(path => basename(path).split('-')[2]);

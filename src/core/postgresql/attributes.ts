@@ -8,6 +8,12 @@ export const nameAttributes = (resource: string) => ({
   state: `${resource}-state`,
   /** The newest folder that a repair has kept. */
   kept: `${resource}-kept`,
+  /** A hole in the archive: `pending` or `lost`, and after a colon its details. */
+  archive: `${resource}-wal-archive`,
+  /** Of a primary whose archiver is `failing` or `stalled`, with details. */
+  archiver: `${resource}-wal-archiver`,
+  /** Logical slots: `held` by a primary, with their names, or `left` on a former one, with details. */
+  slots: `${resource}-wal-slots`,
   /** A `Report` as JSON. It changes with each monitor, so it is private: it is not in the CIB, and causes no transition. */
   report: `${resource}-report`,
 });
@@ -23,11 +29,14 @@ type Condition =
   | 'repairing'
   /** The agent cannot do its work. It tries again. */
   | 'hindered'
-  /** The data conflict with those of the primary. */
+  /** The data conflict with those of the primary, or are a person's work. */
   | 'conflict';
 
 /** The details of a strict primary without a standby. */
 export const COMMITS_WAIT = 'commits wait for a standby';
+
+/** Whether the details of a `conflict` are those of a copy that a person has restored or promoted. */
+export const isManualConflict = (details: string): boolean => details.includes(' by hand');
 
 export const formatState = (condition: Condition, details?: string): string =>
   details ? `${condition}: ${details}` : condition;

@@ -6,7 +6,11 @@
  * 3. A standby enters the record last, and leaves it first.
  * 4. Each start is one of a standby: only the step `promote` lets a server accept writes.
  * 5. No node is promoted that lacks the mark of a present node, and no node is repaired behind its own mark.
+ * 6. A repair first keeps the WAL that the primary lacks.
+ * 7. A person's work is neither repaired nor promoted. Unless it was found beside a running primary, no other node is promoted.
  */
+
+import { assert } from '../base/assert.ts';
 import { type Failure, failWith } from '../base/failure.ts';
 import {
   findFork,
@@ -32,6 +36,8 @@ export interface Report {
   readonly hasRoom?: boolean;
   /** Up to here, the node has held confirmed commits. */
   readonly mark?: Mark | undefined;
+  /** A person has restored or promoted the copy. `isBypassed`: a primary has run beside it since then. */
+  readonly manualWork?: { readonly reason: string; readonly isBypassed: boolean };
   /** Of a primary: the first byte of WAL that it still has. */
   readonly oldestLsn?: number;
   /** Of a primary: where its standbys connect. */
@@ -64,7 +70,10 @@ export type Step =
   | { readonly kind: 'promote' };
 
 export function planPromotion(view: View): readonly Step[] | Failure {
-  const { record, local } = view;
+  const { record, local, peers } = view;
+  // The person may mean that copy to be the database. New commits on another would make the choice a loss either way.
+  const manual = local.manualWork ? local : peers.find(({ manualWork }) => manualWork?.isBypassed === false);
+  if (manual !== undefined) return failWith(`${manual.node} was restored or promoted by hand`);
   if (record !== undefined && !listRecordedNodes(record).includes(local.node))
     return failWith(`only ${listRecordedNodes(record).join(' or ')} is known to have all commits`);
   if (local.position === undefined) return failWith(`${local.node} has not recovered its data yet`);
@@ -109,6 +118,7 @@ interface PrimaryFacts {
 /** Brings the record and a running primary to the wanted standby. */
 export function planReplication({ record, local }: View, facts: PrimaryFacts): readonly Step[] | Failure {
   const { system, awaited, wanted } = facts;
+  assert(wanted !== local.node, 'a primary is not its own standby');
   if (record !== undefined && record.system !== system)
     return failWith('the record is that of another database');
   const isRecorded = record?.primary === local.node;
@@ -127,48 +137,72 @@ export function planReplication({ record, local }: View, facts: PrimaryFacts): r
   return [{ kind: 'wait-for', standby: wanted }, { kind: 'catch-up', standby: wanted }, write(wanted)];
 }
 
-type RunningPrimary = Report & { readonly position: Position };
+export type PlacedReport = Report & { readonly position: Position };
 
-export const findPrimary = ({ record, peers }: View): RunningPrimary | undefined =>
+export const findPrimary = ({ record, peers }: View): PlacedReport | undefined =>
   peers.find(
-    (peer): peer is RunningPrimary =>
+    (peer): peer is PlacedReport =>
       peer.state === 'primary' && peer.node === record?.primary && peer.position?.system === record.system,
   );
 
 export interface Repair {
   readonly kind: 'rewind' | 'copy';
-  readonly primary: RunningPrimary;
+  readonly reason: string;
+  readonly primary: PlacedReport;
   /** The primary lacks the local WAL from this byte on, so that is kept first. */
   readonly fork?: number;
 }
 
 export type Course =
-  | { readonly kind: 'wait' }
-  | { readonly kind: 'follow'; readonly primary: RunningPrimary }
+  | { readonly kind: 'wait'; readonly reason: string }
+  | { readonly kind: 'follow'; readonly reason: string; readonly primary: PlacedReport }
   /** A person decides. */
   | { readonly kind: 'conflict'; readonly reason: string }
   | Repair;
 
 /** How a node that is not the primary gets the primary's data. */
 export function chooseCourse(view: View): Course {
-  const { state, position, mark, isAtEnd } = view.local;
+  const { state, position, mark, manualWork } = view.local;
+  if (manualWork !== undefined) return { kind: 'conflict', reason: manualWork.reason };
   const primary = findPrimary(view);
-  if (primary === undefined) return { kind: 'wait' };
+  if (primary === undefined) return { kind: 'wait', reason: 'there is no primary' };
   const source = withoutEnd(primary.position);
   if (position !== undefined && position.system !== source.system)
     return { kind: 'conflict', reason: `it has another database than ${primary.node}` };
   if (!holds(source, mark))
     return { kind: 'conflict', reason: `it has confirmed commits that ${primary.node} lacks` };
-  if (state === 'empty') return { kind: 'copy', primary };
-  if (position === undefined) return { kind: 'wait' };
-  const fork = findFork(position, source);
-  const hasGap = fork < (primary.oldestLsn ?? 0);
-  if (holds(source, position))
-    return { kind: isAtEnd && (hasGap || state === 'starting') ? 'copy' : 'follow', primary };
-  if (state === 'starting' && !isAtEnd) return { kind: 'wait' };
+  if (state === 'empty') return { kind: 'copy', reason: 'it has no usable data', primary };
+  if (position === undefined) return { kind: 'wait', reason: 'its position is unknown' };
+  const local = { ...view.local, position };
+  return holds(source, position) ? chooseForLagging(local, primary) : chooseForDiverged(local, primary);
+}
+
+function chooseForLagging({ state, position, isAtEnd }: PlacedReport, primary: PlacedReport): Course {
+  // Before the end of its own WAL, it is unknown which WAL the copy needs.
+  if (isAtEnd && position.lsn < (primary.oldestLsn ?? 0))
+    return { kind: 'copy', reason: `${primary.node} has deleted the WAL that it needs`, primary };
+  if (isAtEnd && state === 'starting')
+    return { kind: 'copy', reason: 'its recovery makes no progress', primary };
+  return { kind: 'follow', reason: `${primary.node} has all its WAL`, primary };
+}
+
+function chooseForDiverged({ state, position, isAtEnd }: PlacedReport, primary: PlacedReport): Course {
+  const fork = findFork(position, withoutEnd(primary.position));
+  const diverged = `it has WAL that ${primary.node} lacks`;
+  const copy = (obstacle: string): Repair => ({
+    kind: 'copy',
+    reason: `${diverged}, and ${obstacle}`,
+    primary,
+    fork,
+  });
   // Before the end of a recovery, the files can have changes that pg_rewind would not find in the WAL.
-  const canRewind = state === 'standby' && !hasGap && !hasAmbiguousTimeline(position, source);
-  return { kind: canRewind ? 'rewind' : 'copy', primary, fork };
+  if (state === 'starting' && !isAtEnd)
+    return { kind: 'wait', reason: `${diverged}, and is still recovering` };
+  if (state !== 'standby') return copy('cannot end the recovery that a rewind needs');
+  if (fork < (primary.oldestLsn ?? 0)) return copy(`${primary.node} has deleted the WAL that a rewind needs`);
+  if (hasAmbiguousTimeline(position, primary.position))
+    return copy('a rewind would confuse two timelines with the same number');
+  return { kind: 'rewind', reason: diverged, primary, fork };
 }
 
 /** The mark moves only forward, and only within the WAL of the copy. Each later primary must hold `confirmed`. */

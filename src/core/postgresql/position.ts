@@ -1,10 +1,10 @@
 /** Places in the write-ahead log (WAL) of PostgreSQL. Each promotion begins a timeline, so the logs of all copies form a tree. */
 
-interface Timeline {
+export interface Timeline {
   readonly id: number;
   /** The byte at which it leaves its parent. */
   readonly begin: number;
-  /** A random text from its promotion. After a restore, two nodes can begin the same id at the same byte. */
+  /** A random text from its promotion by the agent. After a restore, two nodes can begin the same id at the same byte. */
   readonly stamp?: string;
 }
 
@@ -23,7 +23,10 @@ export type Mark = Omit<Position, 'ancestors'>;
 
 export const toMark = ({ system, timeline, lsn }: Mark): Mark => ({ system, timeline, lsn });
 
-const listTimelines = ({ ancestors, timeline }: Position): readonly Timeline[] => [...ancestors, timeline];
+export const listTimelines = ({ ancestors, timeline }: Position): readonly Timeline[] => [
+  ...ancestors,
+  timeline,
+];
 
 const isSameTimeline = (left: Timeline, right: Timeline): boolean =>
   left.id === right.id &&
@@ -60,20 +63,37 @@ export function parseLsn(text: string): number {
   return Number.parseInt(high, 16) * 2 ** 32 + Number.parseInt(low, 16);
 }
 
-/** A comment in a history file. PostgreSQL copies it to the standbys, and into the files of later timelines. */
+/**
+ * A comment in a history file, before the line of the promotion that it stamps. PostgreSQL copies it to the standbys, to the archive,
+ * and into the files of later timelines.
+ */
+export const NEXT_STAMP_PREFIX = '# next promotion ';
+/** 0.5.0 has put the stamp after that line. */
 export const STAMP_PREFIX = '# promotion ';
 
 /** Reads the history file of the timeline `id`. Each line has an ancestor, and the byte at which that has ended. */
 export function parseHistory(id: number, text: string): Pick<Position, 'ancestors' | 'timeline'> {
   const ancestors: Timeline[] = [];
   let timeline: Timeline = { id, begin: 0 };
+  let next: Pick<Timeline, 'stamp'> = {};
   for (const line of text.split('\n')) {
     const [, parent, end] = /^\s*(\d+)\s+(\w+\/\w+)/.exec(line) ?? [];
     if (end !== undefined) {
       ancestors.push({ ...timeline, id: Number(parent) });
-      timeline = { id, begin: parseLsn(end) };
-    } else if (line.startsWith(STAMP_PREFIX))
+      timeline = { id, begin: parseLsn(end), ...next };
+      next = {};
+    } else if (line.startsWith(NEXT_STAMP_PREFIX)) next = { stamp: line.slice(NEXT_STAMP_PREFIX.length) };
+    else if (line.startsWith(STAMP_PREFIX))
       timeline = { ...timeline, stamp: line.slice(STAMP_PREFIX.length) };
   }
   return { ancestors, timeline };
+}
+
+/** Whether a person has begun the timeline. `accepted` are the timelines that count as the agent's. */
+export function isManualTimeline({ id, begin, stamp }: Timeline, accepted: readonly Timeline[]): boolean {
+  if (stamp !== undefined) return false;
+  // Each promotion leaves a history file, and only a timeline without one begins at 0.
+  if (begin === 0) return false;
+  // A person and the agent can promote two copies at the same byte. So a timeline with a stamp does not cover this one.
+  return !accepted.some(other => other.id === id && other.begin === begin && other.stamp === undefined);
 }

@@ -1,0 +1,135 @@
+/** Recognizes data that a person has restored, promoted or copied, and stores the person's decision about them (rule 7). */
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  holds,
+  isManualTimeline,
+  listTimelines,
+  type Position,
+  type Timeline,
+  withoutEnd,
+} from '../core/postgresql/position.ts';
+import {
+  deleteSideFiles,
+  getHistoryPath,
+  hasSideFile,
+  readControl,
+  readMark,
+  readSideFile,
+  writeSideFile,
+} from './data-folder.ts';
+import { readText } from './files.ts';
+import type { Instance } from './instance.ts';
+import { log } from './log.ts';
+
+export interface ManualWork {
+  readonly kind: 'recovery' | 'timeline';
+  readonly reason: string;
+  /** One line that differs for each restore, so that a decision about one does not count for the next. */
+  readonly sign: string;
+}
+
+const hasControlFile = ({ data }: Instance): boolean => existsSync(join(data, 'global/pg_control'));
+
+/** Data without a readable control file are not started, and not replaced unasked. */
+export function findPosition(instance: Instance): Position | undefined {
+  try {
+    return hasControlFile(instance) ? readControl(instance).position : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function listAccepted(instance: Instance, position: Position | undefined): readonly Timeline[] {
+  const text = readSideFile(instance, 'timelines');
+  if (text !== undefined)
+    return [...text.matchAll(/^(\d+) (\d+)$/gm)].map(([, id, begin]) => ({
+      id: Number(id),
+      begin: Number(begin),
+    }));
+  // 0.5.0 has no such file, and a power cut could prevent its stamp. But it has never begun a timeline behind the mark.
+  return position !== undefined && holds(withoutEnd(position), readMark(instance))
+    ? listTimelines(position)
+    : [];
+}
+
+/** Also creates the file, after which no timeline counts as one of 0.5.0. */
+export function addAccepted(instance: Instance, timelines: readonly Timeline[]): void {
+  const isFirst = !hasSideFile(instance, 'timelines');
+  const accepted = listAccepted(instance, isFirst ? findPosition(instance) : undefined);
+  const added = timelines.filter(timeline => isManualTimeline(timeline, accepted));
+  if (!isFirst && added.length === 0) return;
+  const unstamped = [...accepted, ...added].filter(timeline => isManualTimeline(timeline, []));
+  writeSideFile(instance, 'timelines', unstamped.map(({ id, begin }) => `${id} ${begin}\n`).join(''));
+}
+
+function detectWork(instance: Instance, position: Position | undefined): ManualWork | undefined {
+  const signal = statSync(join(instance.data, 'recovery.signal'), { throwIfNoEntry: false });
+  if (signal !== undefined)
+    return {
+      kind: 'recovery',
+      reason: 'it has recovery.signal from a restore by hand',
+      sign: `recovery ${signal.mtimeMs}`,
+    };
+  if (position === undefined || !isManualTimeline(position.timeline, listAccepted(instance, position)))
+    return undefined;
+  const { id, begin } = position.timeline;
+  return {
+    kind: 'timeline',
+    reason: `it was restored or promoted by hand, to timeline ${id}`,
+    sign: `timeline ${id} ${begin} ${statSync(getHistoryPath(instance, id)).mtimeMs}`,
+  };
+}
+
+/** Both files have the signs of the data that they were written for. */
+const readLines = (instance: Instance, name: 'replace' | 'unusable'): readonly string[] =>
+  readSideFile(instance, name)?.split('\n') ?? [];
+
+/** Nothing for work that the person has given up. */
+export function findManualWork(
+  instance: Instance,
+  position = findPosition(instance),
+): ManualWork | undefined {
+  const work = detectWork(instance, position);
+  return work === undefined || readLines(instance, 'replace').includes(work.sign) ? undefined : work;
+}
+
+/** The sign of a base backup that no server has started yet. */
+export function readBackupSign(folder: string): string | undefined {
+  const label = readText(join(folder, 'backup_label'));
+  return label?.includes('BACKUP METHOD: pg_rewind') ? undefined : label?.replaceAll('\n', ' ');
+}
+
+/** From now on, the agent can promote the present data, and can also repair them. */
+export function acceptTimelines(instance: Instance): void {
+  const position = findPosition(instance);
+  if (detectWork(instance, position)?.kind === 'recovery')
+    throw new Error(
+      `${instance.data} has recovery.signal: start PostgreSQL by hand, and let it end its recovery`,
+    );
+  noticeNewData(instance);
+  addAccepted(instance, position === undefined ? [] : listTimelines(position));
+  deleteSideFiles(instance, 'replace', 'bypassed');
+}
+
+const DISCARD = 'keep=false';
+
+export function giveUpData(instance: Instance, { keepsOld }: { readonly keepsOld: boolean }): void {
+  const signs = [detectWork(instance, findPosition(instance))?.sign, readBackupSign(instance.data)];
+  writeSideFile(instance, 'replace', [...signs, keepsOld ? '' : DISCARD].join('\n'));
+}
+
+export const mayDiscardData = (instance: Instance): boolean =>
+  readLines(instance, 'replace').includes(DISCARD);
+
+/** Cancels a pending copy if a person has put other data into the folder. No repair may be running. */
+export function noticeNewData(instance: Instance): void {
+  const oldSigns = [...readLines(instance, 'replace'), ...readLines(instance, 'unusable')];
+  // The backup tools write the control file last.
+  if (oldSigns.length === 0 || !hasControlFile(instance)) return;
+  const sign = findManualWork(instance)?.sign ?? readBackupSign(instance.data);
+  if (sign === undefined || oldSigns.includes(sign)) return;
+  log(instance, 'the pending copy is cancelled: a person has put new data into the folder');
+  if (hasSideFile(instance, 'replace')) deleteSideFiles(instance, 'mark');
+  deleteSideFiles(instance, 'rewound', 'replace', 'unusable');
+}

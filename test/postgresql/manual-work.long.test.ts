@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { OCF } from '../../src/core/model/operation-status.ts';
+import { deleteSideFiles } from '../../src/postgresql/data-folder.ts';
+import { requestFreeTimeline } from '../../src/postgresql/free-timeline.ts';
+import { acceptTimelines, giveUpData } from '../../src/postgresql/manual-work.ts';
+import {
+  addArchive,
+  awaitArchived,
+  fillSegment,
+  makeBackup,
+  recoverByHand,
+  restoreBackup,
+} from './archive.ts';
+import {
+  awaitRows,
+  createSite,
+  type Host,
+  type Hosts,
+  insert,
+  listKinds,
+  REQUIRES_POSTGRESQL,
+  readRows,
+} from './site.ts';
+
+const giveUp = (host: Host) => host.decide(instance => giveUpData(instance, { keepsOld: true }));
+
+test('a restore to a point in time waits for a person', REQUIRES_POSTGRESQL, async context => {
+  const site = await createSite(context, ['a', 'b'], addArchive);
+  const [a, b] = site.hosts as Hosts;
+  makeBackup(a);
+  insert(a, 1);
+  a.sql("SELECT pg_create_restore_point('before'); DELETE FROM t");
+  await awaitArchived(site, fillSegment(a, 2));
+  for (const host of site.hosts) await host.perform('stop');
+  restoreBackup(a, "recovery_target_name = 'before'\nrecovery_target_action = promote");
+
+  await context.test('data with recovery.signal are neither started nor changed', async () => {
+    const files = a.shell('ls -lR --full-time data');
+    for (const host of site.hosts) await host.perform('start');
+    await site.monitorUntil(() => b.state === 'waiting: a was restored or promoted by hand');
+    assert.equal(a.state, 'conflict: it has recovery.signal from a restore by hand');
+    await a.perform('stop');
+    await assert.rejects(b.run('promote'), /by hand/);
+    assert.equal(a.shell('ls -lR --full-time data'), files);
+  });
+
+  await context.test('the recovered data run read-only, and no node is promoted', async () => {
+    recoverByHand(a);
+    insert(a, 3);
+    await a.crash();
+    await a.perform('start');
+    await site.monitorUntil(() => a.attributes.get('db-report')?.includes('"standby"') === true);
+    assert.equal(a.state, 'conflict: it was restored or promoted by hand, to timeline 3');
+    for (const host of site.hosts) await assert.rejects(host.run('promote'), /by hand/);
+    assert.equal(readRows(a), '1 3');
+  });
+
+  await context.test('after the decision, they become the database', async () => {
+    await a.decide(acceptTimelines);
+    await a.decide(instance => deleteSideFiles(instance, 'mark'));
+    await giveUp(b);
+    await site.promote(a);
+    await site.settle();
+    assert.equal(readRows(b), '1 3');
+    assert.deepEqual(listKinds(b), ['replaced']);
+  });
+});
+
+test('a standby that a person has promoted is kept', REQUIRES_POSTGRESQL, async context => {
+  const site = await createSite(context, ['a', 'b', 'c'], addArchive);
+  const [a, b, c] = site.hosts as Hosts;
+  const promoteByHand = async (host: Host): Promise<void> => {
+    host.control('promote');
+    fillSegment(host, 99);
+    assert.equal(await host.monitor(), OCF.failedPromoted);
+    await host.perform('demote');
+  };
+
+  await context.test('the old report of a stopped primary does not count as a running one', async () => {
+    a.control('stop');
+    await promoteByHand(b);
+    await a.perform('stop');
+    await a.perform('start');
+    await assert.rejects(a.run('promote'), /b was restored or promoted by hand/);
+  });
+
+  await context.test(
+    'if the person gives it up, the promotion skips its timeline in the archive',
+    async () => {
+      await awaitArchived(site, '00000003.history');
+      await a.decide(requestFreeTimeline);
+      await giveUp(b);
+      await site.promote(a);
+      await site.settle();
+      const segment = fillSegment(a, 1);
+      assert.match(segment, /^00000004/);
+      await awaitArchived(site, segment);
+      for (const host of site.hosts) await awaitRows(host, '1');
+      assert.deepEqual(listKinds(c), []);
+    },
+  );
+
+  await context.test('beside a running primary, it blocks no failover, also after a boot', async () => {
+    await promoteByHand(c);
+    await site.monitorUntil(() => site.recorded === 'a b');
+    await a.losePower();
+    await c.losePower();
+    await c.perform('start');
+    await site.promote(b);
+    await a.perform('start');
+    await site.monitorUntil(() => site.recorded === 'b a');
+    assert.match(c.state, /^conflict: .* by hand, to timeline 5/);
+    assert.equal(readRows(c), '1 99');
+  });
+});
