@@ -13,8 +13,8 @@ import { type CrmObject, getMemberIds, getObjectKey, isContainer, listObjects } 
 import { hasModernSchema } from './parse/modernize.ts';
 import { parseConfiguration } from './parse/parse-configuration.ts';
 import type { SyntaxProblem } from './parse/statement.ts';
+import { keepUsualProvider, type ProviderLookup } from './providers.ts';
 import { listReferences } from './references.ts';
-import type { ProviderLookup } from './statements/resource.ts';
 
 /**
  * A copy of the CIB with uncommitted changes. A commit sends only the difference to the original, without a CIB
@@ -60,7 +60,7 @@ export class Draft {
       get nodes() {
         return table.listOfKind('node').map(({ id }) => id);
       },
-      ...(findProvider === undefined ? {} : { findProvider }),
+      findProvider: keepUsualProvider(id => table.get(id), findProvider),
     };
     const parsed = parseConfiguration(text, context);
     if (parsed.problems.length > 0) return parsed.problems;

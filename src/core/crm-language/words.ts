@@ -1,7 +1,9 @@
 /** Parsers and formatters for words that several statements have in common. */
+
 import { attribute, idOf, type XmlElement } from '../xml/element.ts';
 import type { TextStyle } from './format/style.ts';
 import type { Cursor } from './parse/cursor.ts';
+import type { ProviderLookup } from './providers.ts';
 
 export const NAME_VALUE = /^([^=\s"']+)=(.*)$/s;
 
@@ -43,6 +45,8 @@ export interface FormatContext {
   /** Names of all nodes. */
   readonly nodes: readonly string[];
   readonly style: TextStyle;
+  /** That of the reader of the text. An agent gets its full name if the short one would select another. */
+  readonly findProvider?: ProviderLookup | undefined;
 }
 
 export const quote = (value: string): string =>

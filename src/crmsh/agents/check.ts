@@ -2,6 +2,7 @@
 
 import type { Finding } from '../../core/crm-language/check-references.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
+import { USUAL_PROVIDER } from '../../core/crm-language/providers.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import {
   createError,
@@ -14,7 +15,7 @@ import {
 import { listPrimitives, type Primitive } from '../../planning/agents/primitives.ts';
 import { findDenial, isAgentInstalled, listAgentTypes } from '../../tools/shared/installed-agents.ts';
 import type { Session } from '../shell/session.ts';
-import { listAgentNames, readMetadata } from './installed.ts';
+import { listAgentNames, readMetadata, SHARED_NAMES } from './installed.ts';
 
 /** Checks all primitives and prints the findings. Returns whether there are no errors. */
 export const checkAllAgents = async (session: Session, cib: XmlElement): Promise<boolean> =>
@@ -111,6 +112,13 @@ async function createCheck(session: Session, { agent }: Primitive): Promise<Chec
   const denial = findDenial(session.environment, agent);
   if (denial !== undefined) return () => [createError(denial)];
   if (!isAgentInstalled(session.environment, agent)) {
+    if (session.editsOffline && lacksResourceAgents(session, agent)) {
+      const warning = createWarning(
+        `agent ${name} is not installed on this host, so its parameters are not checked`,
+      );
+      // The shared names are certainly no typing mistakes.
+      return () => (SHARED_NAMES.includes(agent.type) ? [] : [warning]);
+    }
     const hint = suggestName(name, listAgentNames(session)) ?? `"ra list ${agent.standard}" lists the agents`;
     return () => [createError(`agent ${name} is not installed on this host; ${hint}`)];
   }
@@ -125,3 +133,6 @@ async function createCheck(session: Session, { agent }: Primitive): Promise<Chec
   if (!reading.ok) return () => [createWarning(`agent ${name} prints no valid metadata: ${reading.message}`)];
   return primitive => findMetadataProblems(primitive, reading.root);
 }
+
+const lacksResourceAgents = ({ environment }: Session, { provider }: Primitive['agent']): boolean =>
+  provider === USUAL_PROVIDER && listAgentTypes(environment, 'ocf', provider).length === 0;

@@ -1,4 +1,5 @@
 /** Names and metadata of the agents on this host, as the shell needs them. */
+import { type ProviderLookup, USUAL_PROVIDER } from '../../core/crm-language/providers.ts';
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import type { MetadataReading } from '../../core/daemons/executor/mistakes.ts';
 import { listMetadata } from '../../planning/agents/metadata-checks.ts';
@@ -17,10 +18,32 @@ export const findProviders = ({ environment }: Session, type: string): readonly 
     isAgentInstalled(environment, { standard: 'ocf', provider, type }),
   );
 
-/** The provider of an OCF agent that is given without one: heartbeat, pacemaker or the first other provider. */
-export function findDefaultProvider(session: Session, type: string): string | undefined {
-  const providers = findProviders(session, type);
-  return ['heartbeat', 'pacemaker'].find(provider => providers.includes(provider)) ?? providers[0];
+const selectProvider = (providers: readonly string[]): string | undefined =>
+  [USUAL_PROVIDER, 'pacemaker'].find(provider => providers.includes(provider)) ?? providers[0];
+
+/** The agents of resource-agents with a namesake in `ocf:pacemaker`. */
+export const SHARED_NAMES = ['ClusterMon', 'Dummy', 'Stateful', 'SysInfo'];
+
+/** A server has the package resource-agents, and no agents of the demo. */
+const findServerProvider = (session: Session, type: string): string | undefined =>
+  SHARED_NAMES.includes(type)
+    ? USUAL_PROVIDER
+    : selectProvider(findProviders(session, type).filter(provider => provider !== 'demo'));
+
+/** A cluster runs the agents that are installed. The meaning of a file must not depend on the agents that a workstation lacks. */
+export function createProviderLookup(
+  session: Session,
+  { isOffline = session.editsOffline } = {},
+): ProviderLookup {
+  const providers = new Map<string, string | undefined>();
+  return type => {
+    if (!providers.has(type))
+      providers.set(
+        type,
+        isOffline ? findServerProvider(session, type) : selectProvider(findProviders(session, type)),
+      );
+    return providers.get(type);
+  };
 }
 
 /** Lists the agents in the form that the statement `primitive` expects, for completion. */
@@ -40,7 +63,7 @@ export function parseAgent(session: Session, text: string): AgentReference {
   const type = parts.at(-1) as string;
   if (parts.length === 3) return { standard: parts[0] as string, provider: parts[1] as string, type };
   if (parts.length === 2 && parts[0] !== 'ocf') return { standard: parts[0] as string, type };
-  const provider = findDefaultProvider(session, type);
+  const provider = selectProvider(findProviders(session, type));
   if (provider !== undefined) return { standard: 'ocf', provider, type };
   return type.startsWith('fence_')
     ? { standard: 'stonith', type }

@@ -10,6 +10,7 @@ import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { withAttribute } from '../../core/xml/element.ts';
 import { planApplication } from '../../planning/apply/application.ts';
 import { exportFile, mergeFile } from '../../planning/apply/merge-file.ts';
+import type { DeclaredFile } from '../../planning/apply/read-file.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
 import { createFailedPlan, type Plan, type PlanOptions } from '../../planning/plan.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
@@ -17,7 +18,7 @@ import { hostTime } from '../../system/clock.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
 import { listRejections } from '../agents/before-write.ts';
 import { checkChangedAgents } from '../agents/check.ts';
-import { findDefaultProvider } from '../agents/installed.ts';
+import { createProviderLookup } from '../agents/installed.ts';
 import { withClient } from '../procedures/client.ts';
 import { parseOptions } from '../setup/arguments.ts';
 import { printPlan, queryDurations } from '../shell/plan.ts';
@@ -83,7 +84,8 @@ async function applyToCluster(
     const durations = await queryDurations(session);
     const request = {
       ...options,
-      prepare: (input: ScheduleInput) => prepare(session, input, { text, durations }),
+      prepare: (input: ScheduleInput) =>
+        prepare(session, input, { text, findProvider: createProviderLookup(session) }, { durations }),
     };
     outcome = await applyFile({ ...client, report: line => session.info(line.trim()) }, request);
     return true;
@@ -96,13 +98,10 @@ async function applyToCluster(
 async function prepare(
   session: Session,
   input: ScheduleInput,
-  { text, ...options }: Pick<Source, 'text'> & PlanOptions,
+  file: DeclaredFile,
+  options: PlanOptions = {},
 ): Promise<ReturnType<typeof planApplication>> {
-  const application = planApplication(
-    input,
-    { text, findProvider: type => findDefaultProvider(session, type) },
-    options,
-  );
+  const application = planApplication(input, file, options);
   const { plan, cib, stops } = application;
   if (plan.differences.length === 0) return application;
   const problems = (await session.validate(cib)).map(message => ({ message }));
@@ -116,12 +115,13 @@ async function prepare(
 async function checkOffline(session: Session, source: Source): Promise<boolean> {
   // Only a cluster has the hidden values.
   const text = source.text.replaceAll(HIDDEN_VALUE, 'hidden');
-  const schema = await findSchema(session, text);
+  const file = { text, findProvider: createProviderLookup(session, { isOffline: true }) };
+  const schema = await findSchema(session, file);
   if (schema !== NEWEST_SCHEMA)
     session.warn(
       `${source.name}: only a cluster with the schema ${schema} or an older one accepts this syntax`,
     );
-  const { plan, cib } = await prepare(session, { cib: emptyCib({ schema }), ...hostTime() }, { text });
+  const { plan, cib } = await prepare(session, { cib: emptyCib({ schema }), ...hostTime() }, file);
   return reportFindings(session, source, plan) && sweepNodes(session, cib, 'node');
 }
 
@@ -129,8 +129,8 @@ async function checkOffline(session: Session, source: Source): Promise<boolean> 
 const OLD_SCHEMAS = ['pacemaker-2.10', 'pacemaker-1.3'];
 
 /** A file does not name the schema of its cluster. Returns the newest one with the fewest errors. */
-async function findSchema(session: Session, text: string): Promise<string> {
-  const { cib } = mergeFile(emptyCib(), { text, findProvider: type => findDefaultProvider(session, type) });
+async function findSchema(session: Session, file: DeclaredFile): Promise<string> {
+  const { cib } = mergeFile(emptyCib(), file);
   let best = { schema: NEWEST_SCHEMA, errors: (await session.validate(cib)).length };
   for (const schema of best.errors === 0 ? [] : OLD_SCHEMAS) {
     const errors = (await session.validate(withAttribute(cib, 'validate-with', schema))).length;
@@ -183,5 +183,8 @@ function printOutcome(
 export async function runExport(session: Session, file: string): Promise<boolean> {
   if (/^-./.test(file)) return session.error(`export has no option ${file}`);
   const cib = await session.queryCib();
-  return cib !== undefined && saveText(session, file, exportFile(cib), writePrivateFile);
+  return (
+    cib !== undefined &&
+    saveText(session, file, exportFile(cib, createProviderLookup(session)), writePrivateFile)
+  );
 }

@@ -11,6 +11,7 @@ import { element, withChildren, type XmlElement } from '../../core/xml/element.t
 import { parseReportTime } from '../../tools/report/report-time.ts';
 import { ToolError } from '../../tools/shared/tool.ts';
 import { readCibFile } from '../../tools/simulate/cib-source.ts';
+import { createProviderLookup } from '../agents/installed.ts';
 import { listAgentMessages } from '../history/agent-messages.ts';
 import { createChronicle, type JoinedChronicle } from '../history/chronicle.ts';
 import { listEvents } from '../history/events.ts';
@@ -432,7 +433,9 @@ export const HISTORY_LEVEL: Level = {
         if (words.includes('status')) return printStatus(session, history, word);
         const cib = await readInput(session, history, word);
         if (cib === undefined) return false;
-        session.write(formatConfiguration(cib, { style: session.style, isIncluded: () => true }));
+        session.write(
+          formatConfiguration(cib, { style: session.style, findProvider: createProviderLookup(session) }),
+        );
         return true;
       },
     ),

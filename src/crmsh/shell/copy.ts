@@ -47,6 +47,7 @@ export const runOnCopy = (
     copy.draft =
       session.draft && Object.assign(new Draft(session.draft.original), { cib: session.draft.cib });
     copy.localNode = await session.findLocalNode();
+    copy.original = session;
     copy.plannedShadow = session.shadow;
     copy.hasLoadedText = session.draft !== undefined && session.hasLoadedText;
     const ok = await runCommand(copy);

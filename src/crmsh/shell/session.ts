@@ -85,6 +85,8 @@ export class Session {
   localNode: string | undefined;
   /** For a plan: the shadow CIB of which it has a copy. */
   plannedShadow: string | undefined;
+  /** For a copy: the session whose CIB it has. */
+  original: Session | undefined;
   /** The exit status of `crm` if its command fails. */
   failureStatus = 1;
   #connection: Promise<Connection> | undefined;
@@ -107,6 +109,12 @@ export class Session {
   get usesCibFile(): boolean {
     const { CIB_file: file, CIB_shadow: shadow } = this.environment;
     return (file !== undefined && file !== '') || (shadow !== undefined && shadow !== '');
+  }
+
+  /** Whether the configuration is a file that other hosts will run. A shadow CIB belongs to the cluster of this host. */
+  get editsOffline(): boolean {
+    const { CIB_file: file, CIB_shadow: shadow } = this.environment;
+    return this.original?.editsOffline ?? (Boolean(file) && !shadow);
   }
 
   write(text: string): void {

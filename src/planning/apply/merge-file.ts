@@ -18,6 +18,7 @@ import {
   replaceEntries,
 } from '../../core/crm-language/objects.ts';
 import { hasModernSchema, modernizeElement } from '../../core/crm-language/parse/modernize.ts';
+import type { ProviderLookup } from '../../core/crm-language/providers.ts';
 import { mapElements } from '../../core/crm-language/references.ts';
 import { findOption } from '../../core/model/options/registry.ts';
 import { isEqualTree, reuseEqualBranches } from '../../core/xml/edit.ts';
@@ -168,7 +169,7 @@ const listKept = (cib: XmlElement, record: ApplyRecord): readonly string[] =>
   });
 
 /** A file without state and without secrets, whose application changes nothing. */
-export function exportFile(cib: XmlElement): string {
+export function exportFile(cib: XmlElement, findProvider?: ProviderLookup): string {
   const [record, { referencedIds }] = [readApplyRecord(cib), createFormatContext(cib)];
   const objects = listObjects(cib).flatMap(object => {
     // An agent that this project does not know can keep a note in a set of its own.
@@ -184,5 +185,5 @@ export function exportFile(cib: XmlElement): string {
       : { ...object, element };
   });
   // The order of resources decides between equal placements, so a new cluster must get the same one.
-  return formatConfiguration(hideSecrets(replaceEntries(cib, objects)), { isSorted: false });
+  return formatConfiguration(hideSecrets(replaceEntries(cib, objects)), { isSorted: false, findProvider });
 }

@@ -18,8 +18,8 @@ import {
   parseConfiguration,
 } from '../../core/crm-language/parse/parse-configuration.ts';
 import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
+import { keepUsualProvider, type ProviderLookup } from '../../core/crm-language/providers.ts';
 import { mapElements } from '../../core/crm-language/references.ts';
-import type { ProviderLookup } from '../../core/crm-language/statements/resource.ts';
 import {
   attribute,
   child,
@@ -123,9 +123,10 @@ const dropRestartRequests = (cib: XmlElement): XmlElement =>
 /** A fencing topology without a target is for all nodes, also for those that the file adds. */
 function parseFile(
   table: ObjectTable,
-  { text, ...context }: DeclaredFile,
+  { text, findProvider }: DeclaredFile,
 ): ReturnType<typeof parseConfiguration> {
   const nodes = table.listOfKind('node').map(({ id }) => id);
+  const context = { findProvider: keepUsualProvider(id => table.get(id), findProvider) };
   const parsed = parseConfiguration(text, { nodes, ...context });
   const added = parsed.statements
     .flatMap(({ element }) => attribute(element, 'uname') ?? [])

@@ -14,7 +14,7 @@ import { canonicalizeElement } from './canonicalize.ts';
 import { formatObject, formatXmlStatement } from './format-object.ts';
 import { PLAIN_STYLE, type TextStyle } from './style.ts';
 
-export interface FormatOptions {
+export interface FormatOptions extends Pick<FormatContext, 'findProvider'> {
   readonly style?: TextStyle;
   /** Sort objects of the same kind by id (default). */
   readonly isSorted?: boolean;
@@ -28,11 +28,11 @@ export interface FormatOptions {
  */
 export function formatConfiguration(
   cib: XmlElement,
-  { style = PLAIN_STYLE, isSorted = true, isIncluded = () => true }: FormatOptions = {},
+  { style = PLAIN_STYLE, isSorted = true, isIncluded = () => true, findProvider }: FormatOptions = {},
 ): string {
   const objects = listObjects(cib);
   const objectById = new Map(objects.map(object => [getObjectKey(object), object]));
-  const context = createFormatContext(cib, style);
+  const context = { ...createFormatContext(cib, style), findProvider };
   const idsInXml = new Set<string>();
   const texts = new Map<CrmObject, string>();
   // Containers precede their members.

@@ -1,4 +1,5 @@
 /** The statements `primitive`, `rsc_template`, `monitor`, `group`, `clone` and `ms`. */
+
 import { lookUp } from '../../base/table.ts';
 import {
   type AttributeValues,
@@ -10,6 +11,7 @@ import {
 } from '../../xml/element.ts';
 import { MEMBER_REFERENCE } from '../objects.ts';
 import type { Cursor } from '../parse/cursor.ts';
+import { type ProviderLookup, USUAL_PROVIDER } from '../providers.ts';
 import {
   type FormatContext,
   formatAttribute,
@@ -40,9 +42,6 @@ const OPERATION_ATTRIBUTES = [
   'description',
 ];
 
-/** Returns the default provider of an OCF agent. */
-export type ProviderLookup = (type: string) => string | undefined;
-
 /**
  * Parses `primitive ID AGENT [description=…] [[params] …] [meta …] [utilization …] [operations …] [op …] …`, or the same for
  * `rsc_template`.
@@ -53,7 +52,7 @@ export function parsePrimitive(
   findProvider: ProviderLookup,
 ): XmlElement {
   const id = cursor.takeId();
-  const agent = parseAgent(cursor, findProvider);
+  const agent = parseAgent(cursor, id, findProvider);
   const description = takeAttribute(cursor, 'description');
   const children: XmlElement[] = [];
   /** All operations become children of one element, at the position of the first one. */
@@ -80,7 +79,7 @@ export function parsePrimitive(
 }
 
 /** Parses `[CLASS:[PROVIDER:]]TYPE` or `@TEMPLATE`. */
-function parseAgent(cursor: Cursor, findProvider: ProviderLookup): AttributeValues {
+function parseAgent(cursor: Cursor, id: string, findProvider: ProviderLookup): AttributeValues {
   const word = cursor.takeWord('agent, for example ocf:heartbeat:IPaddr2');
   if (word.startsWith('@') && word.length > 1) return { template: word.slice(1) };
   const parts = word.split(':');
@@ -90,7 +89,7 @@ function parseAgent(cursor: Cursor, findProvider: ProviderLookup): AttributeValu
   if (parts.length === 3) return { class: parts[0], provider: parts[1], type: parts[2] };
   if (parts.length === 2 && parts[0] !== 'ocf') return { class: parts[0], type: parts[1] };
   const type = parts.at(-1) as string;
-  return { class: 'ocf', provider: findProvider(type) ?? 'heartbeat', type };
+  return { class: 'ocf', provider: findProvider(type, id) ?? USUAL_PROVIDER, type };
 }
 
 function parseOperationsId(cursor: Cursor): AttributeValues {
@@ -167,7 +166,7 @@ const SET_KEYWORDS: Readonly<Record<string, string>> = {
 export function formatPrimitive(primitive: XmlElement, context: FormatContext): readonly string[] {
   const keyword = primitive.name === 'template' ? 'rsc_template' : 'primitive';
   const parts = [
-    `${formatHead(keyword, primitive, context)} ${formatAgent(primitive)}`,
+    `${formatHead(keyword, primitive, context)} ${formatAgent(primitive, context)}`,
     ...formatDescription(primitive, context),
   ];
   for (const child of primitive.children) {
@@ -178,11 +177,14 @@ export function formatPrimitive(primitive: XmlElement, context: FormatContext): 
   return parts;
 }
 
-function formatAgent(primitive: XmlElement): string {
+function formatAgent(primitive: XmlElement, { findProvider }: FormatContext): string {
   const template = attribute(primitive, 'template');
   if (template !== undefined) return `@${template}`;
   const [agentClass, provider, type] = ['class', 'provider', 'type'].map(name => attribute(primitive, name));
-  if (agentClass === 'ocf' && provider === 'heartbeat') return `${type}`;
+  if (agentClass === 'ocf' && provider === USUAL_PROVIDER && type !== undefined) {
+    const loadedProvider = findProvider?.(type, idOf(primitive) ?? '') ?? USUAL_PROVIDER;
+    if (loadedProvider === provider) return type;
+  }
   return [agentClass, provider, type].filter(part => part !== undefined).join(':');
 }
 

@@ -2,7 +2,7 @@ import { isExpectedFailure } from '../../../core/base/failure.ts';
 import { lookUp } from '../../../core/base/table.ts';
 import { STATEMENT_KEYWORDS } from '../../../core/crm-language/parse/parse-configuration.ts';
 import { checkLoadedAgents } from '../../agents/check.ts';
-import { findDefaultProvider } from '../../agents/installed.ts';
+import { createProviderLookup } from '../../agents/installed.ts';
 import type { Command, InputLine, Level } from '../../shell/command.ts';
 import type { Session } from '../../shell/session.ts';
 import { AGENT_COMMANDS } from './agent-commands.ts';
@@ -26,7 +26,7 @@ const createStatementCommand = (keyword: string): Command => ({
 async function defineObject(session: Session, { text, words }: InputLine): Promise<boolean> {
   const draft = await openDraft(session);
   if (draft === undefined) return false;
-  const problems = draft.load(text, 'create', type => findDefaultProvider(session, type));
+  const problems = draft.load(text, 'create', createProviderLookup(session));
   if (problems.length > 0) return reportProblems(session, problems);
   const fitsAgent = await checkLoadedAgents(session, draft, words[0] === 'xml' ? 'warning' : 'error');
   if (!fitsAgent && !(await session.confirm('Accept the statement anyway'))) {

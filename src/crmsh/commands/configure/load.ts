@@ -18,7 +18,7 @@ import { type InputText, readInputFile, readInputStream } from '../../../system/
 import { readUrl } from '../../../system/read-url.ts';
 import { withTemporaryFolder } from '../../../system/temporary-folder.ts';
 import { checkChangedAgents } from '../../agents/check.ts';
-import { findDefaultProvider } from '../../agents/installed.ts';
+import { createProviderLookup } from '../../agents/installed.ts';
 import type { Command } from '../../shell/command.ts';
 import { editFile } from '../../shell/programs.ts';
 import type { Session } from '../../shell/session.ts';
@@ -119,7 +119,7 @@ async function loadText(
   const before = draft.cib;
   session.hasLoadedText = true;
   const problems = isCrmText
-    ? draft.load(text, method, type => findDefaultProvider(session, type))
+    ? draft.load(text, method, createProviderLookup(session))
     : loadXml(draft, text, method);
   // A saved configuration must also load on a host whose agents are not installed yet.
   await checkChangedAgents(session, { before, after: draft.cib }, 'warning');

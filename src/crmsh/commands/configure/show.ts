@@ -20,6 +20,7 @@ import { child, element, withChildren, type XmlElement } from '../../../core/xml
 import { formatXml } from '../../../core/xml/format.ts';
 import { writePrivateFile } from '../../../system/private-file.ts';
 import { withTemporaryFolder } from '../../../system/temporary-folder.ts';
+import { createProviderLookup } from '../../agents/installed.ts';
 import type { Command } from '../../shell/command.ts';
 import { writePaged } from '../../shell/programs.ts';
 import type { Session } from '../../shell/session.ts';
@@ -176,7 +177,12 @@ export function formatSelection(
   const isIncluded = (object: CrmObject) => selectedKeys.has(getKey(object));
   return isXml
     ? formatAsXml(cib, isIncluded)
-    : formatConfiguration(cib, { style, isIncluded, isSorted: session.options.sortElements });
+    : formatConfiguration(cib, {
+        style,
+        isIncluded,
+        isSorted: session.options.sortElements,
+        findProvider: createProviderLookup(session),
+      });
 }
 
 /** Formats a CIB with only these objects and the members of included containers, without the status. */

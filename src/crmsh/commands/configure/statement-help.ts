@@ -26,7 +26,8 @@ export const STATEMENT_HELP: Readonly<Record<string, StatementHelp>> = {
   [utilization ATTRIBUTES] [operations {$id=ID | $id-ref=ID}] [op NAME [ATTRIBUTES] [op_params …] [op_meta …]] …`,
     summary: 'define a resource',
     help: `TYPE without a class is an OCF agent. The default provider is heartbeat, then pacemaker, then any other
-provider that has this agent.\n\n${ATTRIBUTES}\n\n${RULES}`,
+provider that has this agent. A resource that has this agent from heartbeat keeps it. With CIB_file, TYPE means
+the same as on a server with the package resource-agents.\n\n${ATTRIBUTES}\n\n${RULES}`,
   },
   rsc_template: {
     usage: 'ID [CLASS:[PROVIDER:]]TYPE … (as primitive)',
