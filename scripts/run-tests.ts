@@ -1,6 +1,6 @@
 /**
  * `run-tests.ts PART [--list]` runs a part of the tests. Each test that needs no root is `short` unless its file is named `*.long.test.ts`.
- * These two parts append their skipped tests to the file SKIPPED_TESTS, and the part `skipped` runs those.
+ * A part appends its skipped tests to the file SKIPPED_TESTS, and `run-tests.ts skipped FILE` runs those.
  * `lab` has the tests on several hosts that CI runs, and `all-labs` has all.
  */
 import { appendFileSync } from 'node:fs';
@@ -21,10 +21,9 @@ import { listLongPhases, listShortPhases } from './tests/local-jobs.ts';
 /** Two labs keep two processors busy. With more, the timeouts of their daemons expire. */
 const PARALLEL_LABS = 2;
 
-function listSkippedJobs(): Job[] {
-  const groups = Map.groupBy(readJsonLines<Result>(process.env.SKIPPED_TESTS ?? ''), ({ files }) =>
-    files.join(' '),
-  );
+function listSkippedJobs(list: string | undefined): Job[] {
+  if (list === undefined) throw new Error('the second argument is the file with the skipped tests');
+  const groups = Map.groupBy(readJsonLines<Result>(list), ({ files }) => files.join(' '));
   return [...groups].map(([name, tests]) => ({
     name,
     files: name.split(' '),
@@ -36,19 +35,19 @@ const inOnePhase = (title: string, jobs: readonly Job[], concurrency: number): P
   { title, queues: [{ jobs, concurrency }] },
 ];
 
-const PARTS = new Map<string, () => readonly Phase[]>([
+const PARTS = new Map<string, (operand?: string) => readonly Phase[]>([
   ['short', listShortPhases],
   ['long', listLongPhases],
-  ['skipped', () => inOnePhase('Tests that were skipped', listSkippedJobs(), 2)],
+  ['skipped', list => inOnePhase('Tests that were skipped', listSkippedJobs(list), 2)],
   ['lab', () => inOnePhase('Tests on several hosts', listLabJobsOfCommit(), PARALLEL_LABS)],
   ['all-labs', () => inOnePhase('All tests on several hosts', listAllLabJobs(), PARALLEL_LABS)],
 ]);
 
-const [part = '', option] = process.argv.slice(2);
-const phases = PARTS.get(part)?.();
+const [part = '', ...operands] = process.argv.slice(2);
+const phases = PARTS.get(part)?.(operands[0]);
 if (phases === undefined) throw new Error(`the first argument is one of: ${[...PARTS.keys()].join(', ')}`);
 
-if (option === '--list') {
+if (operands.includes('--list')) {
   console.log(phases.flatMap(listFiles).join('\n'));
 } else {
   const results: Result[] = [];
@@ -56,7 +55,7 @@ if (option === '--list') {
     console.log(`== ${phase.title}: ${listFiles(phase).length} files`);
     results.push(...(await runQueues(phase.queues)));
   }
-  const list = part === 'short' || part === 'long' ? process.env.SKIPPED_TESTS : undefined;
+  const list = process.env.SKIPPED_TESTS;
   for (const result of results) if (list && result.skip) appendFileSync(list, `${JSON.stringify(result)}\n`);
   printSlowestFiles(results);
   printTotal(results);

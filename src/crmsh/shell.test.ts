@@ -30,8 +30,8 @@ for (const name of ['apache', 'mysql-cluster']) {
     shell.session.isSingleCommand = true;
     assert.ok(await shell.executeWords(['configure', 'load', 'replace', '-']), takeErrors());
     assert.equal(readFileSync(file, 'utf8'), cib);
-    if (existsSync(CRM_VERIFY)) execFileSync(CRM_VERIFY, ['-x', file]);
-    else context.diagnostic('not checked: crm_verify of Pacemaker is not installed');
+    const skip = !existsSync(CRM_VERIFY) && 'crm_verify of Pacemaker is not installed';
+    await context.test('Pacemaker accepts it', { skip }, () => void execFileSync(CRM_VERIFY, ['-x', file]));
   });
 }
 

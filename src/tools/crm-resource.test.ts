@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
+import { runTool, runToolOnCib } from '../../test/support/data/run-tool-on-cib.ts';
+import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { tool } from './crm-resource.ts';
 
 const DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"';
@@ -137,11 +139,6 @@ Resources a is colocated with:
           * a (id=da - loop)
 `,
   );
-  const xml = (await runCrmResource('-a', '-r', 'b', '--output-as=xml')).out;
-  assert.match(
-    xml,
-    /<constraints>\s*<rsc_location node="n1" rsc="b" id="at" score="INFINITY"\/>\s*<rsc_colocation id="ab" rsc="a" with-rsc="b" score="INFINITY"\/>/,
-  );
 });
 
 test('a meta-attribute is set on the resource where it takes effect', async () => {
@@ -231,3 +228,19 @@ test('a ban that exceeds the limit of the CIB names that limit', async () => {
   const { err } = await runToolOnCib(tool, full, '--ban', '-r', 'a', '-N', 'n1');
   assert.match(err, /The CIB would have \d+ characters; the limit is 33554432/);
 });
+
+for (const [schema, rest] of [
+  ['2.25', ''],
+  ['2.42', ' node-attribute="#uname"'],
+])
+  test(`the XML of constraints follows the output schema ${schema}`, async context => {
+    const file = join(createTestFolder(context), 'cib.xml');
+    writeFileSync(file, CIB);
+    const environment = { CIB_file: file, output_grammar: `crm_resource-${schema}.rng` };
+    const { out } = await runTool(tool, ['-a', '-r', 'b', '--output-as=xml'], environment);
+    assert.deepEqual(out.split(/\n */).slice(1, 4), [
+      '<constraints>',
+      '<rsc_location node="n1" rsc="b" id="at" score="INFINITY"/>',
+      `<rsc_colocation id="ab" rsc="a" with-rsc="b" score="INFINITY"${rest}/>`,
+    ]);
+  });

@@ -75,7 +75,7 @@ async function exchange(
   return stdout.trim().split('\n');
 }
 
-const skip = !isInstalled('libqb.so.100') || !isInstalled('libbz2.so.1.0');
+const skip = !['libqb.so.100', 'libbz2.so.1.0'].every(isInstalled) && 'libqb or libbz2 is not installed';
 
 test('a client gets its response and an event', { skip }, async () => {
   const requests: string[] = [];
