@@ -1,4 +1,5 @@
 /** The one definition of a secret. The exported patterns are also POSIX expressions, for the report of a host that has only `sed`. */
+import { lookUp } from '../base/table.ts';
 import { escapePattern } from '../base/text.ts';
 
 export const HIDDEN_VALUE = '******';
@@ -67,16 +68,50 @@ export function hideInText(text: string, mark = HIDDEN_VALUE): string {
 }
 
 /** A shorter value is hidden only as a whole word. */
-const MIN_DISTINCT_LENGTH = 6;
+export const MIN_DISTINCT_LENGTH = 6;
 
-/** For the output of an agent with these parameters. The prefix of an exit reason stays, whatever the password is. */
-export function hideInOutput(
-  output: string,
-  parameters: Iterable<readonly [name: string, value: string | undefined]>,
-  isSecretName = isSecret,
-): string {
-  const patterns = [...parameters]
+const ECHO_ESCAPES: Readonly<Record<string, string>> = {
+  a: '\x07',
+  b: '\b',
+  e: '\x1b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  '\\': '\\',
+};
+
+/** The `echo` of dash replaces escape sequences, and `\c` ends its output. */
+const imitateEcho = (value: string): string =>
+  value.replace(/\\(?:c.*|(0?[0-7]{1,3})|(.))/gs, (whole, octal?: string, letter?: string) => {
+    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8));
+    return letter === undefined ? '' : (lookUp(ECHO_ESCAPES, letter) ?? whole);
+  });
+
+/** A value as agents print it: by `echo`, with its blanks squeezed, quoted by a shell or as JSON, and line by line. */
+function listSpellings(value: string): readonly string[] {
+  const wholes = [value, imitateEcho(value)].flatMap(text => [text, text.trim().replace(/\s+/g, ' ')]);
+  const quoted = [value.replaceAll("'", String.raw`'\''`), JSON.stringify(value).slice(1, -1)];
+  const lines = value.split('\n').filter(line => line.length >= MIN_DISTINCT_LENGTH);
+  return [...new Set([...wholes, ...quoted, ...lines])];
+}
+
+type ParameterEntries = Iterable<readonly [name: string, value: string | undefined]>;
+
+export const listSecretValues = (parameters: ParameterEntries, isSecretName = isSecret): readonly string[] =>
+  [...parameters]
     .flatMap(([name, value = '']) => [...(isSecretName(name) ? [value] : []), ...listSecrets(value)])
+    .filter(value => value.trim() !== '');
+
+/** For the output of an agent with these parameters. */
+export const hideInOutput = (output: string, parameters: ParameterEntries): string =>
+  hideSecretValues(output, listSecretValues(parameters));
+
+/** Hides these values, besides those of `hideInText`. The prefix of an exit reason stays, whatever the password is. */
+export function hideSecretValues(output: string, values: readonly string[]): string {
+  const patterns = values
+    .flatMap(listSpellings)
     .filter(value => value.trim() !== '')
     .sort((left, right) => right.length - left.length)
     .map(value => {

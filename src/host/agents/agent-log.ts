@@ -2,11 +2,14 @@
  * The library of resource-agents appends its messages to `HA_LOGFILE`. With the log itself, a monitor would hang on a stalled
  * disk, and follow a link as root. So the variable names a file under `/run`, and the executor moves its lines to the log.
  */
-import { readFileSync, statSync, truncateSync } from 'node:fs';
+import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { hideSecretValues } from '../../core/model/secrets.ts';
 import type { SecretFilter } from './secret-filter.ts';
 
 /** At this size the file is emptied although agents run, which can cost a line. */
 const MAX_BYTES = 256 * 1024;
+/** Of the values that the parameters of a resource had before. */
+const MAX_OLD_SECRETS = 20;
 
 /** `nginx(web)[812]: ERROR: …`. The time is before the tag in the library for the shell, and after it in those for Python and Perl. */
 const ERROR_START =
@@ -18,10 +21,21 @@ export class AgentLog {
   /** For each resource whose agent runs: the log from its last error on. */
   readonly #errors = new Map<string, string>();
   #movedBytes = 0;
+  #secrets: readonly string[] = [];
 
   constructor(path: string, append: (text: string) => void) {
     this.path = path;
     this.#append = append;
+  }
+
+  /** Hides these values from now on. A child of an earlier action can still log the earlier ones. Never throws. */
+  addSecrets(values: readonly string[]): void {
+    this.#secrets = [...new Set([...values, ...this.#secrets])].slice(0, values.length + MAX_OLD_SECRETS);
+    try {
+      writeFileSync(this.path, '', { flag: 'a', mode: 0o600 });
+    } catch {
+      // An action must not fail for its log.
+    }
   }
 
   /** Call it before the agent of the resource starts, and `takeError` after its end. */
@@ -48,16 +62,19 @@ export class AgentLog {
       if (size < this.#movedBytes) this.#movedBytes = 0;
       if (size > this.#movedBytes) {
         const bytes = readFileSync(this.path);
-        const text = bytes.toString('utf8', this.#movedBytes);
+        // An unfinished line can end in the middle of a secret.
+        const isOpen = this.#secrets.length > 0 && !isIdle;
+        const end = isOpen ? Math.max(this.#movedBytes, bytes.lastIndexOf('\n') + 1) : bytes.length;
+        const text = bytes.toString('utf8', this.#movedBytes, end);
         this.#recordErrors(text);
-        this.#append(text.endsWith('\n') ? text : `${text}\n`);
-        this.#movedBytes = bytes.length;
+        if (text !== '') this.#append(`${hideSecretValues(text.replace(/\n$/, ''), this.#secrets)}\n`);
+        this.#movedBytes = end;
       }
       if (size < (isIdle ? 1 : MAX_BYTES)) return;
       truncateSync(this.path);
       this.#movedBytes = 0;
     } catch {
-      // The agents also write to the system log.
+      // The next call tries again.
     }
   }
 }

@@ -1,5 +1,6 @@
 import type { EffectId, ExecutorEffect, ExecutorEvent, SpawnFailure } from '../../core/daemons/contract.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
+import { hasSecrets } from '../../system/secrets/secret-store.ts';
 import { findAgent, readProgram, readSecrets } from './agent-files.ts';
 import type { AgentLog } from './agent-log.ts';
 import {
@@ -22,7 +23,8 @@ import { ProcessRecords } from './process-records.ts';
 import type { ProcessOwner } from './process-tree.ts';
 import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
 import { findHeaderMistake, lacksEnvInterpreter } from './script-header.ts';
-import { createSecretFilter } from './secret-filter.ts';
+import { createSecretFilter, listAgentSecrets } from './secret-filter.ts';
+import { type SecretLogs, secretLogEnvironment } from './secret-logs.ts';
 import { Systemd } from './systemd.ts';
 import { toUnitName } from './systemd-unit.ts';
 
@@ -30,7 +32,13 @@ type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 export type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' | 'recorded' }>;
 /** Calls `create`, which creates the process of the agent before it returns. */
 type AroundCreation = (create: () => void) => void;
-type Call = Spawn & RecordedAction;
+type Call = Spawn &
+  RecordedAction & {
+    /** The values of its secret parameters. */
+    readonly secrets: readonly string[];
+    /** The caller of a tool sees all parameters anyway, except those of `cibsecret`. */
+    readonly hidesOutput: boolean;
+  };
 
 interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   readonly folders: AgentFolders;
@@ -45,12 +53,19 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   /** For the executor: the folder for flight records. Secrets are then hidden in the output, which goes to the log. */
   readonly logFolder?: string;
   readonly agentLog?: AgentLog | undefined;
+  readonly secretLogs?: SecretLogs | undefined;
   /** The program of an OCF agent that is not installed. */
   readonly program?: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Default: Node.js starts the agents. */
   readonly spawner?: Spawner;
   readonly post: (event: AgentEvent) => void;
+}
+
+interface ActionLog {
+  readonly log: AgentLog | undefined;
+  readonly variables?: Program['environment'];
+  readonly close?: () => void;
 }
 
 interface RunningAction {
@@ -61,6 +76,9 @@ interface RunningAction {
 
 /** The `list` of a large hypervisor is long. The limit is Pacemaker's. */
 const MAX_FENCE_OUTPUT_BYTES = 10 * 1024 * 1024;
+
+/** Any other action of a fence agent can be its `pcmk_list_action`. */
+const FENCE_ACTIONS_WITHOUT_DATA = ['on', 'off', 'reboot', 'status', 'monitor', 'validate-all'];
 
 const AGENT_LOG_INTERVAL_MS = 1000;
 /** The result of an agent does not wait longer for the explanation of its failure. */
@@ -94,7 +112,10 @@ export class AgentRunner {
       ...(options.agentLog && { HA_LOGFILE: options.agentLog.path }),
     };
     if (options.agentLog !== undefined)
-      setInterval(() => this.#moveLogLines(), AGENT_LOG_INTERVAL_MS).unref();
+      setInterval(() => {
+        this.#moveLogLines();
+        options.secretLogs?.moveLines();
+      }, AGENT_LOG_INTERVAL_MS).unref();
     this.#processRecords =
       processRecordFolder === undefined ? undefined : new ProcessRecords(processRecordFolder);
   }
@@ -140,6 +161,8 @@ export class AgentRunner {
       ...request,
       parameters,
       hideSecrets: createSecretFilter(request.parameters, parameters),
+      secrets: listAgentSecrets(request.parameters, parameters),
+      hidesOutput: this.#options.logFolder !== undefined || hasSecrets(request.parameters),
       startedAt,
     };
     const resolved = await this.#resolve(request.agent);
@@ -249,13 +272,13 @@ export class AgentRunner {
   #start(call: Call, program: Program, storeOutput?: (stdout: string) => void): void {
     const { effect } = call;
     const { post, spawner } = this.#options;
-    const log =
-      call.agent.standard === 'ocf' && call.action !== 'meta-data' ? this.#options.agentLog : undefined;
+    const { log, variables, close } = this.#openLog(call);
     log?.watchErrors(call.resource);
     const handlers: ExitHandlers = {
       exited: async result => {
         const explained = await markMissingInterpreter(await addHeaderMistake(result, program), program);
         this.#removeRunning(effect, child.pid);
+        close?.();
         if (result.status === 0) storeOutput?.(result.stdout);
         if (result.status !== undefined) this.#recorder.recordEnd(call);
         const error = log?.takeError(call.resource, call.hideSecrets);
@@ -263,13 +286,15 @@ export class AgentRunner {
       },
       failed: async error => {
         this.#removeRunning(effect, undefined);
+        close?.();
         const message = (await readHeaderMistake(program.path)) ?? error.message;
         post({ kind: 'spawn-failed', effect, reason: toSpawnFailure(error), error: message });
       },
     };
     // With `on-fail=block`, the administrator wants to find the service as the failed agent has left it.
     const sparesChildren = call.parameters.CRM_meta_on_fail === 'block';
-    const child = new AgentProcess({ ...program, sparesChildren }, handlers, spawner);
+    const environment = { ...program.environment, ...variables };
+    const child = new AgentProcess({ ...program, environment, sparesChildren }, handlers, spawner);
     const session = child.pid;
     if (session === undefined) return;
     this.#processRecords?.add(session);
@@ -280,12 +305,34 @@ export class AgentRunner {
     });
   }
 
+  /** The log with the errors of an action, and the variables that keep its secrets out of other logs. */
+  #openLog({ agent, action, resource, secrets }: Call): ActionLog {
+    const { agentLog, secretLogs } = this.#options;
+    const hasErrors = agent.standard === 'ocf' && action !== 'meta-data';
+    if (secrets.length === 0) return { log: hasErrors ? agentLog : undefined };
+    const log = secretLogs?.open(resource, secrets);
+    return {
+      log: hasErrors ? (log ?? agentLog) : undefined,
+      variables: secretLogEnvironment(log),
+      close: () => secretLogs?.close(resource),
+    };
+  }
+
   /** Metadata, and the list of a fence agent, are data that must not change. */
-  #hideSecrets({ agent, action, hideSecrets }: Call, result: ExitResult): ExitResult {
-    if (this.#options.logFolder === undefined) return result;
+  #hideSecrets({ agent, action, hideSecrets, hidesOutput }: Call, result: ExitResult): ExitResult {
+    if (!hidesOutput) return result;
     const { status, stdout, stderr } = result;
-    const isData = status === 0 && (agent.standard === 'stonith' || action === 'meta-data');
-    return { ...result, stdout: isData ? stdout : hideSecrets(stdout), stderr: hideSecrets(stderr) };
+    const isData =
+      status === 0 &&
+      (action === 'meta-data' ||
+        (agent.standard === 'stonith' && !FENCE_ACTIONS_WITHOUT_DATA.includes(action)));
+    // Root has requested the output of a forced action. That of a validation becomes part of a plan.
+    const isForced = this.#options.logFolder === undefined && action !== 'validate-all';
+    return {
+      ...result,
+      stdout: isData || isForced ? stdout : hideSecrets(stdout),
+      stderr: hideSecrets(stderr),
+    };
   }
 
   #removeRunning(effect: EffectId, pid: number | undefined): void {

@@ -1,7 +1,7 @@
 /** Keeps passwords out of logs and exit reasons, which more people can read than the parameters of a resource. */
 
 import { basename } from 'node:path';
-import { hideInOutput, isSecret, SECRET_MARK } from '../../core/model/secrets.ts';
+import { hideSecretValues, isSecret, listSecretValues, SECRET_MARK } from '../../core/model/secrets.ts';
 
 type Parameters = Readonly<Record<string, string>>;
 export type SecretFilter = (text: string) => string;
@@ -9,13 +9,15 @@ export type SecretFilter = (text: string) => string;
 const MAX_COMMAND_LENGTH = 80;
 
 /** `resolved` has the values from the store of secrets, where `configured` has `lrm://`. */
-export function createSecretFilter(configured: Parameters, resolved: Parameters = configured): SecretFilter {
-  return text => {
-    if (text === '') return text;
-    const parameters = Object.entries(resolved).filter(([name]) => !name.startsWith('CRM_meta_'));
-    return hideInOutput(text, parameters, name => configured[name] === SECRET_MARK || isSecret(name));
-  };
+export function listAgentSecrets(configured: Parameters, resolved: Parameters): readonly string[] {
+  const parameters = Object.entries(resolved).filter(([name]) => !name.startsWith('CRM_meta_'));
+  return listSecretValues(parameters, name => configured[name] === SECRET_MARK || isSecret(name));
 }
+
+export const createSecretFilter =
+  (configured: Parameters, resolved: Parameters = configured): SecretFilter =>
+  text =>
+    text && hideSecretValues(text, listAgentSecrets(configured, resolved));
 
 /**
  * An agent can also pass a password that is in no parameter. So only the program, a subcommand or number directly after

@@ -1,4 +1,5 @@
 /** How the daemons with an executor run agents. */
+
 import { join } from 'node:path';
 import { findCommandFolder, findProjectFolder } from '../../system/project-folder.ts';
 import { AgentLog } from '../agents/agent-log.ts';
@@ -6,6 +7,7 @@ import { AgentRunner } from '../agents/agent-runner.ts';
 import { AlertRunner } from '../agents/alert-runner.ts';
 import { PosixSpawner } from '../agents/posix-spawn.ts';
 import { defaultAgentFolders } from '../agents/resolve.ts';
+import { parseAgentMessages, SecretLogs } from '../agents/secret-logs.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
 import type { PacemakerExecdOptions } from '../pacemaker-execd.ts';
 import type { SystemService } from './system-service.ts';
@@ -40,9 +42,18 @@ export function createRunners(
         agentLog: hasOwnLog
           ? undefined
           : new AgentLog(join(stateFolder, 'agents.log'), text => logFile?.append(text)),
+        secretLogs: hasOwnLog
+          ? undefined
+          : new SecretLogs(stateFolder, lines => writeAgentLines(system, lines)),
         processRecordFolder: join(stateFolder, 'actions'),
         post,
       }),
     alerts: post => new AlertRunner({ ...settings, ...account, inherited: process.env, ocfRoot }, post),
   };
+}
+
+function writeAgentLines(system: SystemService | undefined, lines: string): void {
+  system?.logFile?.append(lines);
+  for (const { tag, level, text } of parseAgentMessages(lines))
+    system?.syslog?.({ time: new Date(), level, text, fields: {} }, tag);
 }

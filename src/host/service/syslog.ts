@@ -5,7 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import koffi from 'koffi';
 import type { LogLevel } from '../../core/daemons/contract.ts';
 import { LineWriter } from '../../system/line-writer.ts';
-import { createWarning, formatTimestamp, type LogEntry, type LogOutput } from '../log.ts';
+import { createWarning, formatTimestamp, type LogEntry } from '../log.ts';
 import { libc } from './libc.ts';
 import { linuxNumbers } from './linux-numbers.ts';
 
@@ -22,13 +22,16 @@ const PRIORITIES: Readonly<Record<LogLevel, number>> = {
   debug: 7,
 };
 
-export function openSyslog(daemon: string, facility: number, path = '/dev/log'): LogOutput['write'] {
-  const format = ({ time, level, text, fields }: LogEntry): string => {
+/** `tag` names another sender than this process. */
+export type SyslogWriter = (entry: LogEntry, tag?: string) => void;
+
+export function openSyslog(daemon: string, facility: number, path = '/dev/log'): SyslogWriter {
+  const format = ({ time, level, text, fields }: LogEntry, tag = `${daemon}[${process.pid}]`): string => {
     const details = Object.entries(fields).map(([name, value]) => ` ${name}=${value}`);
     const date = formatTimestamp(time)
       .replace(/^(\w+) 0/, '$1  ')
       .replace(/\..*/, '');
-    const header = `<${(facility << 3) | PRIORITIES[level]}>${date} ${daemon}[${process.pid}]`;
+    const header = `<${(facility << 3) | PRIORITIES[level]}>${date} ${tag}`;
     return `${header}: ${text}${details.join('')}`.slice(0, MAX_LINE_LENGTH);
   };
   const socket = new SyslogSocket(path);
@@ -44,8 +47,8 @@ export function openSyslog(daemon: string, facility: number, path = '/dev/log'):
       isBlocked = appended > taken;
     },
   });
-  return entry => {
-    const line = format(entry);
+  return (entry, tag) => {
+    const line = format(entry, tag);
     // Usually at once, so that the line outlasts a crash.
     if (!isBlocked && socket.send(line)) return;
     isBlocked = true;

@@ -6,7 +6,7 @@ import { type HostOptionName, readHostOption } from '../../core/model/options/re
 import { formatLine, Log, type LogOutput, openFileOutput } from '../log.ts';
 import type { LogFile } from '../log-file.ts';
 import type { ClusterAccount } from './privileges.ts';
-import { openSyslog } from './syslog.ts';
+import { openSyslog, type SyslogWriter } from './syslog.ts';
 
 export interface SystemLogOptions {
   readonly daemon: string;
@@ -18,6 +18,7 @@ export interface SystemLogOptions {
 export function openSystemLog({ daemon, environment, owner }: SystemLogOptions): {
   readonly log: Log;
   readonly file: LogFile | undefined;
+  readonly syslog: SyslogWriter | undefined;
 } {
   const read = (name: HostOptionName) => readHostOption(name, environment);
   const outputs: LogOutput[] = [];
@@ -29,11 +30,12 @@ export function openSystemLog({ daemon, environment, owner }: SystemLogOptions):
     outputs.push(openFileOutput(level, entry => formatLine(entry, source), { path, mode, owner }));
   }
   const facility = lookUp(FACILITIES, read('PCMK_logfacility'));
-  if (facility !== undefined) {
+  const syslog = facility === undefined ? undefined : openSyslog(daemon, facility);
+  if (syslog !== undefined) {
     const level = lookUp(PRIORITY_LEVELS, read('PCMK_logpriority')) ?? 'notice';
-    outputs.push({ level, write: openSyslog(daemon, facility) });
+    outputs.push({ level, write: syslog });
   }
-  return { log: new Log(outputs), file: outputs[0]?.file };
+  return { log: new Log(outputs), file: outputs[0]?.file, syslog };
 }
 
 const isDebugging = (setting: string, daemon: string): boolean =>

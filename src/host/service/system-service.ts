@@ -1,4 +1,5 @@
 /** A daemon that the init system has started: log, notifications, and permissions. */
+
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describeError } from '../../core/base/failure.ts';
@@ -16,12 +17,14 @@ import { libc } from './libc.ts';
 import { lockPrograms, trimHeapRegularly } from './memory.ts';
 import { protectFromOomKiller } from './oom-score.ts';
 import { type ClusterAccount, dropPrivileges, findClusterAccount, prepareFolder } from './privileges.ts';
+import type { SyslogWriter } from './syslog.ts';
 import { openSystemLog } from './system-log.ts';
 import { ignoreSentTraps } from './traps.ts';
 
 export class SystemService {
   readonly log: Log;
   readonly logFile: LogFile | undefined;
+  readonly syslog: SyslogWriter | undefined;
   /** The account of `pacemakerd`, if this process runs as root. */
   readonly account: ClusterAccount | undefined;
   readonly #paths: NodePaths;
@@ -47,9 +50,10 @@ export class SystemService {
         // The disk is full or broken. The system log has all messages, too.
       }
     }
-    const { log, file } = openSystemLog({ daemon, environment: process.env, owner: this.account });
+    const { log, file, syslog } = openSystemLog({ daemon, environment: process.env, owner: this.account });
     this.log = log;
     this.logFile = file;
+    this.syslog = syslog;
     // In advance: the first call to a hanging Corosync blocks this thread.
     if (daemon === 'pacemakerd') log.write('notice', 'connecting to Corosync');
     // The usual exit waits for all threads, also for one that waits for a server.

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { instant } from '../../core/base/time.ts';
 import { pathsOf } from '../../core/model/node-paths.ts';
+import { SecretStore } from '../../system/secrets/secret-store.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
 import { createCollectScript } from './collect-script.ts';
 import { parseReportTime } from './report-time.ts';
@@ -61,4 +62,40 @@ test('times are read like those of Pacemaker', () => {
   assert.equal(read('11:30'), 'Dec 17 2026 11:30:00');
   assert.equal(read('13:30'), 'Dec 16 2026 13:30:00');
   assert.equal(read('yesterday'), undefined);
+});
+
+test('a report masks the values of cibsecret in logs, and in a CIB from before their stash', async () => {
+  const root = join(folder, 'secrets');
+  const paths = pathsOf(root);
+  const values = [
+    'pacemaker',
+    'pacemaker-2',
+    'a&b"c',
+    String.raw`^$.*+?()[]{}|/\n'é`,
+    'ate',
+    'two lines\nof a key',
+  ];
+  for (const [i, value] of values.entries())
+    new SecretStore(paths.secretFolder).write({ resource: `r${i}`, parameter: 'login' }, value);
+  for (const path of [paths.cibFolder, paths.logFolder]) mkdirSync(path, { recursive: true });
+  const formatCib = (value: string) =>
+    `<primitive provider="pacemaker"><nvpair name="login" value="${value}"/></primitive>`;
+  writeFileSync(join(paths.cibFolder, 'cib.xml'), formatCib('a&amp;b&quot;c'));
+  writeFileSync(join(paths.logFolder, 'pacemakerd.log'), `Dec 17 13:00:00 late: ${values.join(' ')}\n`);
+  const year = { from: instant(0), to: instant(366 * 86_400_000) };
+  const script = createCollectScript({
+    ...year,
+    node: 'n',
+    paths,
+    logFiles: [],
+    maskedNames: [],
+    logPatterns: [],
+  });
+  const programs =
+    'ps() { echo curl -u admin:pacemaker; }; timeout() { [ "$2" = journalctl ] && ps; }; journalctl() { :; }';
+  assert.equal(await unpackNode(root, await runCommand({ script: `${programs}\n${script}` })), undefined);
+  const read = (name: string): string => readFileSync(join(root, 'n', name), 'utf8');
+  assert.equal(read('cluster-log.txt'), 'Dec 17 13:00:00 late: **** **** **** **** **** ****\n****\n');
+  assert.equal(read('cib.xml'), formatCib('****'));
+  for (const name of ['sysstats.txt', 'journal.log']) assert.match(read(name), /admin:\*{4}\n/);
 });

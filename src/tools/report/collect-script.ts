@@ -6,7 +6,7 @@
 import type { Instant } from '../../core/base/time.ts';
 import type { NodePaths } from '../../core/model/node-paths.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
-import { createMask } from './mask.ts';
+import { createMask, STORED_VALUES_MASK } from './mask.ts';
 
 export interface CollectOptions {
   readonly node: string;
@@ -39,7 +39,9 @@ export function createCollectScript(options: CollectOptions): string {
     cib_folder: paths.cibFolder,
     event_folder: paths.eventFolder,
     input_folder: paths.schedulerInputFolder,
+    secret_folder: paths.secretFolder,
     mask: createMask(maskedNames),
+    stored_values_mask: STORED_VALUES_MASK,
     analysis: ['[^a-z](crit|error|emerg|alert): ', ...logPatterns].join('|'),
   };
   const assignments = Object.entries(variables).map(([name, value]) => `${name}=${quoteForShell(value)}`);
@@ -51,7 +53,16 @@ umask 077
 folder=$(mktemp -d) || exit 1
 trap 'rm -rf "$folder"' EXIT
 mkdir "$folder/$node" && cd "$folder/$node" || exit 1
-mask() { LC_ALL=C sed -E "$mask"; }
+# The values of cibsecret are in files outside the archive, because everybody can read the arguments of sed.
+print_mask() (
+  export LC_ALL=C
+  find -H "$secret_folder" -type f ! -name '*.sign' -exec awk -v is_text="$1" "$stored_values_mask" {} + 2>/dev/null | sort -rn | cut -d ' ' -f 2-
+)
+print_mask 0 >../.data-mask
+# The history parses the lines of the logs.
+if [ -z "$is_history" ]; then print_mask 1; fi >../.text-mask
+mask() { LC_ALL=C sed -E "$@" -f ../.data-mask -e "$mask"; }
+mask_text() { mask -f ../.text-mask; }
 # save FILE COMMAND...: the output of a command, if the host has it
 save() {
   file=$1; shift
@@ -106,7 +117,7 @@ collect_host() {
   { date; uname -a; cat /etc/os-release; pacemakerd --features; corosync -v; } >sysinfo.txt 2>&1
   if command -v dpkg-query >/dev/null; then dpkg-query -W; else rpm -qa 2>/dev/null; fi |
     grep -E 'pacemaker|corosync|crmsh|pcs|agents|sbd|booth|dlm|drbd|kronosnet|libqb' >>sysinfo.txt
-  { uptime; free -m; df -h; ip address; ps axo pid,ppid,user,stat,start,time,rss,args; } 2>&1 | mask >sysstats.txt
+  { uptime; free -m; df -h; ip address; ps axo pid,ppid,user,stat,start,time,rss,args; } 2>&1 | mask_text >sysstats.txt
   ls -ld "$cib_folder" "$input_folder" "$cib_folder"/cib.xml /etc/corosync/* >permissions.txt 2>&1
 }
 
@@ -128,7 +139,7 @@ collect_logs() {
     if [ ! -f "$log" ] || [ "$(stat -c %Y "$log")" -lt "$from" ]; then continue; fi
     if [ -h "$log" ] && [ "$(stat -c %u "$log")" != 0 ] && [ "$(stat -c %u "$log")" != "$(stat -L -c %u "$log")" ]; then continue; fi
     name=$(basename "$log" .gz).extract.txt
-    case $log in *.gz) gzip -dc "$log" ;; *.xz) xz -dc "$log" ;; *.bz2) bzip2 -dc "$log" ;; *.zst) zstd -dc "$log" ;; *) cat "$log" ;; esac | select_lines | mask >"$name"
+    case $log in *.gz) gzip -dc "$log" ;; *.xz) xz -dc "$log" ;; *.bz2) bzip2 -dc "$log" ;; *.zst) zstd -dc "$log" ;; *) cat "$log" ;; esac | select_lines | mask_text >"$name"
     if [ ! -s "$name" ]; then rm "$name"; continue; fi
     if [ ! -e cluster-log.txt ]; then
       case $name in pacemaker.log* | pacemakerd.log*) ln -s "$name" cluster-log.txt ;; esac
@@ -136,7 +147,7 @@ collect_logs() {
   done
   units=; if [ -n "$is_history" ]; then units='-u pacemaker -u corosync'; fi
   if command -v journalctl >/dev/null; then
-    timeout 60 journalctl --quiet $units --since "@$from" --until "@$to" 2>/dev/null | tail -n 200000 | mask >journal.log
+    timeout 60 journalctl --quiet $units --since "@$from" --until "@$to" 2>/dev/null | tail -n 200000 | mask_text >journal.log
   fi
   cat ./*.extract.txt 2>/dev/null | grep -E '(notice|warning|error|crit): ' | sort -k1,1M -k2,2n -k3,3 >events.txt
   cat ./*.extract.txt 2>/dev/null | grep -E "$analysis" >analysis.txt

@@ -1,6 +1,7 @@
 /** The script for `sed -E` that masks secrets in XML, in the JSON of events, in settings and in logs. XML and JSON stay valid. */
 
 import {
+  MIN_DISTINCT_LENGTH,
   SECRET_ENDINGS,
   SECRET_PREFIXES,
   SECRET_WORDS,
@@ -46,3 +47,30 @@ export function createMask(otherNames: readonly string[]): string {
     substitute(`(${WEBHOOK_PATH})${WEBHOOK_KEY}`),
   ].join('\n');
 }
+
+/**
+ * A program for awk that reads the files of `cibsecret`, and prints a script for `sed -E` that masks their values: programs show
+ * them in the journal and in their command lines, and an older CIB has a stashed one. A value can be a word such as "pacemaker",
+ * which XML and JSON need. So it is masked after the name of its parameter, and everywhere only with the variable `is_text`.
+ * Each line begins with the length of its value: the longest must come first, because it can contain another.
+ */
+export const STORED_VALUES_MASK = String.raw`
+function to_pattern(text,  i, letter, pattern) {
+  gsub(/[ \t\r]+/, " ", text); gsub(/^ | $/, "", text)
+  for (i = 1; i <= length(text); i++) {
+    letter = substr(text, i, 1)
+    if (letter == " ") letter = "[[:space:]]+"
+    else if (letter == "\\") letter = "\\\\+"
+    else if (index("&<>\"'", letter)) letter = "(&[a-z]+;|\\\\*" letter ")"
+    else if (index("^$.*+?()[{|/", letter)) letter = "\\" letter
+    pattern = pattern letter
+  }
+  return pattern
+}
+/[^ \t\r]/ {
+  name = FILENAME; sub(/.*\//, "", name); value = to_pattern($0)
+  printf "%d ", length($0)
+  if (!is_text) print "s/(" to_pattern(name) "(\"[^>]* value=\"|=(\\\\*\")?))" value "/\\1****/g"
+  else if (length($0) >= ${MIN_DISTINCT_LENGTH}) print "s/" value "/****/g"
+  else print "s/" (/^[A-Za-z0-9_]/ ? "\\b" : "") value (/[A-Za-z0-9_]$/ ? "\\b" : "") "/****/g"
+}`;
