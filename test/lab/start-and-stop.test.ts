@@ -75,3 +75,26 @@ testOnHosts('a node that cannot join logs the reason, and can be stopped', 1, as
     });
   }
 });
+
+testOnHosts('a start on one host after the other gets none fenced', 3, async (hosts, context) => {
+  const run = (command: string): Promise<string> => hosts.execute('node1', command);
+  await hosts.allowSsh();
+  await hosts.writeFile('/etc/ssh/ssh_config.d/quick.conf', 'KexAlgorithms curve25519-sha256\n');
+  await hosts.executeOnAll(
+    `dpkg -i ${buildPresentPackage(hosts)}; sed -i /pam_systemd/d /etc/pam.d/common-session`,
+  );
+  await run('crm cluster init -y -N node1 -N node2 -N node3');
+  await run('crm configure primitive power stonith:fence_lab pcmk_host_list=node1,node2,node3');
+  await run('crm -w configure property stonith-enabled=true');
+  for (const verb of ['start', 'stop'])
+    await context.test(`after a ${verb} of ssh`, async () => {
+      await run('crm cluster stop --all');
+      await hosts.executeOnAll(`systemctl ${verb} ssh`);
+      for (const host of ['node1', 'node2', 'node3']) await hosts.execute(host, 'crm cluster start');
+      await waitUntil('all are online', () =>
+        hosts.succeeds('node1', "crm_mon -1 | grep 'Online: . node1 node2 node3'"),
+      );
+      assert.deepEqual(hosts.readFencedHosts(), []);
+      assert.doesNotMatch(await run('cibadmin --query'), /<procedure/);
+    });
+});

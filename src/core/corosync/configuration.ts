@@ -1,7 +1,7 @@
 /** The nodes in corosync.conf, and the settings that depend on their number. */
 
 import { parseInteger } from '../base/integer.ts';
-import { deriveNodeId, findConfiguredName } from '../cluster/node-identity.ts';
+import { deriveNodeId, findConfiguredName, isIpAddress } from '../cluster/node-identity.ts';
 import { isSameNodeName } from '../model/names.ts';
 import {
   appendSubsection,
@@ -24,6 +24,8 @@ export interface CorosyncNode {
   readonly id: number | undefined;
   /** The address of link 0 if the node has the name of its host. */
   readonly name: string;
+  /** Its setting `name` is an address, as pcs writes it. The node then has that name in the cluster. */
+  readonly isNamedByAddress?: true;
   /** The address of each link, by the number of the link. */
   readonly addresses: ReadonlyMap<number, string>;
 }
@@ -86,12 +88,22 @@ function readNode(document: Section, section: Section): CorosyncNode {
   }
   const address = addresses.get(0);
   const clearsHighBit = findValue(document, 'totem.clear_node_high_bit') === 'yes';
+  const name = findValue(section, 'name');
   return {
     id: parseInteger(findValue(section, 'nodeid') ?? '') ?? deriveNodeId(address ?? '', { clearsHighBit }),
-    name: findConfiguredName({ name: findValue(section, 'name'), address }) ?? address ?? '',
+    name: findConfiguredName({ name, address }) ?? address ?? '',
+    ...(isIpAddress(name ?? '') && { isNamedByAddress: true }),
     addresses,
   };
 }
+
+/** Whether corosync.conf gives the node no name, so that it has that of its host. */
+export const usesHostName = ({ name, isNamedByAddress }: CorosyncNode): boolean =>
+  isIpAddress(name) && !isNamedByAddress;
+
+/** The name of the node in the cluster. */
+export const getNodeName = (node: CorosyncNode | undefined, hostName: string): string =>
+  node === undefined || usesHostName(node) ? hostName : node.name;
 
 /** Whether the word is the node's name or one of its addresses. */
 export const isNodeCalled = ({ name, addresses }: CorosyncNode, word: string): boolean =>

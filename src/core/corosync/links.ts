@@ -67,3 +67,8 @@ export const removeLink = (document: Section, link: number): Section =>
     'totem.interface',
     section => (isInterfaceOf(section, link) ? undefined : section),
   );
+
+const FIRST_PORT = 5405;
+
+export const readLinkPort = (document: Section, link: number): string =>
+  readLinkOptions(document, link).get('mcastport') ?? String(FIRST_PORT + link);

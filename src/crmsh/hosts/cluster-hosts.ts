@@ -3,7 +3,13 @@
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { listClusterNodes, type NodeEntry } from '../../core/cib/cluster-nodes.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
-import { type CorosyncNode, isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
+import {
+  type CorosyncNode,
+  getNodeName,
+  isNodeCalled,
+  readNodes,
+  usesHostName,
+} from '../../core/corosync/configuration.ts';
 import { parseDocument, type Section } from '../../core/corosync/document.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import { parseXml } from '../../core/xml/parse.ts';
@@ -48,12 +54,12 @@ export async function findClusterHosts(
   const localNode =
     findNodeOfHost(nodes, hostName) ??
     nodes.find(({ addresses }) => lines.includes(`address ${addresses.get(0)}`));
-  const knownNodes = nodes.some(({ name }) => isIpAddress(name)) ? await readCibNodes(session, member) : [];
+  const knownNodes = nodes.some(usesHostName) ? await readCibNodes(session, member) : [];
   return nodes.map(node => {
     const { id, name, addresses } = node;
     const knownName = knownNodes.find(known => known.id === String(id))?.name;
-    if (node === localNode) return { name: isIpAddress(name) ? (knownName ?? hostName) : name };
-    if (isIpAddress(name)) return { name: knownName ?? name, host: name };
+    if (node === localNode) return { name: getNodeName(node, knownName ?? hostName) };
+    if (isIpAddress(name)) return { name: getNodeName(node, knownName ?? name), host: name };
     return { name, host: lines.includes(name) ? name : (addresses.get(0) ?? name) };
   });
 }

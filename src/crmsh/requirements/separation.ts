@@ -3,8 +3,9 @@
 import { isIP } from 'node:net';
 import { type CorosyncNode, isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
-import { readLinkOptions } from '../../core/corosync/links.ts';
+import { readLinkPort } from '../../core/corosync/links.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
+import { findNodeByName } from '../../core/model/names.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { isLoopback, normalizeAddress } from '../hosts/addresses.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
@@ -27,8 +28,6 @@ export interface Cause {
   /** No wait helps this host. */
   readonly hopelessHost?: string | undefined;
 }
-
-const FIRST_PORT = 5405;
 
 /** The digest of the key, and whether the file is newer than the running Corosync. */
 const READ_KEY = `file=$(sed -n 's/^[[:space:]]*keyfile:[[:space:]]*//p' ${COROSYNC_CONF}); file=\${file:-/etc/corosync/authkey}
@@ -69,19 +68,23 @@ interface Peer extends Pick<Observation<ReturnType<typeof createProbes>>, 'facts
   readonly node: CorosyncNode | undefined;
 }
 
-/** `hosts` has the order of `nodes`. */
+/** `hosts` has the order of `nodes`. Only the selected ones are examined. */
 export async function findSeparationCauses(
   session: Session,
   nodes: readonly CorosyncNode[],
   hosts: readonly ClusterHost[],
+  selected = hosts,
 ): Promise<readonly Cause[]> {
-  const observations = await observeHosts(session, hosts, createProbes(nodes), {
+  const isSelected = (_: unknown, i: number): boolean =>
+    findNodeByName(selected, hosts[i]?.name ?? '') !== undefined;
+  const selectedNodes = nodes.filter(isSelected);
+  const observations = await observeHosts(session, hosts.filter(isSelected), createProbes(selectedNodes), {
     ...GLANCE,
     required: ['units', 'configuration'],
   });
   const peers = observations.flatMap(({ host: { name }, facts, failure }, i): readonly Peer[] => {
     const { document } = parseDocument(facts.configuration);
-    const node = readNodes(document).find(entry => isNodeCalled(entry, nodes[i]?.name ?? name));
+    const node = readNodes(document).find(entry => isNodeCalled(entry, selectedNodes[i]?.name ?? name));
     return failure === undefined ? [{ name, facts, document, node }] : [];
   });
   const ownCauses = new Map(peers.map(peer => [peer, findOwnCauses(peer, nodes.length)]));
@@ -184,9 +187,6 @@ function listAddressProblems(peer: Peer): readonly string[] {
   });
 }
 
-const getPort = ({ document }: Peer, link: number): string =>
-  readLinkOptions(document, link).get('mcastport') ?? String(FIRST_PORT + link);
-
 /** The settings in which nodes must agree. A comment, a timeout or the name of the cluster separates no nodes. */
 function readSharedSettings(peer: Peer): ReadonlyMap<string, string> {
   const nodes = readNodes(peer.document);
@@ -209,7 +209,7 @@ function readSharedSettings(peer: Peer): ReadonlyMap<string, string> {
         .sort()
         .join(),
     ],
-    ['mcastport', getPort(peer, 0)],
+    ['mcastport', readLinkPort(peer.document, 0)],
   ]);
 }
 
@@ -245,7 +245,7 @@ function blameNetwork(peer: Peer, other: Peer): Cause | undefined {
     return undefined;
   const pair = describePair(peer, other);
   const links = [...(other.node?.addresses ?? [])];
-  const firewall = `a firewall may block the UDP port ${links.map(([link]) => getPort(other, link)).join(' and ')}`;
+  const firewall = `a firewall may block the UDP port ${links.map(([link]) => readLinkPort(other.document, link)).join(' and ')}`;
   if (links.every(([, word]) => peer.facts.unreachable.includes(word)))
     return {
       kind: 'network',

@@ -4,25 +4,11 @@ import { withMark } from '../../client/procedure-mark.ts';
 import type { RunContext } from '../../client/procedure-runner.ts';
 import { formatMarkDeletion } from '../../core/cib/procedure-records.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
-import { exitNumber } from '../../core/model/exit-code.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import type { Peers } from '../../planning/procedures/setup/service-steps.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { runOnEach, runOperation } from '../hosts/operations.ts';
+import { runOperation } from '../hosts/operations.ts';
 import type { Session } from '../shell/session.ts';
-
-/** A host that is off delays the start of another one by this time. */
-const PROBE_SECONDS = 3;
-
-export async function probePeers(session: Session, hosts: readonly ClusterHost[]): Promise<Peers> {
-  const limits = { loginSeconds: PROBE_SECONDS, timeoutSeconds: PROBE_SECONDS };
-  const results = await runOnEach(session, hosts, { kind: 'read-quorum' }, limits);
-  return {
-    quorate: hosts.filter((_, i) => results[i]?.output.trim() === '1'),
-    mayRun: results.some(({ status }) => status !== exitNumber('disconnected')),
-  };
-}
 
 interface Mark {
   /** It must have no secret. */

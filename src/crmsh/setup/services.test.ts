@@ -105,3 +105,91 @@ test('a stop in a script names the unmanaged member for which it waits, and cont
   assert.match(errors, /WARNING: the stop of node1 waits for disk, because web/);
   assert.equal(status, 0);
 });
+
+/** As in the first `dc-deadtime` of a cluster, there is a DC only when all nodes run. Returns the pauses of each command. */
+async function countPauses(
+  cluster: ModelCluster,
+  commands: readonly (readonly [on: string, line: string])[],
+): Promise<readonly number[]> {
+  const names = cluster.members.map(({ name }) => name);
+  stopNodes(cluster, ...names);
+  const wrap =
+    (next: CommandRunner): CommandRunner =>
+    async command => {
+      const result = await next(command);
+      if (cluster.online.length === names.length) return result;
+      const note = command.operation.kind === 'read-quorum' ? 'no DC\n' : '';
+      return { ...result, output: result.output.replace(/dc-uuid="\w+"/, '') + note };
+    };
+  const counts: number[] = [];
+  for (const [on, line] of commands) {
+    let pauses = 0;
+    const { status, errors } = await createModelShell(cluster, { on, wrap, onWait: () => pauses++ }).crm(
+      line,
+    );
+    assert.equal(status, 0, errors);
+    assert.equal(/start the other nodes now/.test(errors), counts.length < commands.length - 1);
+    counts.push(pauses);
+  }
+  return counts;
+}
+
+const FOUR_NODES = ['node1', 'node2', 'node3', 'node4'];
+
+for (const [title, commands] of [
+  ['on one host after the other', FOUR_NODES.map(name => [name, 'cluster start'] as const)],
+  ['of one named node after the other', FOUR_NODES.map(name => ['node1', `cluster start ${name}`] as const)],
+  [
+    'of a majority, and then of the rest',
+    [
+      ['node1', 'cluster start node1 node2 node3'],
+      ['node1', 'cluster start node4'],
+    ],
+  ],
+] as const)
+  test(`starts ${title} do not wait for the DC that would fence the last host`, async () =>
+    assert.deepEqual(
+      await countPauses(new ModelCluster(4), commands),
+      commands.map(() => 0),
+    ));
+
+test('without ssh, the closed port of Corosync shows the hosts that must still start', async () => {
+  const cluster = new ModelCluster(4);
+  for (const host of cluster.hosts) host.hasSsh = false;
+  assert.deepEqual(
+    await countPauses(
+      cluster,
+      FOUR_NODES.map(name => [name, 'cluster start']),
+    ),
+    [0, 0, 0, 0],
+  );
+});
+
+for (const isNamed of [true, false])
+  test(`the first start finds nodes ${isNamed ? 'with addresses as names' : 'without names'} online`, async () => {
+    const cluster = stopNodes(new ModelCluster(2), 'node1', 'node2');
+    const addresses = cluster.readConfiguration('node1').match(/(?<=ring0_addr: ).*/g);
+    const rename = (text: string): string =>
+      isNamed
+        ? text.replace(/(?<=name: |uname=")node(\d)/g, (_, id) => addresses[id - 1])
+        : text.replace(/name: node\d/g, '');
+    const wrap =
+      (next: CommandRunner): CommandRunner =>
+      async command => {
+        const result = await next({ ...command, host: command.host === addresses[1] ? 'node2' : 'node1' });
+        const { kind } = command.operation;
+        if (kind === 'resolve-names') return { ...result, output: `node1\naddress ${addresses[0]}\n` };
+        return { ...result, output: kind === 'read-last-cib' ? '' : rename(result.output) };
+      };
+    const { status, errors } = await createModelShell(cluster, { wrap }).crm('cluster start --all');
+    assert.equal(status, 0, errors);
+    assert.ok(errors.includes(`${addresses[1]}: the cluster started`), errors);
+  });
+
+test('beside hosts that are off, a start waits only the token time for a running cluster', async () => {
+  const cluster = stopNodes(new ModelCluster(3), 'node1', 'node2', 'node3');
+  for (const name of ['node2', 'node3']) cluster.host(name).isOn = false;
+  const { status, errors } = await startWithSlowLinks(cluster, 4);
+  assert.equal(status, 0, errors);
+  assert.match(errors, /waiting for the other nodes.*start the other nodes now/s);
+});

@@ -18,6 +18,7 @@ import {
   findDanger,
   findStopObstacle,
   type Peers,
+  precedesOtherStarts,
   type ServiceGoal,
   type Verb,
 } from '../../planning/procedures/setup/service-steps.ts';
@@ -25,8 +26,8 @@ import { describeUnvoted, listUnvoted, restoreNodes } from '../../planning/proce
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { withRunContext } from '../procedures/client.ts';
 import type { Session } from '../shell/session.ts';
-import { probePeers } from './marks.ts';
 import { observeCluster, observeWithRetry } from './observation.ts';
+import { probePeers } from './peers.ts';
 import { runSetup } from './run-setup.ts';
 import { findStartCauses } from './start-causes.ts';
 
@@ -72,13 +73,25 @@ export async function controlServices(
     }),
   );
   if (last === undefined) return false;
-  if ((verb === 'start' || verb === 'restart') && !hasQuorum(last)) await warnOfSeparation(session, last);
-  return reportResults(session, last, goal);
+  const isEarly = precedesOtherStarts(last, goal, peers);
+  // A look at a silent host would use up the time in which the other nodes must start.
+  if ((verb === 'start' || verb === 'restart') && !hasQuorum(last))
+    await warnOfSeparation(session, last, isEarly ? selected : undefined);
+  const ok = reportResults(session, last, goal);
+  if (isEarly)
+    session.info(
+      'start the other nodes now: after dc-deadtime, a cluster with quorum fences those that are absent',
+    );
+  return ok;
 }
 
 /** It is no mistake that the other nodes start later. */
-async function warnOfSeparation(session: Session, facts: Facts): Promise<void> {
-  for (const { kind, text } of await findStartCauses(session, facts))
+async function warnOfSeparation(
+  session: Session,
+  facts: Facts,
+  only?: readonly ClusterHost[],
+): Promise<void> {
+  for (const { kind, text } of await findStartCauses(session, facts, only))
     if (kind === 'silent') session.info(text);
     else if (kind !== 'stopped') session.warn(text);
 }
@@ -86,15 +99,18 @@ async function warnOfSeparation(session: Session, facts: Facts): Promise<void> {
 /** A stopped node cannot write the mark. A node that stops cannot delete it, but the mark ends with the last node. */
 async function surveyOthers(
   session: Session,
-  { verb, all, selected, first }: ServiceGoal,
+  goal: ServiceGoal,
 ): Promise<{ readonly markHosts: readonly ClusterHost[]; readonly peers: Peers }> {
+  const { verb, all, selected, first } = goal;
   const others = all.filter(({ name }) => findNodeByName(selected, name) === undefined);
   const peers = others.filter(host => first.status?.dc === undefined || isOnline(first, host));
   const staying = verb === 'stop' || verb === 'restart' ? selectStates(first, others) : first.hosts;
-  const needsPeer = !staying.some(host => isActive(host, 'pacemaker'));
+  const needsPeer =
+    (verb === 'start' && first.status?.dc === undefined) ||
+    !staying.some(host => isActive(host, 'pacemaker'));
   return {
     markHosts: verb === 'stop' && peers.length > 0 ? staying : first.hosts,
-    peers: needsPeer ? await probePeers(session, peers) : { quorate: [], mayRun: true },
+    peers: needsPeer ? await probePeers(session, peers, goal) : { quorate: [], mayRun: true },
   };
 }
 

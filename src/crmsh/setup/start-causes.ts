@@ -5,20 +5,25 @@ import { parseDocument } from '../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import { type Facts, hasQuorum } from '../../planning/procedures/setup/facts.ts';
-import { findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { type Cause, findSeparationCauses } from '../requirements/separation.ts';
 import type { Session } from '../shell/session.ts';
 
 const MIN_PATIENCE_MS = 15_000;
 
-/** Also looks at the nodes that the command does not observe. */
-export async function findStartCauses(session: Session, { hosts }: Facts): Promise<readonly Cause[]> {
+/** Also looks at the nodes that the command does not observe, unless `only` names the hosts. */
+export async function findStartCauses(
+  session: Session,
+  { hosts }: Facts,
+  only?: readonly ClusterHost[],
+): Promise<readonly Cause[]> {
   const nodes = readNodes(parseDocument(hosts[0]?.configuration ?? '').document);
   const places = await findClusterHosts(session, nodes);
   return findSeparationCauses(
     session,
     nodes,
     places.map(place => findNodeByName(hosts, place.name) ?? place),
+    only,
   );
 }
 

@@ -3,8 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listClusterNodes } from '../../core/cib/cluster-nodes.ts';
-import { isIpAddress } from '../../core/cluster/node-identity.ts';
-import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
+import { type CorosyncNode, getNodeName, readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
@@ -51,8 +50,7 @@ export async function checkHosts(
     if (failure !== undefined) return [`${name}: ${failure}`];
     const { nodeName, units, configuration, freeMegabytes } = facts;
     for (const warning of describeAgentSettings(name, facts.agentSettings)) session.warn(warning);
-    const listedName = nodes[index]?.name ?? '';
-    const nextName = isIpAddress(listedName) ? facts.name : listedName;
+    const nextName = getNodeName(nodes[index], facts.name);
     return [
       !units.activeUnits.includes('pacemaker') && 'the unit pacemaker is not active',
       nodeName !== '' &&

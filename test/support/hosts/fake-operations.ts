@@ -100,6 +100,10 @@ const READS = {
   observe: ({ probes }, host, fake) => answerProbes(probes, { ...fake.listOutputs(host), ...host.outputs }),
   'resolve-names': ({ names }, { name }, { hosts }) =>
     [name, ...names.filter(other => hosts.some(host => host.name === other))].join('\n'),
+  'check-closed-port': ({ address }, _, fake) => {
+    const { isOn, active } = fake.host(`node${address.split('.').at(-1)}`);
+    return isOn && !active.has('corosync') ? '' : failCommand(1, '');
+  },
   ping: () => failCommand(1, ''),
   'read-boot-setting': (_, { enabled }) => (enabled.has('pacemaker') ? 'enabled' : 'disabled'),
   'read-file': ({ path }, { name }, fake) => fake.readFile(name, path) ?? NO_FILE,

@@ -57,7 +57,10 @@ export const CIB_SCRIPTS = {
   'read-last-cib': () => ({
     script: 'timeout 10 cibadmin --query 2>/dev/null || cat /var/lib/pacemaker/cib/cib.xml',
   }),
-  'read-quorum': () => ({ script: 'crm_node --quorum' }),
+  /** Prints 1 or 0, and then `no DC` before the first election. */
+  'read-quorum': () => ({
+    script: `crm_node --quorum && { cibadmin --query --no-children | grep -q ' dc-uuid=' || echo 'no DC'; }`,
+  }),
   /** `verb`: an operation of the CIB. */
   mark: ({ verb, xml }: { verb: string; xml: string }) => ({
     script: `cibadmin --${verb} --scope status --xml-text ${quoteForShell(xml)}`,

@@ -87,5 +87,10 @@ export const NODE_SCRIPTS = {
     script: `uname -n\nfor name in ${names.map(quoteForShell).join(' ')}; do getent hosts "$name" >/dev/null && echo "$name"; done
 ip -o addr show 2>/dev/null | sed -n 's|.* inet6\\? \\([^/ ]*\\).*|address \\1|p'`,
   }),
+  /** Succeeds if the host refuses a datagram. A running Corosync discards it, and a host that is off does not answer. */
+  'check-closed-port': ({ address, port }: { address: string; port: string }) => ({
+    script: `LC_ALL=C bash -c 'exec <>"$0" && echo >&0 && read -t 0.2' ${quoteForShell(`/dev/udp/${address}/${port}`)} 2>&1 | grep -q refused`,
+    timeoutSeconds: 3,
+  }),
   ping: ({ address }: { address: string }) => ({ script: `ping -c 1 -W 1 ${address}` }),
 };

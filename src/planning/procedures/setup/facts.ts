@@ -1,5 +1,6 @@
 /** The facts from which the commands of the set-up choose their next step. */
 
+import { isIpAddress } from '../../../core/cluster/node-identity.ts';
 import type { Votes } from '../../../core/corosync/votes.ts';
 import { findNodeByName } from '../../../core/model/names.ts';
 import { isFencedByWatchdog } from '../../../core/scheduler/fence-coverage.ts';
@@ -49,8 +50,11 @@ export const selectStates = ({ hosts }: Facts, places: readonly ClusterHost[]): 
 
 export const describeSilence = ({ name, reason }: SilentHost): string => `${name} does not answer: ${reason}`;
 
-export function isOnline({ status }: Facts, { name }: ClusterHost): boolean {
-  const node = status?.dc && findNodeByName(status.nodes, name);
+/** Before its first start, a node without a name in corosync.conf is known only by its address. Its Corosync reports the id. */
+export function isOnline({ status, hosts }: Facts, { name }: ClusterHost): boolean {
+  if (status?.dc === undefined) return false;
+  const ownId = isIpAddress(name) ? findNodeByName(hosts, name)?.votes?.ownId : undefined;
+  const node = findNodeByName(status.nodes, name) ?? status.nodes.find(({ id }) => id === ownId?.toString());
   return node?.online === true && !node.pending && !node.unclean;
 }
 

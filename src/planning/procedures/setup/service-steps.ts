@@ -34,6 +34,8 @@ export interface Peers {
   readonly quorate: readonly ClusterHost[];
   /** Whether a host runs a node, or does not answer. */
   readonly mayRun: boolean;
+  /** The hosts that are not seen to run a node. Only while no peer has a DC. */
+  readonly missing?: Readonly<Record<'stopped' | 'silent', readonly ClusterHost[]>>;
 }
 
 const QUORUM_MS = 20_000;
@@ -86,12 +88,38 @@ function decideStart(now: Situation, goal: ServiceGoal, peers: Peers): Next {
   const rejoins = verb === 'restart' && hasQuorum(first) && findDanger(first, goal) === undefined;
   const expectsQuorum = hasQuorum(now) || rejoins || peers.quorate.length > 0 || hosts.length === all.length;
   const broken = listUnvoted(hosts).filter(host => !isActive(host, 'corosync-qdevice'));
+  const refusal = refuseIf(broken.length > 0 && describeUnvoted(broken));
+  if (precedesOtherStarts(now, goal, peers))
+    return startNodes(now, hosts) ?? awaitLinks(now, peers) ?? refusal;
   return (
     startNodes(now, hosts) ??
     (expectsQuorum ? awaitOnline(now, hosts) : awaitQuorum(now, goal, peers)) ??
-    refuseIf(broken.length > 0 && describeUnvoted(broken)) ??
+    refusal ??
     awaitVotes(now, hosts)
   );
+}
+
+/**
+ * Whether a script may have to start further hosts after this command. The first nodes wait `dc-deadtime` for the others,
+ * then elect a DC, which fences the absent ones. No node is online before that election, so a wait would cause that fencing.
+ */
+export function precedesOtherStarts(
+  { status, votes }: Facts,
+  { verb, all, selected }: ServiceGoal,
+  { missing }: Peers,
+): boolean {
+  // With a DC, the time for the other hosts is over.
+  if (verb !== 'start' || missing === undefined || status?.dc !== undefined) return false;
+  if (missing.stopped.length > 0) return true;
+  // A command for several hosts has ssh, so a silent host is off. Otherwise only Corosync shows that all have started.
+  return selected.length === 1 && missing.silent.length > 0 && votes?.members.size !== all.length;
+}
+
+/** If no peer answers, only the links of Corosync can show a running cluster. They come up within the token time. */
+function awaitLinks(now: Situation, { missing }: Peers): Next {
+  const { tokenMs, nodeCount } = readCorosyncTimes(parseDocument(now.hosts[0]?.configuration ?? '').document);
+  const isAlone = missing?.silent.length === nodeCount - 1 && (now.votes?.members.size ?? 1) === 1;
+  return isAlone ? waitAtMost(now, 'the other nodes', tokenMs) : undefined;
 }
 
 /** Corosync's links come up after a part of the token time. Until then, a started node is alone beside running ones. */
