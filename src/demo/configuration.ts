@@ -32,9 +32,10 @@ primitive res-Ping ocf:pacemaker:ping \\
   op start timeout=${3 * agentSeconds}s interval=0 op stop timeout=${agentSeconds}s interval=0 op monitor interval=10s timeout=${3 * agentSeconds}s
 primitive fence-bus stonith:fence_bus \\
   op start timeout=${agentSeconds}s interval=0 op monitor interval=60s timeout=${agentSeconds}s
-group grp-Ip-Fs-Web res-Web-IP res-Web-Fs res-Web
+group grp-Ip-Fs-Web res-Web-IP res-Web-Fs res-Web \\
+  meta self-heal=true
 ms ms-Data-R0 res-Data-R0 \\
-  meta clone-max=${Math.min(nodes, 2)} promoted-max=1 notify=true
+  meta clone-max=${Math.min(nodes, 2)} promoted-max=1 notify=true self-heal=true
 clone clo-Ping res-Ping
 colocation col-Web-with-Data inf: grp-Ip-Fs-Web ms-Data-R0:Promoted
 order ord-Data-before-Web Mandatory: ms-Data-R0:promote grp-Ip-Fs-Web:start

@@ -7,6 +7,7 @@ import { resolveNodeNameInCib } from '../core/cib/cluster-nodes.ts';
 import { readHealingNotes } from '../core/cib/healing-notes.ts';
 import { createMoveConstraint } from '../core/cib/move-constraint.ts';
 import { addNodeEntries } from '../core/cib/node-entries.ts';
+import { acceptsRequest, isOpenRetry } from '../core/cib/retry-note.ts';
 import { getAttributeValue, setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
 import { removeObjects } from '../core/crm-language/edit/remove-objects.ts';
 import {
@@ -85,9 +86,9 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
 }
 
 function checkRetry(cib: XmlElement, id: string): ChangeResult {
-  const outages = readHealingNotes(cib).retries.filter(({ state }) => state !== 'recovered');
+  const outages = readHealingNotes(cib).retries.filter(isOpenRetry);
   const retry = outages.find(other => other.id === id);
-  if (retry?.state === 'waiting') return { cib };
+  if (retry !== undefined && acceptsRequest(retry)) return { cib };
   if (retry !== undefined) return failWith(`${id} ${formatOutlook(retry, 0)}`);
   const others =
     outages.length === 0 ? '' : `; self-heal works on ${formatList(outages.map(other => other.id))}`;

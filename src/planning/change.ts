@@ -3,9 +3,9 @@
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { memoize } from '../core/base/memoize.ts';
 import type { Instant } from '../core/base/time.ts';
-import { createRetryRequest } from '../core/cib/healing-notes.ts';
 import { requireConfiguration } from '../core/cib/patchset/apply.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
+import { createRetryRequest } from '../core/cib/retry-note.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
 import type { SyntaxProblem } from '../core/crm-language/parse/statement.ts';

@@ -8,7 +8,8 @@ import { OperationRecord } from '../core/operation-history/operation-record.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
 import { readParameters } from '../core/status/configuration/attribute-sets.ts';
 import { getOperationDefinition } from '../core/status/configuration/operation-definitions.ts';
-import { digestDefinition, findPlacedResource } from '../core/status/fenced-failures.ts';
+import { digestDefinition } from '../core/status/fenced-failures.ts';
+import { findPlacedResource } from '../core/status/healing-settings.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute, child, idOf, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
 

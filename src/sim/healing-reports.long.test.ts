@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
-import { isAttempting } from '../core/cib/healing-notes.ts';
+import { isAttempting } from '../core/cib/retry-note.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { describeIncident } from '../core/events/story.ts';
 import { createOverview } from '../core/health/overview.ts';
@@ -11,7 +11,7 @@ import { answerLines, describeAnswer } from '../core/report/explanation/answer.t
 import { explain } from '../core/scheduler/explain/explain.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 
-const WEB = 'primitive web ocf:heartbeat:Dummy op monitor interval=10s\nlocation home web 50: n1\n';
+const WEB = 'primitive web ocf:heartbeat:nginx op monitor interval=10s\nlocation home web 50: n1\n';
 const findProblem = (cluster, kind) =>
   createOverview(cluster.status).problems.find(problem => problem.kind === kind);
 
@@ -91,7 +91,7 @@ test('attempts that hang in all slots of all nodes do not delay a recovery', () 
   };
   const alone = timeRecovery();
   const endQuickFailures = cluster.inject({ service: /bad\d+/ });
-  cluster.change(Array.from({ length: 20 }, (_, i) => `primitive bad${i} ocf:heartbeat:Dummy`).join('\n'));
+  cluster.change(Array.from({ length: 20 }, (_, i) => `primitive bad${i} ocf:heartbeat:nginx`).join('\n'));
   cluster.run(60_000, () => cluster.notes.retries.length === 20);
   endQuickFailures();
   cluster.inject({ service: /bad\d+/, hangShare: 1 });

@@ -9,10 +9,10 @@ import { withAttribute } from '../core/xml/element.ts';
 import { applyChange } from '../planning/change.ts';
 import { hideSecretsAndDigests } from '../planning/secrets.ts';
 
-const WEB = 'primitive web ocf:heartbeat:Dummy params passwd=secret op monitor interval=10s';
+const WEB = 'primitive web ocf:heartbeat:nginx params passwd=secret op monitor interval=10s';
 
 const waiting = new HealingCluster(
-  `${WEB}\nprimitive mail ocf:heartbeat:Dummy\nlocation home { web mail } 50: n1`,
+  `${WEB}\nprimitive mail ocf:heartbeat:nginx\nlocation home { web mail } 50: n1`,
 );
 waiting.bringDown('web');
 const { cib } = waiting.status;
@@ -46,26 +46,26 @@ for (const [hold, edited] of [
   ['failure-timeout', edit(`${WEB} meta failure-timeout=1h`)],
 ])
   test(`an attempt that is due is held for: ${hold}`, () => {
-    assert.partialDeepStrictEqual(findRetry(edited), { state: 'held', hold, attempts: 0 });
+    assert.partialDeepStrictEqual(findRetry(edited), { state: 'held', hold: { kind: hold }, attempts: 0 });
   });
 
 test('a node is passed over if the success of the attempt would stop another service there', () => {
-  assert.deepEqual(waiting.locate('mail'), [findRetry(cib).node]);
+  assert.deepEqual(waiting.locate('mail'), [findRetry(cib).scope.node]);
   assert.partialDeepStrictEqual(findRetry(edit('colocation apart -inf: mail web')), {
     state: 'waiting',
-    refused: ['n1'],
-    subject: 'mail',
+    refused: [{ node: 'n1' }],
+    objection: { victimList: 'mail' },
   });
 });
 
 test('a rehearsal waits for the start of another service', () => {
-  const { notes, deadline } = heal({ cib: edit('primitive new ocf:heartbeat:Dummy'), now: due });
+  const { notes, deadline } = heal({ cib: edit('primitive new ocf:heartbeat:nginx'), now: due });
   assert.equal(notes.retries[0].state, 'waiting');
   assert.equal(deadline, due + 5000);
 });
 
 test('the brake holds in the CIB of the page, whose digests do not depend on a password', () => {
-  const cluster = new HealingCluster(WEB);
+  const cluster = new HealingCluster(`${WEB}\nlocation only web rule -inf: #uname ne n1`);
   cluster.bringDown('web', { actions: ['start', 'stop'] });
   cluster.run(30_000);
   const { status } = cluster;

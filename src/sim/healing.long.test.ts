@@ -7,13 +7,14 @@ import { simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { element } from '../core/xml/element.ts';
 
-const primitive = (id, rest = '') => `primitive ${id} ocf:heartbeat:Dummy op monitor interval=10s ${rest}\n`;
+const primitive = (id, rest = '') => `primitive ${id} ocf:heartbeat:nginx op monitor interval=10s ${rest}\n`;
 const at = (id, node, score = 50) => `location ${id}-at-${node} ${id} ${score}: ${node}\n`;
 const WEB = primitive('web') + at('web', 'n1');
 const SITE = `${primitive('ip')}${primitive('web')}group site ip web\n${at('site', 'n1')}`;
 const CLONE = `${primitive('web')}clone webs web\n`;
 const DATABASE = `${primitive('db', 'op monitor interval=9s role=Promoted meta migration-threshold=1')}clone dbs db meta promotable=true\n`;
-const holdOf = cluster => cluster.notes.retries[0]?.hold;
+const TWICE_EACH = ['n1', 'n1', 'n2', 'n2', 'n3', 'n3'];
+const holdOf = cluster => cluster.notes.retries[0]?.hold?.kind;
 const setScore = (cluster, node, value) =>
   cluster.send({ kind: 'attribute', operation: 'update', node, name: 'master-db', value });
 
@@ -96,7 +97,9 @@ test('no attempt is made whose success would stop another service, until that on
   cluster.bringDown('web')();
   assert.deepEqual(cluster.locate('batch'), ['n1']);
   assert.deepEqual(cluster.record(60_000, /./), []);
-  assert.partialDeepStrictEqual(cluster.notes.retries, [{ hold: 'interruption', subject: 'batch' }]);
+  assert.partialDeepStrictEqual(cluster.notes.retries, [
+    { hold: { kind: 'interruption', victimList: 'batch' } },
+  ]);
   cluster.change('stop batch');
   assert.deepEqual(cluster.record(15_000), ['stop batch n1', 'start web n1']);
 });
@@ -174,7 +177,7 @@ test('a remote node is connected again after a long absence, and fenced once', (
   assert.deepEqual(cluster.fenced, ['r1']);
 });
 
-const BUNDLE = `${primitive('store')}bundle cell podman image=service replicas=2 network ip-range-start=198.51.100.1 primitive store\n`;
+const BUNDLE = `${primitive('store')}bundle cell podman image=service replicas=2 network ip-range-start=198.51.100.1 primitive store meta self-heal=true\n`;
 for (const service of ['store', 'cell-podman-0'])
   test(`a bundle is complete again after failed starts of ${service}`, () => {
     const cluster = new HealingCluster(BUNDLE, { remoteNodes: [], replicas: 2 });
@@ -310,26 +313,26 @@ for (const [name, text, actions] of [
   ['a clone', CLONE, ['start', 'stop']],
   ['a service with a failing probe', WEB, ['probe', 'start', 'stop']],
 ])
-  test(`${name} whose stop fails causes two fencings, and starts after a cleanup`, () => {
+  test(`${name} whose stop fails gets each node fenced twice, and starts after a cleanup`, () => {
     const cluster = new HealingCluster('');
     const repair = cluster.inject({ service: 'web', actions });
     cluster.change(text);
-    cluster.run(200_000);
-    assert.equal(cluster.fenced.length, 2);
+    cluster.run(400_000);
+    assert.deepEqual(cluster.fenced.toSorted(), TWICE_EACH);
     assert.equal(holdOf(cluster), 'braked');
     repair();
-    assert.deepEqual(cluster.record(60_000), []);
+    assert.deepEqual(cluster.record(60_000, /^start/), []);
     cluster.change('cleanup web');
     cluster.run(10_000);
     assert.ok(cluster.locate('web').includes('n1'));
     assert.deepEqual(cluster.notes.fenced, []);
-    assert.equal(cluster.fenced.length, 2, 'the cleanup fences no node');
+    assert.equal(cluster.fenced.length, 6, 'the cleanup fences no node');
   });
 
 test('a new parameter releases the brake, and a stop and a start do not', () => {
   const cluster = new HealingCluster(WEB);
   const repair = cluster.bringDown('web', { actions: ['start', 'stop'] });
-  cluster.run(60_000);
+  cluster.run(200_000);
   repair();
   for (const verb of ['stop', 'start']) cluster.change(`${verb} web`);
   assert.deepEqual(cluster.record(30_000), []);
@@ -337,18 +340,14 @@ test('a new parameter releases the brake, and a stop and a start do not', () => 
   assert.deepEqual(cluster.record(5000), ['start web n1']);
 });
 
-test('a service does not return to the node that was fenced for it, and good starts keep the brake off', () => {
-  const cluster = new HealingCluster(WEB + at('web', 'n3', '-inf'));
-  for (const [from, to] of [
-    ['n1', 'n2'],
-    ['n2', 'n1'],
-    ['n1', 'n2'],
-  ]) {
-    const repair = cluster.inject({ service: 'web', actions: ['stop'], nodes: [from] });
-    cluster.kill('web');
-    assert.deepEqual(cluster.record(90_000), [`stop web ${from}`, `start web ${to}`]);
-    repair();
-  }
+test('a service with data returns to a node that its reboot has cured', () => {
+  const cluster = new HealingCluster(
+    'primitive db ocf:heartbeat:mysql op monitor interval=10s\nlocation only db rule -inf: #uname ne n1',
+  );
+  cluster.inject({ service: 'db', actions: ['stop'] });
+  cluster.kill('db');
+  assert.deepEqual(cluster.record(90_000), ['stop db n1', 'start db n1']);
+  assert.deepEqual(cluster.fenced, ['n1']);
 });
 
 test('the instances of a clone that have failed at once return with their fenced nodes', () => {
@@ -359,26 +358,12 @@ test('the instances of a clone that have failed at once return with their fenced
   assert.equal(cluster.locate('web').length, 3);
 });
 
-test('a running clone whose start and stop break everywhere has no node fenced twice', () => {
-  const cluster = new HealingCluster(CLONE);
-  const repair = cluster.bringDown('web', { actions: ['start', 'stop'] });
-  cluster.run(300_000);
-  assert.deepEqual(cluster.fenced.toSorted(), ['n1', 'n2', 'n3']);
-  assert.equal(holdOf(cluster), 'failed-stop');
-  repair();
-  cluster.change('cleanup web');
-  cluster.run(20_000);
-  assert.equal(cluster.locate('web').length, 3);
-});
-
-test('the fencings for a broken clone never cost the quorum', () => {
+test('the fencings for a broken clone end, although a lost quorum would end all nodes with the notes', () => {
   const cluster = new HealingCluster('property no-quorum-policy=suicide');
   cluster.inject({ service: 'web', actions: ['start', 'stop'] });
   cluster.change(CLONE);
-  cluster.run(200_000);
-  assert.equal(cluster.fenced.length, 2);
-  const survivor = ['n1', 'n2', 'n3'].find(node => !cluster.fenced.includes(node));
-  assert.doesNotMatch(cluster.readLog(survivor), /no quorum/);
+  cluster.run(400_000);
+  assert.deepEqual(cluster.fenced.toSorted(), TWICE_EACH);
 });
 
 test('the last of two members is fenced for a clone only when the first is back, so that the brake holds', () => {
@@ -388,7 +373,7 @@ test('the last of two members is fenced for a clone only when the first is back,
   cluster.inject({ service: 'web', actions: ['start', 'stop'] });
   cluster.change(CLONE);
   cluster.run(300_000);
-  assert.deepEqual(cluster.fenced.toSorted(), ['n1', 'n2', 'n3']);
+  assert.deepEqual(cluster.fenced.toSorted(), ['n1', 'n1', 'n2', 'n2', 'n3']);
   assert.equal(holdOf(cluster), 'braked');
 });
 
@@ -402,14 +387,16 @@ test('a copy that was started by hand beside a service that excludes it moves, a
   assert.notDeepEqual(cluster.locate('web'), [node]);
 });
 
-test('a stop that fails during an attempt blocks the service, and fences no node', () => {
+test('a stop that fails during an attempt is repeated until it succeeds, and fences no node', () => {
   const cluster = new HealingCluster(WEB);
-  cluster.bringDown('web');
-  cluster.inject({ service: 'web', actions: ['stop'] });
-  assert.deepEqual(cluster.record(90_000), ['start web n1', 'stop web n1']);
+  const repairs = [cluster.bringDown('web'), cluster.inject({ service: 'web', actions: ['stop'] })];
+  assert.deepEqual(cluster.record(90_000), ['start web n1', ...Array(4).fill('stop web n1')]);
   assert.deepEqual(cluster.fenced, []);
   assert.equal(holdOf(cluster), 'failed-stop');
   assert.ok(cluster.status.resourceById.get('web').flags.blocked);
+  for (const repair of repairs) repair();
+  assert.deepEqual(cluster.record(90_000), ['stop web n1', 'start web n2']);
+  assert.deepEqual(cluster.fenced, []);
 });
 
 test('an attempt that reports notConfigured stops no other instance', () => {

@@ -4,68 +4,25 @@
  */
 
 import { memoize } from '../base/memoize.ts';
-import {
-  type AttributeValues,
-  attribute,
-  child,
-  childrenNamed,
-  element,
-  withChildren,
-  type XmlElement,
-} from '../xml/element.ts';
+import { attribute, child, childrenNamed, element, withChildren, type XmlElement } from '../xml/element.ts';
 import { quoteXPath } from '../xml/xpath/quote.ts';
-import type { CibCall } from './call.ts';
+import {
+  formatEntry,
+  formatPlace,
+  isSamePlace,
+  type Place,
+  readFlag,
+  readNames,
+  readNumber,
+  readPlace,
+  readText,
+} from './note-fields.ts';
+import { type Attempt, formatRetry, isAttempting, type Retry, readRetry } from './retry-note.ts';
 
 export const RETRIES = 'self_heal';
 export const FENCED_FAILURES = 'fenced_failures';
 /** Of the scheduler's input: the peers whose release has no `self-heal`. */
 export const OUTDATED_PEERS = 'outdated-peers';
-
-/** A primitive, by its id in the operation history, on a node. */
-export interface Place {
-  readonly resource: string;
-  readonly node: string;
-}
-
-export const formatPlace = ({ resource, node }: Place): string => `${resource} ${node}`;
-
-const STATES = ['waiting', 'probing', 'trying', 'held', 'recovered'] as const;
-
-/** Why no attempt is made. */
-export const HOLDS = [
-  ...(['braked', 'failed-stop', 'on-fail', 'failure-timeout', 'maintenance', 'unmanaged'] as const),
-  ...(['no-quorum', 'fencing', 'procedure', 'outdated-peer', 'interruption', 'other-obstacle'] as const),
-];
-export type Hold = (typeof HOLDS)[number];
-
-/** The outage of a top-level resource. */
-export interface Retry {
-  readonly id: string;
-  readonly state: (typeof STATES)[number];
-  /** The begin of the outage. */
-  readonly since: number;
-  readonly attempts: number;
-  /** The begin of the pause or the attempt. */
-  readonly at: number;
-  /** The end of the pause. */
-  readonly due: number;
-  /** Of the last attempt. */
-  readonly node: string;
-  /** The nodes with old failures, which need no pause. */
-  readonly spares: readonly string[];
-  /** The nodes that a rehearsal has ruled out for the coming attempt. */
-  readonly refused: readonly string[];
-  /** At the last attempt: the time of the newest failure, and the number of running and of promoted primitives. */
-  readonly failedAt: number;
-  readonly copies: number;
-  readonly hold: Hold | undefined;
-  /** The value of `on-fail`, the command of the procedure, or the names of the nodes or the interrupted resources. */
-  readonly subject: string;
-  /** A digest of the situation in which a rehearsal has ruled out the first node. */
-  readonly situation: string;
-  /** Where the attempt probes and starts. A probe is outstanding while `call` is that of the last operation. */
-  readonly places: readonly (Place & { readonly call: number })[];
-}
 
 /** A failure for which its node was fenced. The fencing deletes the operation history and the fail count. */
 export interface FencedFailure extends Place {
@@ -77,18 +34,49 @@ export interface FencedFailure extends Place {
   readonly definition: string;
   /** It acts as a fail count of INFINITY. */
   readonly isCounted: boolean;
-  /** The resource has worked since, on another node. */
-  readonly hasRunSince: boolean;
+  /** It is the stop of an attempt. */
+  readonly isOfAttempt: boolean;
   /** The fencing waits for the return of another member. The resource is blocked meanwhile. */
   readonly isDeferred: boolean;
+}
+
+const STOP_PHASES = ['blocked', 'repeating', 'fencing'] as const;
+
+/** A stop that has not succeeded yet: see `healing/failed-stops.ts`. */
+export interface OpenStop {
+  readonly phase: (typeof STOP_PHASES)[number];
+  /** The number of its failures, and the time of the last one. */
+  readonly failures: number;
+  readonly at: number;
+  /** The resources of its attempt. */
+  readonly attempted: readonly string[];
+}
+
+/** A failure in an attempt or under the brake. By itself, it fences no node and stops no other instance. */
+export interface ConfinedFailure extends Place {
+  /** The `transition-magic` of its record. */
+  readonly result: string;
+  readonly stop: OpenStop | undefined;
+}
+
+/** A primitive that has failed soon after a start: see `healing/crash-loops.ts`. */
+export interface CrashLoop extends Place {
+  /** Such failures in a row on `node`, and the call of the start before the last one. */
+  readonly crashes: number;
+  readonly call: number;
+  /** The nodes that have had their turn. */
+  readonly turns: readonly string[];
+  /** The resource runs on these nodes only if no other can run it. */
+  readonly avoided: readonly string[];
 }
 
 export interface HealingNotes {
   readonly retries: readonly Retry[];
   /** Old failures whose deletion would move something, with the time of the next rehearsal. */
   readonly kept: readonly (Place & { readonly due: number })[];
-  /** The failures that fence no node and stop no other instance, also after the end of their attempt or the release of the brake. */
-  readonly confined: readonly (Place & { readonly result: string })[];
+  /** They stay after the end of their attempt or the release of the brake. */
+  readonly confined: readonly ConfinedFailure[];
+  readonly loops: readonly CrashLoop[];
   /** Since when a rehearsal waits for other work of the cluster; 0 if none does. */
   readonly deferredAt: number;
   readonly fenced: readonly FencedFailure[];
@@ -106,70 +94,43 @@ export interface HealingStep {
   readonly clearings: readonly Clearing[];
 }
 
-const readText = (xml: XmlElement, name: string): string => attribute(xml, name) ?? '';
-const readNumber = (xml: XmlElement, name: string): number => Number(attribute(xml, name)) || 0;
-const readNames = (xml: XmlElement, name: string): readonly string[] =>
-  readText(xml, name).match(/\S+/g) ?? [];
-const readPlace = (xml: XmlElement): Place => ({
-  resource: readText(xml, 'resource'),
-  node: readText(xml, 'node'),
-});
-
-const readRetry = (xml: XmlElement): Retry => ({
-  id: readText(xml, 'resource'),
-  state: STATES.find(state => state === attribute(xml, 'state')) ?? 'waiting',
-  since: readNumber(xml, 'since'),
-  attempts: readNumber(xml, 'attempts'),
-  at: readNumber(xml, 'at'),
-  due: readNumber(xml, 'due'),
-  node: readText(xml, 'node'),
-  spares: readNames(xml, 'spares'),
-  refused: readNames(xml, 'refused'),
-  failedAt: readNumber(xml, 'failed-at'),
-  copies: readNumber(xml, 'copies'),
-  hold: HOLDS.find(hold => hold === attribute(xml, 'hold')),
-  subject: readText(xml, 'subject'),
-  situation: readText(xml, 'situation'),
-  places: xml.children.map(place => ({ ...readPlace(place), call: readNumber(place, 'call') })),
-});
-
-function formatRetry(retry: Retry): XmlElement {
-  const { id, state, since, attempts, at, due, node, copies, hold, subject, situation } = retry;
-  return element(
-    'retry',
-    {
-      ...{
-        id: `retry:${id}`,
-        resource: id,
-        state,
-        since,
-        attempts,
-        at,
-        due,
-        node,
-        copies,
-        hold,
-        subject,
-        situation,
-      },
-      ...{ spares: retry.spares.join(' '), refused: retry.refused.join(' '), 'failed-at': retry.failedAt },
-    },
-    retry.places.map(place => formatEntry('place', place, { call: place.call })),
-  );
+function readConfined(xml: XmlElement): ConfinedFailure {
+  const phase = STOP_PHASES.find(name => name === attribute(xml, 'stop'));
+  const stop = phase && {
+    phase,
+    failures: readNumber(xml, 'failures'),
+    at: readNumber(xml, 'at'),
+    attempted: readNames(xml, 'attempted'),
+  };
+  return { ...readPlace(xml), result: readText(xml, 'result'), stop };
 }
 
-/** A patchset finds an element by its id. */
-const formatEntry = (name: string, { resource, node }: Place, fields: AttributeValues): XmlElement =>
-  element(name, { id: `${name}:${resource}:${node}`, resource, node, ...fields });
+const formatConfined = ({ result, stop, ...place }: ConfinedFailure): XmlElement =>
+  formatEntry('confined', place, {
+    result,
+    stop: stop?.phase,
+    failures: stop?.failures,
+    at: stop?.at,
+    attempted: stop?.attempted.join(' '),
+  });
+
+const readLoop = (xml: XmlElement): CrashLoop => ({
+  ...readPlace(xml),
+  crashes: readNumber(xml, 'crashes'),
+  call: readNumber(xml, 'call'),
+  turns: readNames(xml, 'turns'),
+  avoided: readNames(xml, 'avoided'),
+});
+
+const formatLoop = ({ crashes, call, turns, avoided, ...place }: CrashLoop): XmlElement =>
+  formatEntry('crash_loop', place, { crashes, call, turns: turns.join(' '), avoided: avoided.join(' ') });
 
 const readRetries = memoize(
   (xml: XmlElement): Omit<HealingNotes, 'fenced'> => ({
     retries: childrenNamed(xml, 'retry').map(readRetry),
     kept: childrenNamed(xml, 'kept').map(kept => ({ ...readPlace(kept), due: readNumber(kept, 'due') })),
-    confined: childrenNamed(xml, 'confined').map(confined => ({
-      ...readPlace(confined),
-      result: readText(confined, 'result'),
-    })),
+    confined: childrenNamed(xml, 'confined').map(readConfined),
+    loops: childrenNamed(xml, 'crash_loop').map(readLoop),
     deferredAt: readNumber(xml, 'deferred-at'),
   }),
 );
@@ -181,35 +142,31 @@ const readFenced = memoize(({ children }: XmlElement): readonly FencedFailure[] 
     result: readText(xml, 'result'),
     time: readNumber(xml, 'time'),
     definition: readText(xml, 'definition'),
-    isCounted: attribute(xml, 'counted') === 'true',
-    hasRunSince: attribute(xml, 'has-run-since') === 'true',
-    isDeferred: attribute(xml, 'deferred') === 'true',
+    isCounted: readFlag(xml, 'counted'),
+    isOfAttempt: readFlag(xml, 'of-attempt'),
+    isDeferred: readFlag(xml, 'deferred'),
   })),
 );
 
-const identifyFenced = ({ resource, node, time }: Place & { readonly time: number }): string =>
+const identifyFenced = ({ resource, node, time }: FencedFailure): string =>
   `fenced:${resource}:${node}:${time}`;
 
 export const xpathOfFencedFailure = (failure: FencedFailure): string =>
   `/cib/status/${FENCED_FAILURES}/fenced_failure[@id=${quoteXPath(identifyFenced(failure))}]`;
 
-const formatFenced = ({
-  resource,
-  node,
-  operation,
-  result,
-  time,
-  definition,
-  ...flags
-}: FencedFailure): XmlElement =>
-  formatEntry(
-    'fenced_failure',
-    { resource, node },
-    {
-      ...{ id: identifyFenced({ resource, node, time }), operation, result, time, definition },
-      ...{ counted: flags.isCounted, 'has-run-since': flags.hasRunSince, deferred: flags.isDeferred },
-    },
-  );
+const formatFenced = (failure: FencedFailure): XmlElement =>
+  formatEntry('fenced_failure', failure, {
+    id: identifyFenced(failure),
+    operation: failure.operation,
+    result: failure.result,
+    time: failure.time,
+    definition: failure.definition,
+    counted: failure.isCounted,
+    'of-attempt': failure.isOfAttempt,
+    deferred: failure.isDeferred,
+    // Without this, a node of 0.5.0 bars all nodes after the fencing of two.
+    'has-run-since': true,
+  });
 
 const NONE = element('none');
 
@@ -222,37 +179,50 @@ export const readHealingNotes = (cib: XmlElement | undefined): HealingNotes => (
 });
 
 /** Two elements, because a cleanup on any node changes the second one. The CIB has neither without children. */
-export const formatHealingNotes = ({
-  retries,
-  kept,
-  confined,
-  deferredAt,
-  fenced,
-}: HealingNotes): readonly XmlElement[] => [
-  element(RETRIES, { 'deferred-at': deferredAt }, [
-    ...retries.map(formatRetry),
-    ...confined.map(place => formatEntry('confined', place, { result: place.result })),
-    ...kept.map(place => formatEntry('kept', place, { due: place.due })),
+export const formatHealingNotes = (notes: HealingNotes): readonly XmlElement[] => [
+  element(RETRIES, { 'deferred-at': notes.deferredAt }, [
+    ...notes.retries.map(formatRetry),
+    ...notes.confined.map(formatConfined),
+    ...notes.loops.map(formatLoop),
+    ...notes.kept.map(place => formatEntry('kept', place, { due: place.due })),
   ]),
-  element(FENCED_FAILURES, {}, fenced.map(formatFenced)),
+  element(FENCED_FAILURES, {}, notes.fenced.map(formatFenced)),
 ];
 
-export function withFencedFailures(cib: XmlElement, fenced: readonly FencedFailure[]): XmlElement {
-  const known = readHealingNotes(cib).fenced;
-  if (fenced.length === known.length && fenced.every((failure, i) => failure === known[i])) return cib;
-  const added = element(FENCED_FAILURES, {}, fenced.map(formatFenced));
-  const addTo = (status: XmlElement) =>
-    withChildren(status, [...status.children.filter(({ name }) => name !== FENCED_FAILURES), added]);
+export function withHealingNotes(cib: XmlElement, change: Partial<HealingNotes>): XmlElement {
+  const added = formatHealingNotes({ ...readHealingNotes(cib), ...change }).filter(
+    ({ children }) => children.length > 0,
+  );
+  const isOther = ({ name }: XmlElement): boolean => name !== RETRIES && name !== FENCED_FAILURES;
+  const addTo = (status: XmlElement) => withChildren(status, [...status.children.filter(isOther), ...added]);
   return withChildren(
     cib,
     cib.children.map(section => (section.name === 'status' ? addTo(section) : section)),
   );
 }
 
-export const isAttempting = ({ state }: Retry): boolean => state === 'probing' || state === 'trying';
+/** Returns the same CIB if it has these failures. */
+export function withFencedFailures(cib: XmlElement, fenced: readonly FencedFailure[]): XmlElement {
+  const known = readHealingNotes(cib).fenced;
+  const isSame = fenced.length === known.length && fenced.every((failure, i) => failure === known[i]);
+  return isSame ? cib : withHealingNotes(cib, { fenced });
+}
+
+/** For a forecast: the DC repeats a blocked stop as soon as other work needs it. */
+export function assumeRepeatedStops(cib: XmlElement): XmlElement {
+  const { confined } = readHealingNotes(cib);
+  const repeat = (failure: ConfinedFailure): ConfinedFailure =>
+    failure.stop?.phase === 'blocked'
+      ? { ...failure, stop: { ...failure.stop, phase: 'repeating' } }
+      : failure;
+  return confined.some(({ stop }) => stop) ? withHealingNotes(cib, { confined: confined.map(repeat) }) : cib;
+}
+
+export const findConfinedFailure = (cib: XmlElement | undefined, place: Place): ConfinedFailure | undefined =>
+  readHealingNotes(cib).confined.find(failure => isSamePlace(failure, place));
 
 const indexAttempts = memoize(
-  (xml: XmlElement): ReadonlyMap<string, Retry> =>
+  (xml: XmlElement): ReadonlyMap<string, Attempt> =>
     new Map(
       readRetries(xml)
         .retries.filter(isAttempting)
@@ -261,19 +231,17 @@ const indexAttempts = memoize(
 );
 
 /** The running attempt that the operations of this resource on this node belong to. */
-export function findAttempt(cib: XmlElement | undefined, place: Place): Retry | undefined {
+export function findAttempt(cib: XmlElement | undefined, place: Place): Attempt | undefined {
   const xml = findNotesElement(cib, RETRIES);
   return xml && indexAttempts(xml).get(formatPlace(place));
 }
 
-export const isResultOfAttempt = (cib: XmlElement, place: Place, call: number): boolean =>
-  findAttempt(cib, place)?.places.some(
-    other => formatPlace(other) === formatPlace(place) && other.call < call,
-  ) === true;
+export const isStopRepeated = (cib: XmlElement | undefined, place: Place): boolean =>
+  findConfinedFailure(cib, place)?.stop?.phase === 'repeating';
 
-/** Ends the pause of a resource. The attempt has the usual rehearsal and probes. */
-export const createRetryRequest = (id: string): CibCall => ({
-  operation: 'modify',
-  section: 'status',
-  input: element('retry', { id: `retry:${id}`, due: 0 }),
-});
+/** Whether the operations at this place are those of an attempt, or repeat its stop. */
+export const isRetriedAt = (cib: XmlElement | undefined, place: Place): boolean =>
+  findAttempt(cib, place) !== undefined || isStopRepeated(cib, place);
+
+export const isResultOfAttempt = (cib: XmlElement, place: Place, call: number): boolean =>
+  findAttempt(cib, place)?.places.some(other => isSamePlace(other, place) && other.call < call) === true;

@@ -3,15 +3,39 @@
  * A scheduler run has at most two rehearsals, so that a failover never waits long for the scheduler's thread.
  */
 
+import { assert } from '../base/assert.ts';
 import { formatList } from '../base/text.ts';
-import type { Place } from '../cib/healing-notes.ts';
-import { type Clearing, isAttempting, type Retry } from '../cib/healing-notes.ts';
+import type { Clearing } from '../cib/healing-notes.ts';
+import { isSamePlace, type Place } from '../cib/note-fields.ts';
+import {
+  formatScope,
+  type Held,
+  isAttempting,
+  type Objection,
+  type Probing,
+  type Retry,
+  type Scope,
+  type Waiting,
+} from '../cib/retry-note.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isLastChoice, listAttemptClearings, listChoices } from './choices.ts';
-import { beginPause, digestSituation, findPause, isRefusal, MAX_PAUSE_MS } from './pauses.ts';
+import { findMissingSetting } from './coverage.ts';
+import { digestSituation } from './pauses.ts';
 import { listOutstanding, listPlaces } from './probes.ts';
 import { type Rehearsal, rehearseRetry } from './rehearse.ts';
+import {
+  beginProbes,
+  beginTrial,
+  dropSpare,
+  failAttempt,
+  findObjection,
+  findPause,
+  isRefused,
+  MAX_PAUSE_MS,
+  passOver,
+  refuseAttempts,
+} from './retry-states.ts';
 import {
   countCopies,
   endsWithFault,
@@ -29,9 +53,9 @@ const MAX_ATTEMPTS_AT_ONCE = 10;
 export const WAVE_MS = 2000;
 
 export interface Candidate {
-  readonly retry: Retry;
+  readonly retry: Waiting | Held | Probing;
   readonly service: Service;
-  readonly node: string;
+  readonly scope: Scope;
 }
 
 /** Where one start can displace an unrelated service, the outcomes of parallel attempts would need a rehearsal in each combination. */
@@ -44,13 +68,14 @@ const isPlacementCoupled = ({ options, resources }: ClusterStatus): boolean =>
         isWorking(part) && part.stickiness <= 0 && !part.flags.fenceDevice && part.launcher === undefined,
     );
 
-export const awaitsAttempt = ({ state, hold }: Retry): boolean => state === 'waiting' || isRefusal(hold);
+export const awaitsAttempt = (retry: Retry): boolean => retry.state === 'waiting' || isRefused(retry);
 
-function chooseNode(status: ClusterStatus, service: Service, retry: Retry): string | undefined {
-  const choices = listChoices(status, service, retry.node).filter(node => !retry.refused.includes(node));
-  return (
-    retry.spares.find(node => choices.includes(node)) ?? (retry.due <= status.now ? choices[0] : undefined)
-  );
+function chooseScope(plan: Schedule, service: Service, retry: Waiting | Held): Scope | undefined {
+  const refused = retry.refused.map(formatScope);
+  const choices = listChoices(plan, service, retry).filter(scope => !refused.includes(formatScope(scope)));
+  const [spare] = retry.spares.flatMap(node => choices.filter(scope => formatScope(scope) === node));
+  if (spare !== undefined) return spare;
+  return retry.due <= plan.status.now ? choices[0] : undefined;
 }
 
 export function listCandidates(plan: Schedule, retries: readonly Retry[]): readonly Candidate[] {
@@ -60,14 +85,17 @@ export function listCandidates(plan: Schedule, retries: readonly Retry[]): reado
     const service = services.get(retry.id);
     return service === undefined || isBusy(plan, retry.id) ? [] : { retry, service };
   });
-  const probed = idle.filter(
-    ({ retry }) => retry.state === 'probing' && listOutstanding(status.cib, retry).length === 0,
+  const probed = idle.flatMap(({ retry, service }) =>
+    retry.state === 'probing' && listOutstanding(status.cib, retry).length === 0
+      ? { retry, service, scope: retry.scope }
+      : [],
   );
-  if (probed.length > 0) return probed.map(entry => ({ ...entry, node: entry.retry.node }));
+  if (probed.length > 0) return probed;
   const due = idle
     .flatMap(({ retry, service }) => {
-      const node = awaitsAttempt(retry) ? chooseNode(status, service, retry) : undefined;
-      return node === undefined ? [] : { retry, service, node };
+      if (retry.state !== 'waiting' && retry.state !== 'held') return [];
+      const scope = awaitsAttempt(retry) ? chooseScope(plan, service, retry) : undefined;
+      return scope === undefined ? [] : { retry, service, scope };
     })
     .sort(
       (left, right) =>
@@ -92,7 +120,9 @@ function selectWave(
     const { id, attempts, spares } = candidate.retry;
     // A service that has just lost its last good node does not wait for services that fail again and again.
     const isFailover =
-      attempts === 0 && spares.includes(candidate.node) && recent.every(other => other.attempts > 1);
+      attempts === 0 &&
+      spares.includes(formatScope(candidate.scope)) &&
+      recent.every(other => other.attempts > 1);
     const hasRoom = isFailover ? wave.length < Math.max(room, 1) : !isWaveRunning && wave.length < room;
     if (!hasRoom || families.has(findFamily(status, id))) continue;
     families.add(findFamily(status, id));
@@ -110,17 +140,53 @@ const hasGained = ({ status }: Schedule, { end }: Rehearsal, id: string): boolea
   countCopies(end, id) > countCopies(status, id);
 
 /** The status after the first attempt that the DC would make for a service, if there is one. */
-export function rehearseOutage(plan: Schedule, id: string): ClusterStatus | undefined {
-  const service = listFailedServices(plan).find(other => other.id === id);
+export function rehearseOutage(plan: Schedule, retry: Waiting): ClusterStatus | undefined {
+  const service = listFailedServices(plan).find(({ id }) => id === retry.id);
   if (service === undefined) return undefined;
-  for (const node of listChoices(plan.status, service, '')) {
-    const clearings = listAttemptClearings(plan, service, node).filter(
-      place => !endsWithFault(plan.status, place),
-    );
-    const rehearsal = clearings.length === 0 ? undefined : rehearseRetry(plan, clearings);
-    if (rehearsal?.interrupted.length === 0 && hasGained(plan, rehearsal, id)) return rehearsal.end;
+  for (const scope of listChoices(plan, service)) {
+    const verdict = judgeWave(plan, [{ retry, service, scope }], { isProbed: true });
+    if (verdict.isHarmless) return verdict.rehearsal.end;
   }
   return undefined;
+}
+
+type Verdict =
+  | { readonly isHarmless: true; readonly rehearsal: Rehearsal; readonly clearings: readonly Clearing[] }
+  /** Without an objection, the attempt would start nothing. */
+  | { readonly isHarmless: false; readonly objection?: Objection };
+
+function judgeWave(
+  plan: Schedule,
+  candidates: readonly Candidate[],
+  { isProbed }: { readonly isProbed: boolean },
+): Verdict {
+  const { status } = plan;
+  const clearings = candidates
+    .flatMap(({ service, scope, retry }) => listAttemptClearings(plan, service, scope, retry))
+    .filter(place => !(isProbed && endsWithFault(status, place)));
+  if (clearings.length === 0) return { isHarmless: false };
+  const rehearsal = rehearseRetry(plan, clearings);
+  if (rehearsal.interrupted.length > 0)
+    return {
+      isHarmless: false,
+      objection: { kind: 'interruption', victimList: formatList(rehearsal.interrupted) },
+    };
+  if (!candidates.every(({ service }) => hasGained(plan, rehearsal, service.id)))
+    return { isHarmless: false };
+  // Without `self-heal`, a failed promotion is repeated, too, and the services after it start.
+  const liftsBar = ({ service, scope }: Candidate): boolean =>
+    scope.kind !== 'node' ||
+    service.failures.some(
+      failure => failure.isBarring && clearings.some(place => isSamePlace(place, failure)),
+    );
+  const unasked = candidates.filter(candidate => !candidate.retry.isRequested && liftsBar(candidate));
+  const objection = findMissingSetting(
+    plan,
+    unasked.flatMap(candidate => selectStarts(status, rehearsal, candidate, candidates)),
+  );
+  return objection === undefined
+    ? { isHarmless: true, rehearsal, clearings }
+    : { isHarmless: false, objection };
 }
 
 export function advanceAttempts(plan: Schedule, candidates: readonly Candidate[]): Progress {
@@ -128,29 +194,28 @@ export function advanceAttempts(plan: Schedule, candidates: readonly Candidate[]
   if (first === undefined) return { changed: [], clearings: [] };
   const { status } = plan;
   const isProbed = first.retry.state === 'probing';
-  const clearings = candidates
-    .flatMap(({ service, node }) => listAttemptClearings(plan, service, node))
-    .filter(place => !(isProbed && endsWithFault(status, place)));
-  const rehearsal = clearings.length === 0 ? undefined : rehearseRetry(plan, clearings);
-  if (
-    rehearsal?.interrupted.length === 0 &&
-    candidates.every(({ service }) => hasGained(plan, rehearsal, service.id))
-  ) {
-    if (isProbed) return { changed: candidates.map(candidate => beginTrial(status, candidate)), clearings };
-    return {
-      changed: candidates.map(candidate =>
-        beginProbes(status, candidate, selectStarts(status, rehearsal, candidate, candidates)),
-      ),
-      clearings: [],
-    };
+  assert(
+    candidates.every(({ retry }) => (retry.state === 'probing') === isProbed),
+    'no failure is cleared before the probes',
+  );
+  const verdict = judgeWave(plan, candidates, { isProbed });
+  if (!verdict.isHarmless) {
+    // The harm may be that of another candidate.
+    if (candidates.length > 1) return advanceAttempts(plan, [first]);
+    return { changed: [refuseScope(plan, first, verdict.objection)], clearings: [] };
   }
-  if (candidates.length > 1) return advanceAttempts(plan, [first]);
-  return {
-    changed: [
-      isProbed ? beginPause(status, first.retry) : refuseNode(plan, first, rehearsal?.interrupted ?? []),
-    ],
-    clearings: [],
-  };
+  const changed = candidates.map(candidate => {
+    const { retry, service, scope } = candidate;
+    if (retry.state === 'probing')
+      return beginTrial(
+        retry,
+        { failedAt: findLastFailure(service), copies: countCopies(status, service.id) },
+        status.now,
+      );
+    const starts = selectStarts(status, verdict.rehearsal, candidate, candidates);
+    return beginProbes(retry, scope, listPlaces(status, starts), status.now);
+  });
+  return { changed, clearings: isProbed ? verdict.clearings : [] };
 }
 
 /** A start in a family without an attempt, such as one on a remote node that returns, can follow from each of them. */
@@ -164,48 +229,17 @@ function selectStarts(
   return started.filter(({ resource }) => !others.includes(findFamily(status, resource)));
 }
 
-const beginProbes = (
-  status: ClusterStatus,
-  { retry, node }: Candidate,
-  started: readonly Place[],
-): Retry => ({
-  ...retry,
-  ...{
-    state: 'probing',
-    attempts: retry.attempts + 1,
-    at: status.now,
-    node,
-    places: listPlaces(status, started),
-  },
-  ...{ spares: retry.spares.filter(spare => spare !== node), refused: [], hold: undefined },
-  // The health names the command for a node that was passed over.
-  subject: retry.refused.length > 0 ? retry.subject : '',
-});
-
-const beginTrial = (status: ClusterStatus, { retry, service }: Candidate): Retry => ({
-  ...retry,
-  ...{ state: 'trying', due: status.now + findPause(retry.attempts) },
-  ...{ failedAt: findLastFailure(service), copies: countCopies(status, service.id) },
-});
-
-function refuseNode(plan: Schedule, { retry, node }: Candidate, interrupted: readonly string[]): Retry {
+function refuseScope(plan: Schedule, { retry, scope }: Candidate, objection: Objection | undefined): Retry {
   const { status } = plan;
-  const subject = (retry.refused.length > 0 && retry.subject) || formatList(interrupted);
-  const spares = retry.spares.filter(spare => spare !== node);
-  // A refusal holds only for its moment: the join of a node, for example, delays all starts.
-  if (retry.due > status.now) return { ...retry, spares };
-  const situation = retry.refused.length > 0 ? retry.situation : digestSituation(status);
-  if (!isLastChoice(plan, node))
-    return { ...retry, subject, spares, situation, refused: [...retry.refused, node] };
-  return {
-    ...{
-      ...retry,
-      state: 'held',
-      hold: subject === '' ? 'other-obstacle' : 'interruption',
-      subject,
-      spares: [],
-      refused: [],
-    },
-    ...{ at: status.now, due: status.now + MAX_PAUSE_MS, situation },
+  if (retry.state === 'probing') return failAttempt(retry, status.now);
+  // The refusal of a spare holds only for its moment: the join of a node, for example, delays all starts.
+  if (retry.due > status.now) return dropSpare(retry, scope);
+  const situation = (retry.refused.length > 0 && retry.situation) || digestSituation(status);
+  // The advice to set `self-heal`, or to request the attempt, is better than that of a cleanup, which interrupts a service.
+  const refusal = {
+    scope,
+    situation,
+    objection: objection?.kind === 'no-setting' ? objection : (findObjection(retry) ?? objection),
   };
+  return isLastChoice(plan, scope) ? refuseAttempts(retry, refusal, status.now) : passOver(retry, refusal);
 }

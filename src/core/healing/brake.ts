@@ -1,61 +1,58 @@
 /** Keeps the failures for which nodes are fenced. `status/fenced-failures.ts` has their effect. */
 
-import {
-  type FencedFailure,
-  type HealingNotes,
-  OUTDATED_PEERS,
-  readHealingNotes,
-} from '../cib/healing-notes.ts';
+import { type FencedFailure, OUTDATED_PEERS, readHealingNotes } from '../cib/healing-notes.ts';
+import { isSamePlace } from '../cib/note-fields.ts';
 import { countVotesWithout } from '../health/quorum.ts';
-import { findMonitorInterval } from '../health/recommendations.ts';
-import { OCF } from '../model/operation-status.ts';
-import { isFailure, isPending } from '../operation-history/operation-record.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
-import { getTopResource } from '../report/status/resource-properties.ts';
-import type { ClusterStatus, FailedOperation, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus, FailedOperation } from '../status/cluster-status.ts';
 import {
   digestDefinition,
-  getPlaceId,
-  hasFailed,
-  healsItself,
   isBraked,
-  isFencingDeferred,
+  isConfined,
+  limitReaction,
   listFencedFailures,
-  mayFenceFor,
 } from '../status/fenced-failures.ts';
+import { getPlaceId, healsItself } from '../status/healing-settings.ts';
 import { findOnFail } from '../status/history/apply-record.ts';
-import { listRecords } from '../status/history/doubts.ts';
 import { attribute } from '../xml/element.ts';
-import { isFault, isWorking, listRecordsAt } from './services.ts';
+import { GOOD_RUNNING_MS } from './old-failures.ts';
+import { findLastRecord, isFault, isWorking, listRecordsAt } from './services.ts';
+import { hasLostTicket } from './tickets.ts';
 
-export function followFencedFailures(status: ClusterStatus): readonly FencedFailure[] {
-  const fenced = readHealingNotes(status.cib).fenced.flatMap(failure => followFailure(status, failure) ?? []);
-  // A cleanup on such a peer would not release the brake.
-  if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return deferFencings(status, fenced);
+export function followFencedFailures(plan: Schedule): readonly FencedFailure[] {
+  const { status } = plan;
+  const fenced = readHealingNotes(status.cib).fenced.filter(failure => isInForce(status, failure));
+  // A node of 0.4.0 does not delete such a note at a cleanup. So while one is present, no new note is written.
+  if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return deferFencings(plan, fenced);
   for (const failed of status.failures) {
     // A guest is fenced by the restart of its machine or container.
     const isFenced = failed.node.unclean || (failed.node.kind === 'guest' && failed.node.remoteReset);
     const failure = isFenced ? describeFencedFailure(status, failed) : undefined;
     if (failure === undefined) continue;
-    const earlier = fenced.filter(({ resource }) => resource === failure.resource);
+    const earlier = fenced.filter(other => isSamePlace(other, failure));
     const isKnown = listRecordsAt(status, failure).some(record =>
       earlier.some(({ result }) => result === record.transitionKey),
     );
-    if (!isKnown && !isBraked(earlier, failure.node)) fenced.push(failure);
+    if (!isKnown && !isBraked(earlier, failure.node))
+      fenced.push({ ...failure, isCounted: isBraked([...earlier, failure], failure.node) });
   }
-  return deferFencings(status, fenced);
+  return deferFencings(plan, fenced);
 }
 
 /**
  * A clone can have most members fenced at once. The others would lose the quorum and stop all services, or end themselves with the notes,
- * and all would begin again. So such a fencing waits for the return of a member that was fenced before it.
+ * and all would begin again. So such a fencing waits for the return of a member that was fenced before it. That member may
+ * never return, so neither a shutdown nor another site waits for it.
  */
-function deferFencings(status: ClusterStatus, fenced: readonly FencedFailure[]): readonly FencedFailure[] {
+function deferFencings(plan: Schedule, fenced: readonly FencedFailure[]): readonly FencedFailure[] {
   if (fenced.length === 0) return fenced;
+  const { status } = plan;
   const members = status.nodes.filter(({ kind }) => kind === 'cluster');
   const open = fenced.filter(
     failure =>
-      members.some(({ name, online }) => name === failure.node && online) &&
+      members.some(({ name, online, shutdown }) => name === failure.node && online && !shutdown) &&
+      !holdsLostTicket(plan, failure.node) &&
       listRecordsAt(status, failure).some(({ transitionKey }) => transitionKey === failure.result),
   );
   const targets = new Set(open.map(({ node }) => node));
@@ -74,59 +71,43 @@ function deferFencings(status: ClusterStatus, fenced: readonly FencedFailure[]):
   });
 }
 
-export const listConfinedFailures = (status: ClusterStatus): HealingNotes['confined'] =>
-  status.failures.flatMap(({ resource: id, node, record }) => {
-    const resource = status.resourceById.get(id);
-    if (resource === undefined || mayFenceFor(status, resource, node, record)) return [];
-    if (isFencingDeferred(status, resource, node)) return [];
-    const hasOtherEffect = record.exitStatus === OCF.notConfigured || record.operation === 'promote';
-    if (!hasOtherEffect && findOnFail(status, resource, node, record) !== 'fence') return [];
-    return { resource: getPlaceId(resource), node: node.name, result: record.transitionMagic };
-  });
+const holdsLostTicket = (plan: Schedule, node: string): boolean =>
+  plan.status.nodeByName.get(node)?.activeResources.some(resource => hasLostTicket(plan, resource)) === true;
 
 function describeFencedFailure(
   status: ClusterStatus,
   { resource: id, node, record }: FailedOperation,
-): FencedFailure | undefined {
+): Omit<FencedFailure, 'isCounted'> | undefined {
   const resource = status.resourceById.get(id);
   if (resource === undefined || !healsItself(resource) || !isFault(record) || isFailedProbe(record))
     return undefined;
-  if (findOnFail(status, resource, node, record) !== 'fence' || !mayFenceFor(status, resource, node, record))
+  const failure = { resource, node, record };
+  if (limitReaction(status, failure, findOnFail(status, resource, node, record)) !== 'fence')
     return undefined;
-  // An instance of a clone that had started returns with its node, as in Pacemaker. Several can lose their storage at once.
-  const isStartedInstance =
-    getTopResource(resource).kind === 'clone' && !hasFailed('start', resource, node, record);
   return {
-    ...{ resource: getPlaceId(resource), node: node.name, operation: record.operation ?? '' },
-    ...{ result: record.transitionKey, time: status.now, definition: digestDefinition(resource) },
+    resource: getPlaceId(resource),
+    node: node.name,
+    operation: record.operation ?? '',
+    result: record.transitionKey,
+    time: status.now,
+    definition: digestDefinition(resource),
+    isOfAttempt: isConfined(status, failure),
     isDeferred: false,
-    ...{
-      isCounted: !isStartedInstance,
-      hasRunSince: isStartedInstance && hasFailed('monitor', resource, node, record),
-    },
   };
 }
 
-/** A good start on its own node ends a failure, and so do a new definition and the removal of the node. */
-function followFailure(status: ClusterStatus, failure: FencedFailure): FencedFailure | undefined {
+function isInForce(status: ClusterStatus, failure: FencedFailure): boolean {
   const instances = [...status.resourceById.values()].filter(
     resource => getPlaceId(resource) === failure.resource,
   );
-  if (
-    !status.nodeByName.has(failure.node) ||
-    !instances.some(resource => listFencedFailures(status, resource).includes(failure))
-  )
-    return undefined;
-  const goodNodes = instances
-    .filter(isWorking)
-    .flatMap(resource => resource.activeOn.filter(node => hasPassedMonitor(status, resource, node)));
-  if (goodNodes.some(({ name }) => name === failure.node)) return undefined;
-  return goodNodes.length > 0 && !failure.hasRunSince ? { ...failure, hasRunSince: true } : failure;
+  const failures = instances[0] === undefined ? [] : listFencedFailures(status, instances[0]);
+  // The node was removed, or the resource has a new definition.
+  if (!status.nodeByName.has(failure.node) || !failures.includes(failure)) return false;
+  if (failure.isCounted || failure.isDeferred || isBraked(failures, failure.node)) return true;
+  // Two fencings a year apart are no loop.
+  const nodes = instances.filter(isWorking).flatMap(({ activeOn }) => activeOn);
+  return !nodes.some(({ name: node }) => {
+    const startedAt = (findLastRecord(status, { resource: failure.resource, node })?.lastChange ?? 0) * 1000;
+    return Math.max(startedAt, failure.time) + GOOD_RUNNING_MS <= status.now;
+  });
 }
-
-/** Many agents report a successful start of a service that ends at once. */
-const hasPassedMonitor = (status: ClusterStatus, resource: ResourceStatus, node: NodeStatus): boolean =>
-  findMonitorInterval(resource) === undefined ||
-  listRecords(status, resource, node).some(
-    record => record.interval > 0 && !isPending(record) && !isFailure(record),
-  );

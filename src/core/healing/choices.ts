@@ -2,9 +2,10 @@
 
 import { memoize } from '../base/memoize.ts';
 import type { Clearing } from '../cib/healing-notes.ts';
+import { formatScope, type OpenRetry, type Scope } from '../cib/retry-note.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
-import type { ClusterStatus } from '../status/cluster-status.ts';
-import { expiresByItself, findHold, isBrakedAt } from './holds.ts';
+import { mayClearUnasked } from './coverage.ts';
+import { type Consent, expiresByItself, findHold, isBrakedAt } from './holds.ts';
 import {
   type Failure,
   findFamily,
@@ -15,19 +16,25 @@ import {
   type Service,
 } from './services.ts';
 
-/** Some services start only on several nodes at once, or together with another resource. */
-const ALL_NODES = '*';
-/** The old failures of a running service change the order of placement, and can thus make a retry displace it. */
-const ALL_SERVICES = '**';
+const UNASKED: Consent = { isRequested: false };
 
-const mayBeCleared = (status: ClusterStatus, failure: Failure): boolean =>
-  !expiresByItself(failure) && !isBrakedAt(status, failure) && (failure.isFatal || !failure.host.maintenance);
+const mayBeCleared = (plan: Schedule, failure: Failure, { isRequested }: Consent): boolean =>
+  !expiresByItself(failure) &&
+  !isBrakedAt(plan.status, failure) &&
+  (failure.isFatal || !failure.host.maintenance) &&
+  (isRequested || mayClearUnasked(plan, failure));
 
-export function listClearings(status: ClusterStatus, service: Service, node: string): readonly Clearing[] {
+/** Those of the service itself. */
+function listClearings(
+  plan: Schedule,
+  service: Service,
+  scope: Scope,
+  request: Consent,
+): readonly Clearing[] {
   return service.failures.flatMap((failure): readonly Clearing[] => {
     const place = { resource: failure.resource, node: failure.node };
-    if (!(failure.isBarring || failure.barsPromotion) || !mayBeCleared(status, failure)) return [];
-    if (node === ALL_NODES || node === failure.node) return [place];
+    if (!(failure.isBarring || failure.barsPromotion) || !mayBeCleared(plan, failure, request)) return [];
+    if (scope.kind !== 'node' || scope.node === failure.node) return [place];
     return failure.isFatal ? [{ ...place, keepsCount: true }] : [];
   });
 }
@@ -36,32 +43,38 @@ const listClearingsOfRunning = memoize((plan: Schedule): readonly Clearing[] =>
   listFailedServices(plan)
     .filter(service => listObstacles(service).length === 0 && service.primitives.some(isWorking))
     .filter(service => !isBusy(plan, service.id) && !findHold(plan.status, service, service.failures))
-    .flatMap(service => listClearings(plan.status, service, ALL_NODES)),
+    .flatMap(service => listClearings(plan, service, { kind: 'cluster' }, UNASKED)),
 );
 
-/** With `ALL_NODES`, also the clearings of the relatives that are down. `ALL_SERVICES` adds those of the running services. */
-export function listAttemptClearings(plan: Schedule, service: Service, node: string): readonly Clearing[] {
+/** For the family, also the clearings of the relatives that are down. The scope `cluster` adds those of the running services. */
+export function listAttemptClearings(
+  plan: Schedule,
+  service: Service,
+  scope: Scope,
+  request: Consent = UNASKED,
+): readonly Clearing[] {
   const { status } = plan;
-  if (node === ALL_SERVICES) {
-    const further = listClearingsOfRunning(plan);
-    const own = further.length === 0 ? [] : listAttemptClearings(plan, service, ALL_NODES);
-    return own.length === 0 ? [] : [...own, ...further];
-  }
-  if (node !== ALL_NODES) return listClearings(status, service, node);
-  return listFailedServices(plan)
+  if (scope.kind === 'node') return listClearings(plan, service, scope, request);
+  const ofFamily = listFailedServices(plan)
     .filter(other => findFamily(status, other.id) === findFamily(status, service.id))
     .filter(
       other => listObstacles(other).length > 0 && findHold(status, other, listObstacles(other)) === undefined,
     )
-    .flatMap(other => listClearings(status, other, node));
+    // A person may still be repairing a relative of the requested service.
+    .flatMap(other => listClearings(plan, other, scope, other === service ? request : UNASKED));
+  if (scope.kind === 'family') return ofFamily;
+  const further = listClearingsOfRunning(plan);
+  return ofFamily.length === 0 || further.length === 0 ? [] : [...ofFamily, ...further];
 }
 
-export const isLastChoice = (plan: Schedule, node: string): boolean =>
-  node === ALL_SERVICES || (node === ALL_NODES && listClearingsOfRunning(plan).length === 0);
+export const isLastChoice = (plan: Schedule, { kind }: Scope): boolean =>
+  kind === 'cluster' || (kind === 'family' && listClearingsOfRunning(plan).length === 0);
 
-/** The nodes in turn: those after `last` come first. */
-export function listChoices(status: ClusterStatus, service: Service, last: string): readonly string[] {
-  const obstacles = listObstacles(service).filter(failure => mayBeCleared(status, failure));
+/** The nodes in turn: those after the node of the last attempt come first. */
+export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry): readonly Scope[] {
+  const { status } = plan;
+  const last = retry && formatScope(retry.scope);
+  const obstacles = listObstacles(service).filter(failure => mayBeCleared(plan, failure, retry ?? UNASKED));
   const isFatal = obstacles.some(failure => failure.isFatal);
   const next = status.nodes.findIndex(({ name }) => name === last) + 1;
   const nodes = [...status.nodes.slice(next), ...status.nodes.slice(0, next)].filter(
@@ -69,5 +82,9 @@ export function listChoices(status: ClusterStatus, service: Service, last: strin
       obstacles.some(({ host }) => host === node) ||
       (isFatal && node.online && !node.standby && node.kind !== 'guest'),
   );
-  return [...nodes.map(({ name }) => name), ALL_NODES, ALL_SERVICES];
+  return [
+    ...nodes.map(({ name }): Scope => ({ kind: 'node', node: name })),
+    { kind: 'family' },
+    { kind: 'cluster' },
+  ];
 }

@@ -1,31 +1,35 @@
 /**
  * `self-heal`, as a pure function of the CIB and the time. docs/internals/healing.md has the protocol. Invariants:
  *
- * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, and keeps those that caused a fencing.
- * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing.
+ * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, and writes notes that the status reads.
+ * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing, and has started only resources that
+ *    `coverage.ts` or a person allows.
  * 3. Before a retry, each resource that it would start has had a new probe on each node.
  * 4. Without a resource that has `self-heal`, the schedule is that of the CIB.
  */
 
 import { earliest, type Instant, instant } from '../base/time.ts';
 import {
-  formatPlace,
   type HealingNotes,
   type HealingStep,
-  isAttempting,
-  type Retry,
   readHealingNotes,
   withFencedFailures,
+  withHealingNotes,
 } from '../cib/healing-notes.ts';
+import { formatPlace, isSamePlace } from '../cib/note-fields.ts';
+import { getHoldKind, isAttempting, type Retry } from '../cib/retry-note.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
 import { advanceAttempts, awaitsAttempt, listCandidates, WAVE_MS } from './attempts.ts';
-import { followFencedFailures, listConfinedFailures } from './brake.ts';
+import { followFencedFailures } from './brake.ts';
+import { followCrashLoops } from './crash-loops.ts';
+import { followConfinedFailures, listStopTimes } from './failed-stops.ts';
 import { clearOldFailures } from './old-failures.ts';
-import { followOutages, MAX_PAUSE_MS } from './pauses.ts';
+import { followOutages } from './pauses.ts';
 import { keepFoundCopies, requestProbes } from './probes.ts';
 import { clearFencedCounts, clearOnPaper } from './rehearse.ts';
+import { MAX_PAUSE_MS } from './retry-states.ts';
 import { findFamily, listExecutedActions } from './services.ts';
 
 export interface Healing extends HealingStep {
@@ -49,14 +53,23 @@ export function heal(input: ScheduleInput): Healing {
       plan = schedule({ ...input, cib: edited, previousHistories: plan.status.nodeHistories });
     cib = edited;
   };
-  edit(withFencedFailures(cib, followFencedFailures(plan.status)));
+  const followed = { confined: followConfinedFailures(plan), loops: followCrashLoops(plan) };
+  if (digestEffects(followed) !== digestEffects(readHealingNotes(cib))) edit(withHealingNotes(cib, followed));
+  edit(withFencedFailures(cib, followFencedFailures(plan)));
   const found = keepFoundCopies(plan);
   edit(clearOnPaper(cib, found));
+  const notes = { ...readHealingNotes(cib), ...followed };
   // The retries stay until the CIB of the cluster has these clearings.
-  if (found.length > 0)
-    return { plan, cib, notes: readHealingNotes(cib), clearings: found, deadline: undefined };
-  return { plan, cib, ...takeStep(plan, readHealingNotes(cib)) };
+  if (found.length > 0) return { plan, cib, notes, clearings: found, deadline: undefined };
+  return { plan, cib, ...takeStep(plan, notes) };
 }
+
+/** The parts of these notes that change the schedule. A mere count must not cost a recovery a second run of the scheduler. */
+const digestEffects = ({ confined, loops }: Pick<HealingNotes, 'confined' | 'loops'>): string =>
+  [
+    ...confined.flatMap(({ result, stop }) => (stop === undefined ? [] : `${result} ${stop.phase}`)),
+    ...loops.flatMap(({ resource, avoided }) => avoided.map(node => formatPlace({ resource, node }))),
+  ].join();
 
 function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | 'cib'> {
   const { now } = plan.status;
@@ -71,21 +84,16 @@ function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | '
     candidates.length === 0 && plan.graph.synapses.every(({ actions }) => actions.every(isIdleAction));
   const old = clearOldFailures(plan, notes, { mayRehearse });
   const fenced = clearFencedCounts(notes.fenced, clearings).filter(
-    failure => !old.clearings.some(place => formatPlace(place) === formatPlace(failure)),
+    failure => !old.clearings.some(place => isSamePlace(place, failure)),
   );
   const times = [
     ...retries.flatMap(retry => listTimes(retry, now)),
+    ...notes.confined.flatMap(listStopTimes),
     old.due ?? 0,
     isDeferred ? waitingSince + MAX_DEFERRAL_MS : 0,
   ];
   return {
-    notes: {
-      retries,
-      kept: old.kept,
-      confined: listConfinedFailures(plan.status),
-      deferredAt: isDeferred ? waitingSince : 0,
-      fenced,
-    },
+    notes: { ...notes, retries, kept: old.kept, deferredAt: isDeferred ? waitingSince : 0, fenced },
     clearings: [...clearings, ...old.clearings],
     deadline: earliest(...times.filter(time => time > now).map(instant)),
   };
@@ -109,7 +117,8 @@ function hasOtherWork(plan: Schedule, retries: readonly Retry[]): boolean {
 }
 
 function listTimes(retry: Retry, now: number): readonly number[] {
-  if (isAttempting(retry)) return [retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS, retry.due];
-  if (retry.hold === 'procedure') return [now + PROCEDURE_CHECK_MS];
+  if (retry.state === 'probing') return [retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS];
+  if (retry.state === 'trying') return [retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS, retry.due];
+  if (getHoldKind(retry) === 'procedure') return [now + PROCEDURE_CHECK_MS];
   return awaitsAttempt(retry) || retry.state === 'recovered' ? [retry.due] : [];
 }

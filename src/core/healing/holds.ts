@@ -1,71 +1,102 @@
 /** A person's decision stands: the situations in which `self-heal` neither retries a service nor clears its old failures. */
 
 import { formatList } from '../base/text.ts';
-import { type Hold, OUTDATED_PEERS, type Retry } from '../cib/healing-notes.ts';
+import { findConfinedFailure, OUTDATED_PEERS } from '../cib/healing-notes.ts';
 import { concernsResource, listProcedures } from '../cib/procedure-records.ts';
+import type { Hold } from '../cib/retry-note.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isBraked, listFencedFailures } from '../status/fenced-failures.ts';
 import { findOnFail } from '../status/history/apply-record.ts';
 import type { OnFail } from '../status/operations.ts';
 import { attribute } from '../xml/element.ts';
-import { type Failure, findFamily, type Service } from './services.ts';
-
-type Verdict = Pick<Retry, 'hold' | 'subject'>;
-
-const hold = (kind: Hold, subject = ''): Verdict => ({ hold: kind, subject });
+import { findMissingSetting, mayClearUnasked } from './coverage.ts';
+import { type Failure, findFamily, isActiveAt, listObstacles, type Service } from './services.ts';
 
 /** The lasting reasons come first, because they need a command. The step would clear `failures`. */
 export const findHold = (
   status: ClusterStatus,
   service: Service,
   failures: readonly Failure[],
-): Verdict | undefined =>
-  findBrake(status, failures) ??
+): Hold | undefined =>
+  findBrake(status, service, failures) ??
   service.failures.map(failure => judgeFailure(status, failure)).find(Boolean) ??
   judgeSettings(service, failures) ??
-  judgeCluster(status, service);
+  findClusterHold(status, service.id);
+
+export interface Consent {
+  /** A person has requested the attempt, so it may start resources with data. */
+  readonly isRequested: boolean;
+}
+
+/** The rehearsal also checks the settings of the resources that would start after the failed ones. */
+export function findAttemptHold(
+  plan: Schedule,
+  service: Service,
+  { isRequested }: Consent,
+): Hold | undefined {
+  const obstacles = listObstacles(service);
+  const hold = findHold(plan.status, service, obstacles);
+  if (hold !== undefined || isRequested || obstacles.some(failure => mayClearUnasked(plan, failure)))
+    return hold;
+  return findMissingSetting(plan, obstacles);
+}
 
 export const isBrakedAt = (status: ClusterStatus, { instances, node }: Failure): boolean =>
   isBraked(listFencedFailures(status, instances[0]), node);
 
-const findBrake = (status: ClusterStatus, failures: readonly Failure[]): Verdict | undefined =>
-  failures.every(failure => isBrakedAt(status, failure)) ? hold('braked') : undefined;
+function findBrake(
+  status: ClusterStatus,
+  { primitives }: Service,
+  failures: readonly Failure[],
+): Hold | undefined {
+  // The next attempt could cost the next node.
+  if (primitives.some(part => listFencedFailures(status, part).some(({ isOfAttempt }) => isOfAttempt)))
+    return { kind: 'fenced-attempt' };
+  return failures.every(failure => isBrakedAt(status, failure)) ? { kind: 'braked' } : undefined;
+}
 
 const FINAL_REACTIONS: readonly OnFail[] = ['block', 'stop', 'standby', 'fence'];
 
-function judgeFailure(status: ClusterStatus, { instances, host, record }: Failure): Verdict | undefined {
+function judgeFailure(status: ClusterStatus, failure: Failure): Hold | undefined {
+  const { instances, host, record } = failure;
   if (record === undefined || isFailedProbe(record)) return undefined;
-  if (record.operation === 'stop') return hold('failed-stop', host.name);
+  if (record.operation === 'stop') {
+    const note = findConfinedFailure(status.cib, failure);
+    // A repetition has succeeded.
+    if (note !== undefined && !isActiveAt(failure)) return undefined;
+    return { kind: 'failed-stop', node: host.name, isRepeated: note?.stop !== undefined };
+  }
   const onFail = findOnFail(status, instances[0], host, record);
-  return FINAL_REACTIONS.includes(onFail) ? hold('on-fail', onFail) : undefined;
+  return FINAL_REACTIONS.includes(onFail) ? { kind: 'on-fail', reaction: onFail } : undefined;
 }
 
 /** `reconnect_interval` is such a timeout, too. */
 export const expiresByItself = ({ instances }: Failure): boolean => instances[0].failureTimeout > 0;
 
-function judgeSettings({ primitives }: Service, failures: readonly Failure[]): Verdict | undefined {
+function judgeSettings({ primitives }: Service, failures: readonly Failure[]): Hold | undefined {
   const configured = primitives.filter(({ flags }) => !flags.removed);
   if (configured.some(({ flags }) => flags.maintenance) || failures.every(({ host }) => host.maintenance))
-    return hold('maintenance');
-  if (configured.some(({ flags }) => !flags.managed)) return hold('unmanaged');
-  return failures.every(expiresByItself) ? hold('failure-timeout') : undefined;
+    return { kind: 'maintenance' };
+  if (configured.some(({ flags }) => !flags.managed)) return { kind: 'unmanaged' };
+  return failures.every(expiresByItself) ? { kind: 'failure-timeout' } : undefined;
 }
 
-function judgeCluster(status: ClusterStatus, { id }: Service): Verdict | undefined {
+export function findClusterHold(status: ClusterStatus, id: string): Hold | undefined {
   const { cib, quorate, nodes, now } = status;
-  if (!quorate) return hold('no-quorum');
+  if (!quorate) return { kind: 'no-quorum' };
   // No probe reaches that node.
   const unclean = nodes.filter(
     node => node.unclean && node.kind !== 'guest' && status.options.fencingEnabled,
   );
-  if (unclean.length > 0) return hold('fencing', formatList(unclean.map(({ name }) => name)));
+  if (unclean.length > 0) return { kind: 'fencing', nodeList: formatList(unclean.map(({ name }) => name)) };
   const outdated = attribute(cib, OUTDATED_PEERS);
-  if (outdated !== undefined) return hold('outdated-peer', outdated);
+  if (outdated !== undefined) return { kind: 'outdated-peer', nodeList: outdated };
   const procedure = listProcedures(cib, now).find(
     record =>
       record.state === 'running' &&
       concernsResource(record, other => findFamily(status, other) === findFamily(status, id)),
   );
-  return procedure && hold('procedure', procedure.command);
+  return procedure && { kind: 'procedure', command: procedure.command };
 }

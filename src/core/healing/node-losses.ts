@@ -1,6 +1,7 @@
 /** The services that the loss of nodes would leave down, after the recovery and after the last resort of `self-heal`. */
 
 import { memoize } from '../base/memoize.ts';
+import { assumeRepeatedStops } from '../cib/healing-notes.ts';
 import type { Finding } from '../health/problems.ts';
 import { assumeAgentAttributes } from '../rehearsal/agent-attributes.ts';
 import { type Casualty, listCasualties, nameCasualty } from '../rehearsal/casualties.ts';
@@ -58,7 +59,7 @@ export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): 
   const failed = assumeAgentAttributes(present, applyAssumptions(present, { lostNodes: nodes }));
   // As the DC does once it has had quorum. Otherwise `no-quorum-policy=fence` acts like `stop`.
   const cib = present.quorate ? withAttribute(failed, 'no-quorum-panic', '1') : failed;
-  const settled = settle(toInput(present, cib), {
+  const settled = settle(toInput(present, assumeRepeatedStops(cib)), {
     isSufficient: status => findCasualties(status).length === 0,
   });
   const [first] = settled.transitions;
@@ -101,11 +102,10 @@ function tryLastResorts(
   // The return of one service can make that of another possible.
   for (let count = -1; count < retried.length; ) {
     count = retried.length;
-    for (const { id, hold } of followOutages(plan, [])) {
-      const end =
-        hold === undefined && !down.includes(id) && !retried.includes(id)
-          ? rehearseOutage(plan, id)
-          : undefined;
+    for (const retry of followOutages(plan, [])) {
+      const { id } = retry;
+      if (retry.state !== 'waiting' || down.includes(id) || retried.includes(id)) continue;
+      const end = rehearseOutage(plan, retry);
       if (end === undefined) continue;
       retried.push(id);
       plan = schedule(toInput(end, end.cib));

@@ -1,9 +1,11 @@
 /** Clears the failures of a resource that has worked for an hour, if that moves nothing. Rare crashes then never reach a threshold. */
 
 import { earliest, instant } from '../base/time.ts';
-import { type Clearing, formatPlace, type HealingNotes } from '../cib/healing-notes.ts';
+import type { Clearing, HealingNotes } from '../cib/healing-notes.ts';
+import { formatPlace } from '../cib/note-fields.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
+import { mayClearUnasked } from './coverage.ts';
 import { findHold } from './holds.ts';
 import { rehearseClearing } from './rehearse.ts';
 import {
@@ -17,7 +19,7 @@ import {
   type Service,
 } from './services.ts';
 
-const GOOD_RUNNING_MS = 3_600_000;
+export const GOOD_RUNNING_MS = 3_600_000;
 const RECHECK_MS = 900_000;
 
 interface Forgetting {
@@ -56,6 +58,8 @@ export function clearOldFailures(
     service.failures.flatMap(failure => {
       const since = findGoodSince(status, service, failure);
       if (since === undefined || findHold(status, service, [failure]) !== undefined) return [];
+      // A person may be repairing the data on that node, and the next failover would start the service there.
+      if (!mayClearUnasked(plan, failure)) return [];
       const { resource, node } = failure;
       return {
         resource,

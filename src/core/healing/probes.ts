@@ -3,27 +3,28 @@
  * status keeps the cause.
  */
 
-import type { Place } from '../cib/healing-notes.ts';
-import { type Clearing, formatPlace, type Retry, readHealingNotes } from '../cib/healing-notes.ts';
+import { type Clearing, readHealingNotes } from '../cib/healing-notes.ts';
 import { findNodeState } from '../cib/node-state.ts';
+import { formatPlace, type Place } from '../cib/note-fields.ts';
+import { type AttemptPlace, getHoldKind, isOpenRetry, type Probing } from '../cib/retry-note.ts';
 import { lastRecordId } from '../operation-history/format-record.ts';
 import { findHistoryElement } from '../operation-history/node-history.ts';
 import { isDiscovery, OperationRecord } from '../operation-history/operation-record.ts';
 import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { getPlaceId } from '../status/fenced-failures.ts';
+import { getPlaceId } from '../status/healing-settings.ts';
 import { isProbe } from '../transition/actions.ts';
 import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
 import { child, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
-import { listClearings } from './choices.ts';
-import { rehearseAdoption, toPlace } from './rehearse.ts';
-import { findLastRecord, isWorking, listExecutedActions, listFailedServices } from './services.ts';
+import { listAttemptClearings } from './choices.ts';
+import { rehearseAdoption } from './rehearse.ts';
+import { findLastRecord, isWorking, listExecutedActions, listFailedServices, toPlace } from './services.ts';
 
 const NO_CALL = -2;
 
 /** Each resource that the attempt would start or promote is probed on all nodes on which it does not run. */
-export function listPlaces(status: ClusterStatus, started: readonly Place[]): Retry['places'] {
+export function listPlaces(status: ClusterStatus, started: readonly Place[]): readonly AttemptPlace[] {
   return [...Map.groupBy(started, ({ resource }) => resource)].flatMap(([resource, targets]) =>
     status.nodes.flatMap(({ name: node, activeResources }) => {
       if (activeResources.some(part => getPlaceId(part) === resource))
@@ -40,7 +41,7 @@ function readLastRecord(cib: XmlElement, { resource, node }: Place): OperationRe
   return last && new OperationRecord(last);
 }
 
-export const listOutstanding = (cib: XmlElement, { places }: Retry): Retry['places'] =>
+export const listOutstanding = (cib: XmlElement, { places }: Probing): readonly AttemptPlace[] =>
   places.filter(place => readLastRecord(cib, place)?.call === place.call);
 
 /**
@@ -54,7 +55,7 @@ export function requestProbes(cib: XmlElement): XmlElement {
       history: history => (idOf(history) === resource ? change(history) : history),
     });
   };
-  for (const retry of readHealingNotes(cib).retries.filter(({ state }) => state === 'probing')) {
+  for (const retry of readHealingNotes(cib).retries.filter(note => note.state === 'probing')) {
     const outstanding = listOutstanding(cib, retry);
     for (const place of outstanding.length === 0 ? [] : retry.places) {
       const last = readLastRecord(cib, place);
@@ -72,7 +73,7 @@ export function requestProbes(cib: XmlElement): XmlElement {
  */
 export function deferRepeatedProbes({ graph, status: { cib } }: Schedule): TransitionGraph {
   let { synapses } = graph;
-  for (const retry of readHealingNotes(cib).retries.filter(({ state }) => state === 'probing')) {
+  for (const retry of readHealingNotes(cib).retries.filter(note => note.state === 'probing')) {
     const outstanding = listOutstanding(cib, retry);
     const probed = retry.places.filter(place => place.call !== NO_CALL && !outstanding.includes(place));
     const first = synapses.flatMap(({ inputs, actions }) =>
@@ -94,7 +95,7 @@ const isProbeAt = (places: readonly Place[], action: GraphAction): boolean =>
   places.some(({ resource, node }) => resource === action.resource?.id && node === action.node?.name);
 
 /** There is none on a node that is offline or has `resource-discovery=never`, or of the connection to a stopped container. */
-export function dropImpossibleProbes(plan: Schedule, retry: Retry): Retry {
+export function dropImpossibleProbes(plan: Schedule, retry: Probing): Probing {
   const { cib, nodeByName } = plan.status;
   const planned = new Set(listExecutedActions(plan).filter(isProbe).map(toPlace).map(formatPlace));
   const isJoining = ({ node }: Place): boolean => nodeByName.get(node)?.pending === true;
@@ -110,19 +111,24 @@ export function dropImpossibleProbes(plan: Schedule, retry: Retry): Retry {
 /** A copy that a probe has found stays, so the failures that bar its node are cleared. That must not interrupt another one. */
 export function keepFoundCopies(plan: Schedule): readonly Clearing[] {
   const { status } = plan;
-  const retried = new Set(readHealingNotes(status.cib).retries.map(({ id }) => id));
+  const { retries } = readHealingNotes(status.cib);
   const isFound = (part: ResourceStatus, { name: node }: NodeStatus): boolean => {
     const last = findLastRecord(status, { resource: getPlaceId(part), node });
     return isWorking(part) && last !== undefined && isDiscovery(last);
   };
   const clearings = listFailedServices(plan).flatMap(service => {
-    if (!retried.has(service.id)) return [];
+    const retry = retries.find(({ id }) => id === service.id);
+    // The services after the copy would start, too.
+    if (retry === undefined || getHoldKind(retry) === 'no-setting') return [];
+    const isRequested = isOpenRetry(retry) && retry.isRequested;
     const found = service.failures.flatMap(({ instances, host, isBarring, isFatal }) =>
       instances.flatMap(part =>
         part.activeOn.filter(node => (isFatal || (isBarring && node === host)) && isFound(part, node)),
       ),
     );
-    return [...new Set(found)].flatMap(({ name }) => listClearings(status, service, name));
+    return [...new Set(found)].flatMap(({ name }) =>
+      listAttemptClearings(plan, service, { kind: 'node', node: name }, { isRequested }),
+    );
   });
   return clearings.length > 0 && rehearseAdoption(plan, clearings).interrupted.length === 0 ? clearings : [];
 }

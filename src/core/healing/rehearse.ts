@@ -1,14 +1,13 @@
 /** Healing interrupts nothing: each deletion of failures is made on paper first. */
 
 import { memoize } from '../base/memoize.ts';
-import type { Place } from '../cib/healing-notes.ts';
 import {
   type Clearing,
   type FencedFailure,
-  formatPlace,
   readHealingNotes,
   withFencedFailures,
 } from '../cib/healing-notes.ts';
+import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { parseScore } from '../model/score.ts';
 import { executeWithFailures } from '../rehearsal/paper-transition.ts';
@@ -19,12 +18,12 @@ import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
 import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { getPlaceId } from '../status/fenced-failures.ts';
+import { getPlaceId } from '../status/healing-settings.ts';
 import { getFencingAction } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import { identifyAction } from '../transition/held-actions.ts';
 import { idOf, type XmlElement } from '../xml/element.ts';
-import { listExecutedActions, listPrimitives } from './services.ts';
+import { findActiveAt, listExecutedActions, listPrimitives, toPlace } from './services.ts';
 
 export interface Rehearsal {
   /** The running resources that would be stopped, moved or demoted, and the nodes that would be fenced. */
@@ -36,18 +35,19 @@ export interface Rehearsal {
 }
 
 export const toInput = ({ now, timeZone, nodeHistories }: ClusterStatus, cib: XmlElement): ScheduleInput => ({
-  ...{ cib, now, timeZone },
+  cib,
+  now,
+  timeZone,
   previousHistories: nodeHistories,
 });
 
-/** The brake still counts these fencings. */
+/** Release 0.5.0 has noted a first fencing as a fail count. The brake still counts such a fencing. */
 export const clearFencedCounts = (
   fenced: readonly FencedFailure[],
   clearings: readonly Clearing[],
 ): readonly FencedFailure[] =>
   fenced.map(failure =>
-    failure.isCounted &&
-    clearings.some(place => !place.keepsCount && formatPlace(place) === formatPlace(failure))
+    failure.isCounted && clearings.some(place => !place.keepsCount && isSamePlace(place, failure))
       ? { ...failure, isCounted: false }
       : failure,
   );
@@ -103,11 +103,6 @@ function guessScore(instances: readonly ResourceStatus[], name: string): number 
   return findHighest(others) || (primaries === undefined ? 1 : findHighest(primaries));
 }
 
-export const toPlace = ({ resource, node }: GraphAction): Place => ({
-  resource: resource?.id ?? '',
-  node: node?.name ?? '',
-});
-
 const listDueAnyway = memoize((plan: Schedule): ReadonlySet<string> => {
   const { transitions } = settle(toInput(plan.status, plan.status.cib), { begun: [plan] });
   return new Set(transitions.flatMap(listExecutedActions).map(identifyAction));
@@ -119,7 +114,7 @@ const listNewActions = (plan: Schedule, { transitions }: SettledCluster): readon
 const INTERRUPTIONS = ['stop', 'demote', 'migrate_to'];
 
 function listInterrupted(
-  { nodeByName }: ClusterStatus,
+  status: ClusterStatus,
   actions: readonly GraphAction[],
   mayMove: (resource: ResourceStatus) => boolean,
 ): readonly string[] {
@@ -127,13 +122,14 @@ function listInterrupted(
     const { resource, node } = toPlace(action);
     if (action.operation === 'stonith') return getFencingAction(action) === 'on' ? [] : node;
     if (!INTERRUPTIONS.includes(action.operation)) return [];
-    const running = nodeByName.get(node)?.activeResources.find(part => getPlaceId(part) === resource);
+    const running = findActiveAt(status, { resource, node });
     return running === undefined || mayMove(running) ? [] : resource;
   });
   return [...new Set(names)];
 }
 
-function rehearse(
+/** The effects of a changed CIB, beyond those that are due anyway. */
+export function rehearse(
   plan: Schedule,
   cib: XmlElement,
   mayMove: (resource: ResourceStatus) => boolean,

@@ -1,7 +1,7 @@
 /** The failures of the resources with `self-heal`. A *service* is a top-level resource with all its parts; it is retried as a whole. */
 
 import { memoize } from '../base/memoize.ts';
-import type { Place } from '../cib/healing-notes.ts';
+import type { Place } from '../cib/note-fields.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { OCF } from '../model/operation-status.ts';
@@ -26,7 +26,8 @@ import { thresholdReached } from '../scheduler/constraints/node-criteria.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { isBarredFromPromotion } from '../status/failed-promotions.ts';
-import { getPlaceId, healsItself, isConfined } from '../status/fenced-failures.ts';
+import { isConfined } from '../status/fenced-failures.ts';
+import { getPlaceId, healsItself } from '../status/healing-settings.ts';
 import { getFailCount, hasFailures } from '../status/history/fail-counts.ts';
 import { getActionAttribute } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
@@ -72,6 +73,17 @@ export function countCopies({ resourceById }: ClusterStatus, id: string): number
   const working = (top === undefined ? [] : listPrimitives(top)).filter(isWorking);
   return working.length + working.filter(({ role }) => role === 'Promoted').length;
 }
+
+export const toPlace = ({ resource, node }: GraphAction): Place => ({
+  resource: resource?.id ?? '',
+  node: node?.name ?? '',
+});
+
+export const findActiveAt = (
+  { nodeByName }: ClusterStatus,
+  { resource, node }: Place,
+): ResourceStatus | undefined =>
+  nodeByName.get(node)?.activeResources.find(part => getPlaceId(part) === resource);
 
 export const listRecordsAt = (
   { nodeHistories }: ClusterStatus,
@@ -119,12 +131,16 @@ function readFailure(
   const { count, lastFailure } = getFailCount(first, host, { now: cluster.now, effective: true });
   if (record === undefined && count === 0) return undefined;
   const hasReachedThreshold = (part: ResourceStatus | undefined): boolean => {
-    const [resource, node] = [part && cluster.resourceByStatus.get(part), cluster.nodeByName.get(host.name)];
+    const resource = part && cluster.resourceByStatus.get(part);
+    const node = cluster.nodeByName.get(host.name);
     return resource !== undefined && node !== undefined && thresholdReached(resource, node);
   };
   const isBanned = instances.every(({ allowedNodes }) => allowedNodes.get(host.id)?.score === MINUS_INFINITY);
   return {
-    ...{ ...place, instances, host, record },
+    ...place,
+    instances,
+    host,
+    record,
     time: Math.max(lastFailure, record?.lastChange ?? 0) * 1000,
     isBarring:
       isBanned || host.failStandby || hasReachedThreshold(first) || hasReachedThreshold(first.launcher),
@@ -133,7 +149,10 @@ function readFailure(
       instances.find(({ activeOn }) => activeOn.includes(host)) ?? first,
       host,
     ),
-    isFatal: isBanned && record?.exitStatus === OCF.notConfigured && !isConfined(status, first, host, record),
+    isFatal:
+      isBanned &&
+      record?.exitStatus === OCF.notConfigured &&
+      !isConfined(status, { resource: first, node: host, record }),
   };
 }
 

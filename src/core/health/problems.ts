@@ -2,8 +2,8 @@
 
 import { formatDuration } from '../base/duration-text.ts';
 import { milliseconds } from '../base/time.ts';
-import type { Hold } from '../cib/healing-notes.ts';
 import { wasNeverSeen } from '../cib/node-state.ts';
+import type { HoldKind } from '../cib/retry-note.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { CERTIFICATE_EXPIRY, describeExpiry } from '../model/certificate-expiry.ts';
 import { classifyId } from '../model/command-ids.ts';
@@ -96,7 +96,7 @@ export interface Problem {
   readonly failure?: { readonly node: string; readonly isBarring: boolean } | undefined;
   /** Of `retry` and `no-retry`: the attempts so far, the time of the next one, or why there is none. */
   readonly retry?:
-    | { readonly attempts: number; readonly next: string | null; readonly hold: Hold | null }
+    | { readonly attempts: number; readonly next: string | null; readonly hold: HoldKind | null }
     | undefined;
 }
 

@@ -3,6 +3,7 @@
 import { formatList } from '../base/text.ts';
 import { instant } from '../base/time.ts';
 import { readHealingNotes } from '../cib/healing-notes.ts';
+import { acceptsRequest, getHoldKind } from '../cib/retry-note.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
 import { formatIsoTime } from '../report/status/operation-text.ts';
@@ -12,6 +13,7 @@ import {
   formatCause,
   formatFencedFailure,
   formatOutlook,
+  formatSettingCommand,
   listOutages,
   needsCleanup,
 } from '../report/status/retries.ts';
@@ -23,9 +25,10 @@ import type { Finding } from './problems.ts';
 
 export function findRetries(status: ClusterStatus): readonly Finding[] {
   return listOutages(status).map((retry): Finding => {
-    const { id, state, attempts, due, at, hold = null } = retry;
-    const isWaiting = state === 'waiting';
-    const verb = isWaiting ? 'retry' : needsCleanup(retry) && 'cleanup';
+    const { id, attempts } = retry;
+    const hold = getHoldKind(retry) ?? null;
+    const next = retry.state === 'waiting' ? formatIsoTime(instant(Math.max(retry.due, retry.at))) : null;
+    const verb = acceptsRequest(retry) ? 'retry' : needsCleanup(retry) && 'cleanup';
     return {
       kind: hold === null ? 'retry' : 'no-retry',
       severity: 'attention',
@@ -34,7 +37,7 @@ export function findRetries(status: ClusterStatus): readonly Finding[] {
       details: `${formatCause(status, retry)} ${formatAdvice(retry)}`.trim(),
       command: verb ? `crm resource ${verb} ${id}` : '',
       since: formatIsoTime(instant(retry.since)),
-      retry: { attempts, next: isWaiting ? formatIsoTime(instant(Math.max(due, at))) : null, hold },
+      retry: { attempts, next, hold },
     };
   });
 }
@@ -88,7 +91,7 @@ export function recommendHealing(status: ClusterStatus): readonly Finding[] {
       kind: 'healing-disabled',
       severity: 'note',
       text: `The failures of ${formatList([...new Set(ids)])} stay until a cleanup`,
-      details: `After "${command}", the cluster tries again by itself.`,
+      details: `After "${command}", the cluster tries addresses, web servers and proxies again by itself. A resource that may hold data needs "${formatSettingCommand('ID')}".`,
       command,
     },
   ];

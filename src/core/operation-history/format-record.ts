@@ -23,6 +23,7 @@ export interface OperationResult {
   readonly exitStatus: number;
   readonly exitReason?: string;
   readonly errorLine?: string | undefined;
+  readonly restartsEndlessly?: true | undefined;
   /** Start of the operation; for a recurring one the time of its last change of result. */
   readonly changedAt?: Instant;
   readonly executionTime?: Duration;
@@ -140,6 +141,7 @@ export function formatRecord(id: string, result: OperationResult): XmlElement {
     'queue-time': hasTimes ? (result.queueTime ?? 0) : undefined,
     'hint-age': result.hintAge === undefined ? undefined : Math.ceil(result.hintAge),
     'error-line': result.errorLine,
+    'restarts-endlessly': result.restartsEndlessly,
     ...migrationAttributes(result),
     ...digestAttributes(result),
   });

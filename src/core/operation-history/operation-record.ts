@@ -118,6 +118,11 @@ export class OperationRecord {
     return parseInteger(attribute(this.xml, 'hint-age'));
   }
 
+  /** For a stopped unit: systemd alone would restart it without end. Pacemaker has no such attribute. */
+  get restartsEndlessly(): boolean {
+    return attribute(this.xml, 'restarts-endlessly') === 'true';
+  }
+
   /** `op-digest`: of all parameters. */
   get digest(): string | undefined {
     return attribute(this.xml, 'op-digest');

@@ -1,4 +1,5 @@
 import { describeInvalidPatterns } from '../cib/fencing-levels.ts';
+import { readHealingNotes } from '../cib/healing-notes.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../status/cluster-status.ts';
 import { getFailCount } from '../status/history/fail-counts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
@@ -122,6 +123,9 @@ function runPass(input: ClusterStatusInput, keptIds: readonly string[]): Pass {
   handleConfigurationChanges(cluster);
   recordCapacities(cluster, 'original');
   assignAll(cluster);
+  const homeless = new Set([...(input.homeless ?? []), ...listHomeless(cluster)]);
+  if (homeless.size > (input.homeless?.length ?? 0))
+    return runPass({ ...input, homeless: [...homeless] }, keptIds);
   recordCapacities(cluster, 'remaining');
   scheduleResourceActions(cluster);
   orderRemoteActions(cluster);
@@ -137,6 +141,15 @@ function runPass(input: ClusterStatusInput, keptIds: readonly string[]): Pass {
     arrivals,
   };
 }
+
+/** The resources without a node that avoid one. A service that keeps dying is better than one that is never started. */
+const listHomeless = ({ status, resourceByStatus }: Cluster): readonly string[] =>
+  readHealingNotes(status.cib).loops.flatMap(({ resource: id, avoided }) => {
+    const resource = status.resourceById.get(id);
+    return resource && avoided.length > 0 && resourceByStatus.get(resource)?.assignedNode === undefined
+      ? id
+      : [];
+  });
 
 function scheduleResourceActions(cluster: Cluster): void {
   const { options } = cluster.status;

@@ -21,6 +21,8 @@ export interface ClusterStatusInput {
   readonly hasOwnStatus?: boolean | undefined;
   /** Guests without a holder that the scheduler cannot connect again. They are fenced. */
   readonly lostGuests?: readonly string[];
+  /** Resources that the scheduler can place only on a node that they avoid. */
+  readonly homeless?: readonly string[];
   /** `nodeHistories` of an earlier CIB. Histories that have not changed since are not read again. */
   readonly previousHistories?: ClusterStatus['nodeHistories'] | undefined;
 }

@@ -1,45 +1,29 @@
 /**
  * The brake of `self-heal`. Suppose a resource fails its start and its stop. The fencing clears its fail count, so the rebooted node
- * would try again, and be fenced again. So the DC keeps such a failure (`healing/brake.ts`), and here it takes effect:
+ * tries again, and would be fenced without end. So the DC keeps such a failure (`healing/brake.ts`), and here it takes effect:
  *
- * 1. After one fencing, the failure counts on its node as before the reboot.
- * 2. After two without a good start between them, the resource starts nowhere. After two of one node, it does not start there.
- * 3. Where the resource must not start, a further failed stop blocks it. It never counts as stopped.
- * 4. Several instances of a clone can be fenced at once, and return with their nodes. If one then fails its start, the same holds for it.
+ * 1. One fencing has no effect, because the reboot may have cured the node.
+ * 2. After the second fencing of a node, or after one for the stop of an attempt, the resource does not start there.
+ * 3. A failed stop on such a node, or in an attempt, blocks the resource. It never counts as stopped. `healing/failed-stops.ts` decides
+ *    when the stop is repeated, and when the node is fenced.
  */
 
 import { fingerprintOf, md5Of } from '../cib/digest.ts';
-import { type FencedFailure, isResultOfAttempt, readHealingNotes } from '../cib/healing-notes.ts';
-import { isTrue } from '../model/boolean.ts';
-import { stripInstanceNumber } from '../model/names.ts';
+import {
+  type FencedFailure,
+  findConfinedFailure,
+  isResultOfAttempt,
+  readHealingNotes,
+} from '../cib/healing-notes.ts';
+import type { Place } from '../cib/note-fields.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
-import { isProbe, type OperationRecord } from '../operation-history/operation-record.ts';
+import { findResourceHistory } from '../operation-history/node-history.ts';
+import { mayBeActive, type OperationRecord } from '../operation-history/operation-record.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
 import { addNodeScore } from './configuration/allowed-nodes.ts';
 import { addRecheckTime, type Draft, getEpochSeconds, getTopResource, type ResourceOnNode } from './draft.ts';
-
-/** The connection of a guest has the setting of its machine. */
-export function healsItself({ meta, launcher, flags }: ResourceStatus): boolean {
-  if (launcher !== undefined && flags.remoteConnection) return healsItself(launcher);
-  return !flags.removed && isTrue(meta.get('self-heal'));
-}
-
-/** The top-level resource that is retried for this one. */
-export function getServiceId({ id, parent, launcher, flags }: ResourceStatus): string {
-  const owner = parent ?? (flags.remoteConnection ? launcher : undefined);
-  return owner === undefined ? id : getServiceId(owner);
-}
-
-/** The id in the operation history and in the names of fail counts. */
-export const getPlaceId = ({ id, flags }: ResourceStatus): string =>
-  flags.unique ? id : stripInstanceNumber(id);
-
-/** The resource with such an id; of an anonymous clone, any instance. */
-export const findPlacedResource = (
-  { resourceById, resourceByHistoryId }: ClusterStatus,
-  id: string,
-): ResourceStatus | undefined =>
-  resourceById.get(id) ?? resourceByHistoryId.get(id) ?? resourceById.get(`${id}:0`);
+import { getPlaceId, healsItself } from './healing-settings.ts';
+import type { OnFail } from './operations.ts';
 
 /** Meta-attributes do not count: a stop and a start by an administrator correct nothing. */
 export const digestDefinition = ({ agentKey, xml }: ResourceStatus): string =>
@@ -62,54 +46,58 @@ export const listFencedFailures = (
 const MAX_FENCINGS = 2;
 
 /** `failures` are those of one resource. */
-export const isBraked = (failures: readonly FencedFailure[], node: string): boolean =>
-  failures.filter(({ hasRunSince }) => !hasRunSince).length >= MAX_FENCINGS ||
-  failures.filter(failure => failure.node === node).length >= MAX_FENCINGS;
-
-export const isFencingDeferred = (
-  status: ClusterStatus,
-  resource: ResourceStatus,
-  { name }: NodeStatus,
-): boolean =>
-  listFencedFailures(status, resource).some(({ node, isDeferred }) => node === name && isDeferred);
-
-/** The fencing of a recorded failure is completed, also that of the one which has engaged the brake. */
-export function mayFenceFor(
-  status: ClusterStatus,
-  resource: ResourceStatus,
-  node: NodeStatus,
-  record: OperationRecord,
+export function isBraked(
+  failures: readonly Pick<FencedFailure, 'node' | 'isOfAttempt'>[],
+  node: string,
 ): boolean {
-  const failures = listFencedFailures(status, resource);
-  if (isConfined(status, resource, node, record) || isFencingDeferred(status, resource, node)) return false;
-  if (failures.some(({ result }) => result === record.transitionKey)) return true;
-  const hasReturnedBroken =
-    failures.length >= MAX_FENCINGS &&
-    failures.some(failure => failure.node === node.name) &&
-    hasFailed('start', resource, node, record);
-  return !isBraked(failures, node.name) && !hasReturnedBroken;
+  const local = failures.filter(failure => failure.node === node);
+  return local.length >= MAX_FENCINGS || local.some(({ isOfAttempt }) => isOfAttempt);
 }
 
-/** `record` is the newest failure, which may have no fail count yet. */
-export const hasFailed = (
-  operation: string,
-  resource: ResourceStatus,
-  { attributes }: NodeStatus,
-  record: OperationRecord,
-): boolean =>
-  (record.operation === operation && !isProbe(record)) ||
-  [...attributes.keys()].some(name => name.startsWith(`fail-count-${getPlaceId(resource)}#${operation}_`));
+export interface RecordedFailure {
+  readonly resource: ResourceStatus;
+  readonly node: NodeStatus;
+  readonly record: OperationRecord;
+}
 
-/** The failure of a retry must not interrupt a running service. So it fences no node, and stops no other instance of its clone. */
-export const isConfined = (
-  { cib }: ClusterStatus,
-  resource: ResourceStatus,
-  node: NodeStatus,
-  record: OperationRecord,
-): boolean =>
-  healsItself(resource) &&
-  (isResultOfAttempt(cib, { resource: getPlaceId(resource), node: node.name }, record.call) ||
-    readHealingNotes(cib).confined.some(({ result }) => result === record.transitionMagic));
+/** The failure of a retry must not interrupt a running service. So by itself it fences no node, and stops no other instance of its clone. */
+export function isConfined(status: ClusterStatus, { resource, node, record }: RecordedFailure): boolean {
+  const { cib } = status;
+  const place = { resource: getPlaceId(resource), node: node.name };
+  const note = findConfinedFailure(cib, place);
+  const isNoted = note?.result === record.transitionMagic;
+  if (healsItself(resource))
+    return isNoted || note?.stop !== undefined || isResultOfAttempt(cib, place, record.call);
+  // A person has switched `self-heal` off. That must not fence a node for a stop whose repetition has succeeded.
+  return isNoted && isStoppedAt(status, place);
+}
+
+/** By its last stop or probe. A monitor for the role `Stopped` may run. */
+export function isStoppedAt({ nodeHistories }: ClusterStatus, { resource, node }: Place): boolean {
+  const records = findResourceHistory(nodeHistories.get(node), resource)?.records ?? [];
+  return !mayBeActive(records.filter(({ interval }) => interval === 0));
+}
+
+/** The fencing of a recorded failure is completed, also that of the one which has engaged the brake. */
+export function isUnderBrake(status: ClusterStatus, { resource, node, record }: RecordedFailure): boolean {
+  const failures = listFencedFailures(status, resource);
+  return isBraked(failures, node.name) && !failures.some(({ result }) => result === record.transitionKey);
+}
+
+/** The reaction to a failure whose `on-fail` is `configured`. */
+export function limitReaction(status: ClusterStatus, failure: RecordedFailure, configured: OnFail): OnFail {
+  if (configured !== 'fence' && configured !== 'block') return configured;
+  const { resource, node, record } = failure;
+  if (listFencedFailures(status, resource).some(other => other.node === node.name && other.isDeferred))
+    return 'block';
+  if (!isConfined(status, failure) && !isUnderBrake(status, failure)) return configured;
+  if (record.operation !== 'stop') return configured === 'fence' ? 'restart' : configured;
+  const note = findConfinedFailure(status.cib, { resource: getPlaceId(resource), node: node.name });
+  // The DC has not decided on this failure yet.
+  if (note?.result !== record.transitionMagic) return 'block';
+  if (note.stop?.phase === 'repeating') return 'restart';
+  return note.stop?.phase === 'fencing' ? configured : 'block';
+}
 
 /** Runs after the operation histories: a running resource is never banned from its node. */
 export function applyFencedFailures(draft: Draft): void {

@@ -10,6 +10,7 @@ import {
   readNodeHistory,
 } from '../operation-history/node-history.ts';
 import { attribute, child, type XmlElement } from '../xml/element.ts';
+import { banAvoidedNodes } from './avoided-nodes.ts';
 import type { ClusterStatus, ClusterStatusInput } from './cluster-status.ts';
 import { createGuestConnection } from './configuration/connection-element.ts';
 import { readResources } from './configuration/resources.ts';
@@ -35,6 +36,7 @@ export function readClusterStatus(input: ClusterStatusInput): ClusterStatus {
   readTags(draft, sectionOf(cib, 'tags'));
   readStatus(draft, sectionOf(cib, 'status'), input.previousHistories);
   applyFencedFailures(draft);
+  banAvoidedNodes(draft, input.homeless);
   return draft;
 }
 

@@ -1,5 +1,5 @@
 import { failWith, isExpectedFailure } from '../../core/base/failure.ts';
-import { createRetryRequest } from '../../core/cib/healing-notes.ts';
+import { createRetryRequest } from '../../core/cib/retry-note.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import {

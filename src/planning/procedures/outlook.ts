@@ -1,4 +1,6 @@
 /** What a procedure needs to know about a CIB: what the cluster is doing, and where the services will run afterwards. */
+import { assumeRepeatedStops } from '../../core/cib/healing-notes.ts';
+import { isAwaited } from '../../core/healing/yielding.ts';
 import { settle } from '../../core/rehearsal/settle.ts';
 import { isChanging, listPlannedActions } from '../../core/rehearsal/timeline.ts';
 import { type AnswerReason, describeAnswer } from '../../core/report/explanation/answer.ts';
@@ -6,6 +8,7 @@ import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import { explain } from '../../core/scheduler/explain/explain.ts';
 import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, FailedOperation } from '../../core/status/cluster-status.ts';
+import { isConfined } from '../../core/status/fenced-failures.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { formatNames } from '../names.ts';
 import { listServices, type Service } from './copies.ts';
@@ -18,7 +21,7 @@ export interface Outlook {
 }
 
 export function lookAhead(input: ScheduleInput, cib: XmlElement): Outlook {
-  const { transitions, status } = settle({ ...input, cib });
+  const { transitions, status } = settle({ ...input, cib: assumeRepeatedStops(cib) });
   return { transitions, services: listServices(status), status };
 }
 
@@ -36,11 +39,13 @@ export function describeActivity(present: Schedule): string | undefined {
   );
   if (joining !== undefined) return `the join of ${joining.name}`;
   const running = [...status.resourceById.values()].flatMap(part =>
-    part.pendingAction === undefined
+    part.pendingAction === undefined || !isAwaited(present, part.id)
       ? []
       : { operation: part.pendingAction, resource: getDisplayId(part), node: part.pendingNode?.name },
   );
-  const planned = listPlannedActions(present).toSorted((left, right) => left.startMs - right.startMs);
+  const planned = listPlannedActions(present)
+    .filter(({ resource }) => isAwaited(present, resource))
+    .toSorted((left, right) => left.startMs - right.startMs);
   const actions = [...running, ...planned];
   if (actions.length === 0) return undefined;
   const future = planned.filter(isChanging);
@@ -58,9 +63,17 @@ const identifyFailure = ({ node, record }: FailedOperation): string =>
 export const listFailureKeys = ({ failures }: ClusterStatus): readonly string[] =>
   failures.map(identifyFailure);
 
+/** That resource was down before. */
+function isOfAttempt(status: ClusterStatus, { resource: id, node, record }: FailedOperation): boolean {
+  const resource = status.resourceById.get(id);
+  return resource !== undefined && isConfined(status, { resource, node, record });
+}
+
 /** A failure that is not among the known ones, or a lost node or quorum. */
 export function findTrouble(status: ClusterStatus, knownFailures: readonly string[]): string | undefined {
-  const failure = status.failures.find(entry => !knownFailures.includes(identifyFailure(entry)));
+  const failure = status.failures.find(
+    entry => !knownFailures.includes(identifyFailure(entry)) && !isOfAttempt(status, entry),
+  );
   if (failure !== undefined) {
     const { resource, node, record } = failure;
     const reason = record.exitReason ? `: ${record.exitReason}` : '';

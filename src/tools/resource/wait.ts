@@ -1,9 +1,10 @@
 /** `--wait`: reads the CIB repeatedly until the cluster has no pending actions. */
 
 import { setTimeout as wait } from 'node:timers/promises';
+import { isAwaited, listBackgroundFamilies } from '../../core/healing/yielding.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { nodeName } from '../../core/model/names.ts';
-import { schedule } from '../../core/scheduler/schedule.ts';
+import { type Schedule, schedule } from '../../core/scheduler/schedule.ts';
 import type { GraphAction } from '../../core/transition/graph.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -25,10 +26,11 @@ export const getDeadline = ({ invocation }: CommandContext): number =>
 export const waitUntilSettled = (context: CommandContext): Promise<ExitCode> =>
   waitUntilIdle(context, getDeadline(context));
 
+const listActions = ({ graph }: Schedule): readonly GraphAction[] =>
+  graph.synapses.flatMap(({ actions }) => actions).filter(({ kind }) => kind !== 'pseudo_event');
+
 export const listPendingActions = (cib: XmlElement): readonly GraphAction[] =>
-  schedule({ cib, ...hostTime() })
-    .graph.synapses.flatMap(({ actions }) => actions)
-    .filter(({ kind }) => kind !== 'pseudo_event');
+  listActions(schedule({ cib, ...hostTime() }));
 
 /** On a terminal, one line of the standard error shows the progress. */
 export async function waitUntilIdle(context: CommandContext, deadline: number): Promise<ExitCode> {
@@ -76,11 +78,15 @@ interface Activity {
 }
 
 export async function queryActivity(session: Session, cib: XmlElement): Promise<Activity> {
-  const pendingActions = listPendingActions(cib);
+  const plan = schedule({ cib, ...hostTime() });
+  const pendingActions = listActions(plan).filter(({ resource }) => isAwaited(plan, resource?.id));
   if (session.target === 'file') return { pendingActions, isIdle: pendingActions.length === 0 };
   if (pendingActions.length > 0 && (await readsWholeCib(session))) return { pendingActions, isIdle: false };
   const local = await session.requestOutput({ kind: 'controller', operation: 'ping' });
   const [state, dc] = ['state', 'dc'].map(name => local && attribute(local, name));
+  // The transition of the DC lasts as long as a hanging attempt.
+  if (state === 'S_TRANSITION_ENGINE' && listBackgroundFamilies(plan).size > 0)
+    return { pendingActions, isIdle: pendingActions.length === 0 };
   if (state !== 'S_NOT_DC' || dc === undefined) return { pendingActions, isIdle: state === 'S_IDLE' };
   // If an ACL hides a password, the scheduler of this tool plans a restart for ever. Only the DC has the real actions.
   const isIdle = (await readsWholeCib(session)) || (await isDcIdle(session, dc));

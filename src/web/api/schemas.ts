@@ -1,7 +1,7 @@
 /** The schemas that several routes share. */
 
 import { z } from 'zod';
-import { HOLDS } from '../../core/cib/healing-notes.ts';
+import { HOLDS } from '../../core/cib/retry-note.ts';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problems.ts';
 import { ENTRY_KINDS } from '../../planning/history-entries.ts';

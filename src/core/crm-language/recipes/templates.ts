@@ -24,6 +24,10 @@ const ADDRESS = {
   cidr_netmask: optional('length of the network part, such as 24'),
 };
 
+/** `self-heal` stands on primitives only. On a group, it would also cover a file system that somebody adds later. */
+const OWN_ADDRESS = `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true self-heal=true \\
+  op monitor interval=10s timeout=20s`;
+
 const ON_STORAGE = `colocation {id}-with-{storage} inf: {id} {storage}
 order {id}-after-{storage} Mandatory: {storage} {id}`;
 
@@ -32,7 +36,7 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
     category: 'Basic',
     summary: 'an IP address that moves between the nodes',
     parameters: { ...ADDRESS, nic: optional('network interface') },
-    text: `primitive {id} ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta verify-stop=true \\
+    text: `primitive {id} ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta verify-stop=true self-heal=true \\
   op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s`,
   },
   gateway: {
@@ -42,7 +46,7 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
       host_list: { help: 'addresses to ping; one that answers is enough' },
       resource: { help: 'id of the service' },
     },
-    text: `primitive {id}-ping ocf:pacemaker:ping params host_list={host_list} name={id} dampen=10s attempts=3 timeout=1 \\
+    text: `primitive {id}-ping ocf:pacemaker:ping params host_list={host_list} name={id} dampen=10s attempts=3 timeout=1 meta self-heal=true \\
   op start timeout=60s op stop timeout=20s op monitor interval=10s timeout=60s
 clone {id} {id}-ping
 location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} number:lt 1`,
@@ -51,7 +55,7 @@ location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} nu
     category: 'Basic',
     summary: 'mail to the administrator when its group moves',
     parameters: { email: { help: 'mail address' }, subject: optional('subject of the mails') },
-    text: 'primitive {id} ocf:heartbeat:MailTo params email={email} subject={subject} op monitor interval=10s timeout=10s',
+    text: 'primitive {id} ocf:heartbeat:MailTo params email={email} subject={subject} meta self-heal=true op monitor interval=10s timeout=10s',
   },
   filesystem: {
     category: 'Storage',
@@ -102,8 +106,7 @@ clone {id}-clone {id} meta promotable=true promoted-max=1 clone-max=2 notify=tru
   op start timeout=90s op stop timeout=90s op monitor interval=10s timeout=20s
 primitive {id}-export ocf:heartbeat:exportfs params directory={directory} clientspec={clientspec} fsid={fsid} options={options} \\
   rmtab_backup=none op start timeout=40s op stop timeout=120s op monitor interval=10s timeout=20s
-primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
-  op monitor interval=10s timeout=20s
+${OWN_ADDRESS}
 group {id} {id}-daemon {id}-export {id}-ip
 ${ON_STORAGE}`,
   },
@@ -111,9 +114,8 @@ ${ON_STORAGE}`,
     category: 'Server',
     summary: 'the Apache web server with an address',
     parameters: { configfile: optional('path of httpd.conf'), ...ADDRESS },
-    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
-  op monitor interval=10s timeout=20s
-primitive {id}-server ocf:heartbeat:apache params configfile={configfile} meta verify-stop=true \\
+    text: `${OWN_ADDRESS}
+primitive {id}-server ocf:heartbeat:apache params configfile={configfile} meta verify-stop=true self-heal=true \\
   op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=20s
 group {id} {id}-ip {id}-server`,
   },
@@ -121,9 +123,8 @@ group {id} {id}-ip {id}-server`,
     category: 'Server',
     summary: 'the web server nginx with an address',
     parameters: { configfile: optional('path of nginx.conf'), ...ADDRESS },
-    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
-  op monitor interval=10s timeout=20s
-primitive {id}-server ocf:heartbeat:nginx params configfile={configfile} \\
+    text: `${OWN_ADDRESS}
+primitive {id}-server ocf:heartbeat:nginx params configfile={configfile} meta self-heal=true \\
   op start timeout=60s op stop timeout=60s op monitor interval=10s timeout=30s
 group {id} {id}-ip {id}-server`,
   },
@@ -131,9 +132,8 @@ group {id} {id}-ip {id}-server`,
     category: 'Server',
     summary: 'the load balancer HAProxy with an address',
     parameters: ADDRESS,
-    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
-  op monitor interval=10s timeout=20s
-primitive {id}-server systemd:haproxy meta verify-stop=true \\
+    text: `${OWN_ADDRESS}
+primitive {id}-server systemd:haproxy meta verify-stop=true self-heal=true \\
   op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=20s
 group {id} {id}-ip {id}-server`,
   },
@@ -147,8 +147,7 @@ group {id} {id}-ip {id}-server`,
       log: { help: 'path of the error log', default: '/var/log/mysqld.log' },
       ...ADDRESS,
     },
-    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
-  op monitor interval=10s timeout=20s
+    text: `${OWN_ADDRESS}
 primitive {id}-server ocf:heartbeat:mysql params datadir={datadir} config={config} log={log} meta verify-stop=true \\
   op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s
 group {id} {id}-ip {id}-server`,
@@ -173,8 +172,7 @@ clone {id} {id}-server meta promotable=true clone-max={count} promoted-max={coun
   op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s op notify timeout=90s \\
   op monitor interval=10s role=Promoted timeout=60s op monitor interval=11s role=Unpromoted timeout=60s
 clone {id} {id}-server meta promotable=true notify=true
-primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
-  op monitor interval=10s timeout=20s
+${OWN_ADDRESS}
 colocation {id}-ip-with-primary inf: {id}-ip {id}:Promoted
 order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   },

@@ -6,6 +6,7 @@ import { listClusterNodes, resolveNodeNameInCib } from '../../cib/cluster-nodes.
 import { readHealingNotes, xpathOfFencedFailure } from '../../cib/healing-notes.ts';
 import { findNodeState } from '../../cib/node-state.ts';
 import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remote-states.ts';
+import { createRetryRequest, isAttempting } from '../../cib/retry-note.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { ClientReply, ControllerRequest, Refusal } from '../../messages/client.ts';
 import type { PingReference } from '../../messages/controller.ts';
@@ -179,11 +180,17 @@ function refreshHistory(turn: Turn, body: Refresh): ClientReply {
   const histories = selectHistories(turn, cib, body);
   for (const { state, id } of histories) deleteHistory(turn, { state, id }, body);
   for (const xpath of selectFencedFailures(cib, body)) deleteFromCib(turn, xpath);
+  // `crm_resource --wait` must wait for the start after this cleanup, also if that falls into an attempt.
+  for (const { id } of readHealingNotes(cib).retries.filter(isAttempting))
+    if (isWholeService(cib, id, body)) writeCib(turn, createRetryRequest(id), { kind: 'other' });
   const affected = histories.map(({ state, id }) =>
     element('resource', { id, node: attribute(state, 'uname') }),
   );
   return { ok: true, output: element('refreshed', {}, affected) };
 }
+
+const isWholeService = (cib: XmlElement, id: string, body: Refresh): boolean =>
+  body.node === undefined && body.failedOperation === undefined && [...primitivesOf(cib, id)].every(createSelection(cib, body));
 
 interface ResourceHistory {
   /** The element `node_state`. */

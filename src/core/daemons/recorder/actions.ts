@@ -2,7 +2,7 @@
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
-import { findAttempt } from '../../cib/healing-notes.ts';
+import { isRetriedAt } from '../../cib/healing-notes.ts';
 import type { ExecutorAction, ExecutorResult, NearMiss } from '../../messages/executor.ts';
 import { EXECUTION } from '../../model/operation-status.ts';
 import { isFailure, isProbe } from '../../operation-history/operation-record.ts';
@@ -124,7 +124,7 @@ function checkAction(turn: Turn, entry: RunningAction): readonly RunningAction[]
   if (durationMs < limit)
     return [{ ...entry, checkAt: addDuration(entry.startedAt, milliseconds(limit + 1)) }];
   const node = parameters.CRM_meta_on_node ?? turn.env.node.name;
-  if (findAttempt(cib, { resource, node }) !== undefined) return [];
+  if (isRetriedAt(cib, { resource, node })) return [];
   const isAway =
     cib !== undefined &&
     agent.standard !== 'stonith' &&

@@ -3,7 +3,13 @@
  * attempt only what changes a service. The log has a line for each attempt.
  */
 
-import { findAttempt, type Retry, readHealingNotes } from '../../cib/healing-notes.ts';
+import {
+  findAttempt,
+  findConfinedFailure,
+  isStopRepeated,
+  readHealingNotes,
+} from '../../cib/healing-notes.ts';
+import { getHoldKind, type Retry } from '../../cib/retry-note.ts';
 import type { ClusterEvent, Decision, EventOfKind, FactOfKind } from '../../events/event.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { listKnownEvents, observeFact, type Turn } from './state.ts';
@@ -33,19 +39,20 @@ export function observeRetries(turn: Turn, before: XmlElement, after: XmlElement
   }
 }
 
-function summarize({ state, hold }: Retry): EventOfKind<'healing'>['state'] {
-  if (state === 'recovered') return state;
-  return hold === 'braked' ? hold : 'down';
+function summarize(retry: Retry): EventOfKind<'healing'>['state'] {
+  if (retry.state === 'recovered') return retry.state;
+  return getHoldKind(retry) === 'braked' ? 'braked' : 'down';
 }
 
 type Result = FactOfKind<'result'>;
 
 /** Marks the result of an attempt. Returns `undefined` for one that only repeats the known failure. */
 export function markAttempt(turn: Turn, cib: XmlElement, result: Result): Result | undefined {
+  if (result.outcome === 'failed' && isStopRepeated(cib, result)) return undefined;
   const retry = findAttempt(cib, result);
   if (retry === undefined) return result;
   const { resource, node, operation, outcome } = result;
-  // A fencing follows.
+  // The resource is blocked now.
   if (operation === 'stop' && outcome === 'failed') return result;
   const [outage, attempt] = [nameOutage(retry), retry.attempts];
   const isEarlierResult = (event: ClusterEvent): boolean =>
@@ -67,7 +74,9 @@ export function omitAttempts(
   return decisions.flatMap(decision => {
     const node = decision.from ?? decision.to ?? '';
     const subjects = decision.subjects.filter(
-      resource => decision.action === 'block' || findAttempt(cib, { resource, node }) === undefined,
+      resource =>
+        findConfinedFailure(cib, { resource, node })?.stop === undefined &&
+        (decision.action === 'block' || findAttempt(cib, { resource, node }) === undefined),
     );
     if (subjects.length === decision.subjects.length) return decision;
     return subjects.length === 0 ? [] : { ...decision, subjects };

@@ -70,7 +70,7 @@ export const PRIMITIVE_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether the cluster tries again to start a resource that its failures keep down',
-    help: 'The pauses double from 10 s to 5 min, and no attempt interrupts a running service. Failures are cleared after an hour of good running. A resource that gets two nodes fenced in a row is not started again.',
+    help: 'As a default, it retries only resources that are known to hold no data, such as addresses and web servers. Any other resource needs it on itself, its group or its clone: an attempt can then start it during a repair by hand. The pauses double from 10 s to 5 min. A service that keeps dying tries another node, and a node is fenced for one resource at most twice.',
   },
   {
     name: 'multiple-active',

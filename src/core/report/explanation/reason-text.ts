@@ -11,7 +11,7 @@ import type {
   ReasonKind,
 } from '../../scheduler/explain/reason.ts';
 import { formatOutcome } from '../status/operation-text.ts';
-import { formatFencedFailure, formatOutlook } from '../status/retries.ts';
+import { formatAvoidance, formatFencedFailure, formatOutlook } from '../status/retries.ts';
 import { formatAction, formatOrder } from './action-text.ts';
 
 /** A reason as a sentence without its full stop: `node2 is in standby`. */
@@ -83,6 +83,7 @@ const SCORE_PARTS = {
       : `${operation} of ${resource} on ${node} ${formatOutcome({ exitStatus, executionStatus, ...words })}`,
   'self-heal': ({ retry, zoneOffset }) => `${retry.id} ${formatOutlook(retry, zoneOffset)}`,
   'fenced-failure': ({ failure }) => formatFencedFailure(failure),
+  'crash-loop': formatAvoidance,
   'not-opted-in': ({ resource, node }) =>
     `no location constraint allows ${resource} on ${node} (symmetric-cluster=false)`,
   'exclusive-discovery': ({ constraint, resource }) =>

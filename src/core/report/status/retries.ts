@@ -1,66 +1,113 @@
 /** The attempts of `self-heal` for a service that is down, in words: for the status, the health and the explanations. */
 
+import { formatList } from '../../base/text.ts';
 import { instant } from '../../base/time.ts';
+import { type FencedFailure, readHealingNotes } from '../../cib/healing-notes.ts';
+import type { Place } from '../../cib/note-fields.ts';
 import {
-  type FencedFailure,
   type Hold,
+  type HoldKind,
   isAttempting,
+  isOpenRetry,
+  type OpenRetry,
   type Retry,
-  readHealingNotes,
-} from '../../cib/healing-notes.ts';
+} from '../../cib/retry-note.ts';
 import { formatTimestamp } from '../../model/iso8601.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
 import type { ClusterStatus } from '../../status/cluster-status.ts';
-import { findPlacedResource, getServiceId } from '../../status/fenced-failures.ts';
+import { findPlacedResource, getServiceId } from '../../status/healing-settings.ts';
 import { type Outline, section } from '../outline.ts';
 import { formatOutcome } from './operation-text.ts';
 import { isRequested, type View } from './view.ts';
 
-const HOLD_TEXTS: Readonly<Record<Hold, (subject: string) => string>> = {
-  braked: () => 'its failures have caused two fencings',
-  'failed-stop': node => `its stop has failed on ${node}`,
-  'on-fail': value => `the failed operation has on-fail=${value}`,
-  'failure-timeout': () => 'its failures expire by their own timeout',
-  maintenance: () => 'it is in maintenance',
-  unmanaged: () => 'it is unmanaged',
-  'no-quorum': () => 'the cluster has no quorum',
-  fencing: nodes => `${nodes} must be fenced first`,
-  procedure: command => `"${command}" is running`,
-  'outdated-peer': nodes => `${nodes} must be upgraded first`,
-  interruption: names => `that would interrupt ${names}`,
-  'other-obstacle': () => 'it could not start without its failures either',
+const HOLD_TEXTS = {
+  braked: 'its failures have caused two fencings',
+  'fenced-attempt': 'a node was fenced for its last attempt',
+  'failure-timeout': 'its failures expire by their own timeout',
+  maintenance: 'it is in maintenance',
+  unmanaged: 'it is unmanaged',
+  'no-quorum': 'the cluster has no quorum',
+  'other-obstacle': 'it could not start without its failures either',
 };
 
+function formatHold(hold: Hold): string {
+  switch (hold.kind) {
+    case 'failed-stop':
+      return `its stop has failed on ${hold.node}`;
+    case 'on-fail':
+      return `the failed operation has on-fail=${hold.reaction}`;
+    case 'fencing':
+      return `${hold.nodeList} must be fenced first`;
+    case 'outdated-peer':
+      return `${hold.nodeList} must be upgraded first`;
+    case 'procedure':
+      return `"${hold.command}" is running`;
+    case 'no-setting':
+      return `${formatList(hold.resources)} may hold data or need a ticket, and self-heal=true is not set there`;
+    case 'interruption':
+      return `that would interrupt ${hold.victimList}`;
+    default:
+      return HOLD_TEXTS[hold.kind];
+  }
+}
+
 /** These do not end by themselves, or with the work of an administrator on something else. */
-const LASTING_HOLDS: readonly (Hold | undefined)[] = ['braked', 'failed-stop', 'on-fail', 'interruption'];
+const LASTING_HOLDS: readonly HoldKind[] = [
+  'braked',
+  'fenced-attempt',
+  'failed-stop',
+  'on-fail',
+  'interruption',
+];
 
-export const needsCleanup = ({ hold }: Retry): boolean => LASTING_HOLDS.includes(hold);
+/** After a cleanup, the next failed stop would fence the node. */
+const isRepeatedStop = (hold: Hold): boolean => hold.kind === 'failed-stop' && hold.isRepeated;
 
-export const listOutages = ({ cib }: ClusterStatus): readonly Retry[] =>
-  readHealingNotes(cib).retries.filter(({ state }) => state !== 'recovered');
+export const needsCleanup = (retry: Retry): boolean =>
+  retry.state === 'held' && LASTING_HOLDS.includes(retry.hold.kind) && !isRepeatedStop(retry.hold);
+
+export const listOutages = ({ cib }: ClusterStatus): readonly OpenRetry[] =>
+  readHealingNotes(cib).retries.filter(isOpenRetry);
 
 /** Follows the id of the service: `is tried again at 03:12:40 (2 attempts so far)`. `zoneOffset` is in minutes. */
-export function formatOutlook(retry: Retry, zoneOffset: number): string {
-  const { attempts, hold, subject, due, at } = retry;
+export function formatOutlook(retry: OpenRetry, zoneOffset: number): string {
+  const { attempts } = retry;
   if (isAttempting(retry)) return `is being tried again (attempt ${attempts})`;
   const count = attempts === 0 ? '' : ` (${attempts} ${attempts === 1 ? 'attempt' : 'attempts'} so far)`;
-  if (hold !== undefined) return `is not tried again, because ${HOLD_TEXTS[hold](subject)}${count}`;
-  const time = due <= at ? 'now' : `at ${formatTimestamp(instant(due), zoneOffset).slice(11, 19)}`;
+  if (retry.state === 'held') return `is not tried again, because ${formatHold(retry.hold)}${count}`;
+  const time =
+    retry.due <= retry.at ? 'now' : `at ${formatTimestamp(instant(retry.due), zoneOffset).slice(11, 19)}`;
   return `is tried again ${time}${count}`;
 }
 
+export const formatSettingCommand = (id: string): string => `crm resource meta ${id} set self-heal true`;
+
 /** Sentences, or empty. */
-export function formatAdvice(retry: Retry): string {
-  const { id, hold, subject } = retry;
+export function formatAdvice(retry: OpenRetry): string {
+  const { id, objection } = retry;
   const cleanup = `"crm resource cleanup ${id}"`;
-  if (hold === 'braked') return `Correct its definition, or repair the cause and run ${cleanup}.`;
-  if (hold === 'interruption') return `${cleanup} accepts that.`;
-  if (hold !== undefined) return needsCleanup(retry) ? `Repair the cause, then run ${cleanup}.` : '';
-  const others =
-    subject === '' ? '' : ` An attempt on some nodes would interrupt ${subject}: ${cleanup} accepts that.`;
-  return `To prevent an attempt, run "crm resource maintenance ${id} on".${others}`;
+  if (retry.state !== 'held') {
+    const others =
+      objection?.kind === 'interruption'
+        ? ` An attempt on some nodes would interrupt ${objection.victimList}: ${cleanup} accepts that.`
+        : '';
+    return `To prevent an attempt, run "crm resource maintenance ${id} on".${others}`;
+  }
+  const { hold } = retry;
+  if (hold.kind === 'no-setting') {
+    const commands = formatList(hold.resources.map(resource => `"${formatSettingCommand(resource)}"`));
+    return `After the repair, run "crm resource retry ${id}". If a start during a repair does no harm, run ${commands}.`;
+  }
+  if (isRepeatedStop(hold))
+    return 'The stop is repeated. If it fails while other work needs it, that node must be fenced.';
+  if (hold.kind === 'braked') return `Correct its definition, or repair the cause and run ${cleanup}.`;
+  if (hold.kind === 'interruption') return `${cleanup} accepts that.`;
+  return needsCleanup(retry) ? `Repair the cause, then run ${cleanup}.` : '';
 }
+
+export const formatAvoidance = ({ resource, node }: Place): string =>
+  `${resource} avoids ${node}, where it kept failing soon after its start`;
 
 /** The newest failure of the service as a sentence, or empty. */
 export function formatCause(status: ClusterStatus, { id }: Retry): string {
@@ -97,6 +144,14 @@ export function retryOutline(status: ClusterStatus, view: View): readonly Outlin
         ({ resource, node }) => isRequested(status, resource, view) && !status.nodeByName.get(node)?.unclean,
       )
       .map(formatFencedFailure),
+    ...readHealingNotes(status.cib)
+      .loops.filter(({ resource }) => isRequested(status, resource, view))
+      .flatMap(({ resource, avoided }) =>
+        avoided.map(
+          node =>
+            `${formatAvoidance({ resource, node })}. "crm resource cleanup ${resource} ${node}" ends that.`,
+        ),
+      ),
   ];
   return lines.length === 0 ? [] : [section('Self-Healing', lines)];
 }

@@ -1,5 +1,5 @@
 import { getConnectionState, hasShutDown, isKnownToBeEmpty } from '../../status/connection-state.ts';
-import { healsItself } from '../../status/fenced-failures.ts';
+import { healsItself } from '../../status/healing-settings.ts';
 import { followsRule } from '../../status/own-rules.ts';
 import type { Action } from '../model/action.ts';
 import { is, isRecurring } from '../model/action-state.ts';

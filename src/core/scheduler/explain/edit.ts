@@ -1,4 +1,3 @@
-import type { Place } from '../../cib/healing-notes.ts';
 import { readHealingNotes, withFencedFailures } from '../../cib/healing-notes.ts';
 import { createMoveConstraint } from '../../cib/move-constraint.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
@@ -20,6 +19,7 @@ import {
   type XmlElement,
 } from '../../xml/element.ts';
 import { editNodeElements, rewrite, setClusterOption, setPair, setTransientAttribute } from './edit-parts.ts';
+import type { Place } from '../../cib/note-fields.ts';
 
 /** A change of the configuration or status in the CIB that removes the cause of a decision. */
 export type Edit =

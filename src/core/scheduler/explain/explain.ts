@@ -157,7 +157,7 @@ function describeResource(resource: Resource) {
   const planned = plannedNode === uncleanNode ? undefined : plannedNode;
   const progress = getProgress(resource);
   const retries = planned === undefined || progress.isBlocked ? retryReasons(resource) : [];
-  const isRetried = retries.some(reason => reason.kind === 'self-heal' && reason.retry.hold === undefined);
+  const isRetried = retries.some(reason => reason.kind === 'self-heal' && reason.retry.state !== 'held');
   const decision = {
     kind: 'resource',
     resource: id,

@@ -1,7 +1,10 @@
 import { readHealingNotes } from '../../cib/healing-notes.ts';
+import { isOpenRetry } from '../../cib/retry-note.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
 import { isMigration, isProbe } from '../../operation-history/operation-record.ts';
-import { getServiceId, isBraked, listFencedFailures } from '../../status/fenced-failures.ts';
+import { listAvoidedNodes } from '../../status/avoided-nodes.ts';
+import { isBraked, listFencedFailures } from '../../status/fenced-failures.ts';
+import { getServiceId } from '../../status/healing-settings.ts';
 import { getFailCount } from '../../status/history/fail-counts.ts';
 import type { Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
@@ -49,7 +52,11 @@ export function thresholdReasons(resource: Resource, node: Node): readonly Reaso
 /** Why the history of a resource gives a node this score. */
 export function historyReasons(resource: Resource, node: Node, part: ScorePart): readonly Reason[] {
   if (part.score > 0) return [{ kind: 'active-unmanaged', ...part }];
-  const failed = [...failedOperationReasons(resource, node), ...brakeReasons(resource, node)];
+  const failed = [
+    ...avoidanceReasons(resource, node),
+    ...failedOperationReasons(resource, node),
+    ...brakeReasons(resource, node),
+  ];
   if (failed.length > 0) return failed;
   if (resource.flags.removed) return [removedReason(resource)];
   const failedElsewhere = node.cluster.nodes.flatMap(other => failedOperationReasons(resource, other));
@@ -67,9 +74,15 @@ export function historyReasons(resource: Resource, node: Node, part: ScorePart):
   return [{ kind: 'failed-operation', ...part }];
 }
 
+function avoidanceReasons({ cluster, status }: Resource, { name }: Node): readonly Reason[] {
+  if (!listAvoidedNodes(cluster.status, status).includes(name)) return [];
+  const place = { resource: status.id, node: name };
+  return [{ kind: 'crash-loop', ...place, undo: [{ kind: 'clear-failures', ...place }] }];
+}
+
 function brakeReasons({ cluster, status }: Resource, { name }: Node): readonly Reason[] {
   const failures = listFencedFailures(cluster.status, status);
-  return (isBraked(failures, name) ? failures : []).map(failure => {
+  return (isBraked(failures, name) ? failures.filter(({ node }) => node === name) : []).map(failure => {
     const place = { resource: failure.resource, node: failure.node };
     return { kind: 'fenced-failure', ...place, failure, undo: [{ kind: 'clear-failures', ...place }] };
   });
@@ -78,7 +91,8 @@ function brakeReasons({ cluster, status }: Resource, { name }: Node): readonly R
 /** The attempts of `self-heal` for a resource that has no node. */
 export function retryReasons({ cluster: { status }, status: resource }: Resource): readonly Reason[] {
   return readHealingNotes(status.cib)
-    .retries.filter(({ id, state }) => id === getServiceId(resource) && state !== 'recovered')
+    .retries.filter(isOpenRetry)
+    .filter(({ id }) => id === getServiceId(resource))
     .map(retry => ({
       kind: 'self-heal',
       resource: retry.id,

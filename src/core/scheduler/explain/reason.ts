@@ -1,4 +1,5 @@
-import type { FencedFailure, Retry } from '../../cib/healing-notes.ts';
+import type { FencedFailure } from '../../cib/healing-notes.ts';
+import type { OpenRetry } from '../../cib/retry-note.ts';
 import type { AgentWords } from '../../model/operation-status-text.ts';
 import type { Role } from '../../model/role.ts';
 import type { SingleOrderOrigin } from '../model/origins.ts';
@@ -123,8 +124,9 @@ export interface Facts {
       readonly executionStatus?: number;
       readonly score?: number | undefined;
     };
-  'self-heal': OfResource & { readonly retry: Retry; readonly zoneOffset: number };
+  'self-heal': OfResource & { readonly retry: OpenRetry; readonly zoneOffset: number };
   'fenced-failure': OfResourceOnNode & { readonly failure: FencedFailure };
+  'crash-loop': OfResourceOnNode;
   'not-opted-in': OfResourceOnNode;
   'exclusive-discovery': ScorePart & { readonly constraint: string };
   'shutdown-lock': ScorePart & { readonly lockedTo?: string | undefined };

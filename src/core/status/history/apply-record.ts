@@ -28,7 +28,7 @@ import {
   type ResourceDraft,
   type ResourceOnNode,
 } from '../draft.ts';
-import { isConfined, isFencingDeferred, mayFenceFor } from '../fenced-failures.ts';
+import { isConfined, limitReaction } from '../fenced-failures.ts';
 import { addStop, markFailed } from '../fencing.ts';
 import {
   findOperation,
@@ -144,12 +144,7 @@ function handleFailure(result: EvaluatedResult): void {
   if (result.executionStatus === EXECUTION.errorHard) {
     addNodeScore(draft, resourceToBan(result), node, MINUS_INFINITY);
   } else if (result.executionStatus === EXECUTION.errorFatal) {
-    addNodeScore(
-      draft,
-      resourceToBan(result),
-      isConfined(draft, resource, node, record) ? node : undefined,
-      MINUS_INFINITY,
-    );
+    addNodeScore(draft, resourceToBan(result), isConfined(draft, result) ? node : undefined, MINUS_INFINITY);
   }
 }
 
@@ -159,10 +154,7 @@ function failurePolicy({ draft, resource, node, record }: EvaluatedResult): {
   readonly role: Role;
 } {
   const configured = findOnFail(draft, resource, node, record);
-  const withoutFencing =
-    record.operation === 'stop' || isFencingDeferred(draft, resource, node) ? 'block' : 'restart';
-  const onFail =
-    configured === 'fence' && !mayFenceFor(draft, resource, node, record) ? withoutFencing : configured;
+  const onFail = limitReaction(draft, { resource, node, record }, configured);
   return { onFail, role: getRoleAfterFailure(resource, record.operation, onFail) };
 }
 

@@ -2,7 +2,7 @@
 
 import type { Instant } from '../../../base/time.ts';
 import type { FencedInstance } from '../../../cib/fenced-instances.ts';
-import type { Place } from '../../../cib/healing-notes.ts';
+import type { Place } from '../../../cib/note-fields.ts';
 import type { LoadReport } from '../../../cluster/load.ts';
 import type { NodeName } from '../../../model/names.ts';
 import type { ActiveTransition } from '../../../transition/active-transition.ts';

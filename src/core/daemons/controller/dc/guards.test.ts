@@ -10,7 +10,8 @@ import {
   startMember,
 } from '../../../../../test/support/machines/lone-controller.ts';
 import { addDeletionRequest, listDeletionRequests } from '../../../cib/deletion-request.ts';
-import { type Clearing, formatPlace, OUTDATED_PEERS, readHealingNotes } from '../../../cib/healing-notes.ts';
+import { type Clearing, OUTDATED_PEERS, readHealingNotes } from '../../../cib/healing-notes.ts';
+import { formatPlace } from '../../../cib/note-fields.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { CONTROLLER_CLIENT } from '../../../messages/fencer.ts';
 import { attribute, element, type XmlElement } from '../../../xml/element.ts';

@@ -13,9 +13,9 @@ import {
   formatHealingNotes,
   type HealingStep,
   OUTDATED_PEERS,
-  type Place,
 } from '../../../cib/healing-notes.ts';
 import { findNodeState } from '../../../cib/node-state.ts';
+import type { Place } from '../../../cib/note-fields.ts';
 import { peerCan } from '../../../cluster/protocol.ts';
 import { nodeName, resourceId } from '../../../model/names.ts';
 import { isEqualTree } from '../../../xml/edit.ts';

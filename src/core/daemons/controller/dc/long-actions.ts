@@ -2,7 +2,7 @@
 
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
-import { findAttempt } from '../../../cib/healing-notes.ts';
+import { isRetriedAt } from '../../../cib/healing-notes.ts';
 import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
 import { Families } from '../../../transition/families.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
@@ -24,7 +24,7 @@ export function recordDispatch(turn: Turn, actions: readonly GraphAction[]): voi
   // No recovery waits for the result of a retry.
   const awaited = actions.filter(
     ({ resource, node }) =>
-      !(resource && node && findAttempt(turn.state.cib, { resource: resource.id, node: node.name })),
+      !(resource && node && isRetriedAt(turn.state.cib, { resource: resource.id, node: node.name })),
   );
   const dispatch = { ids: awaited.map(({ id }) => id), longAt: addDuration(now, LONG_ACTION) };
   updateDcState(turn, { recentDispatches: [...recent, dispatch] });

@@ -2,7 +2,7 @@
 
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, seconds } from '../../../base/time.ts';
-import { findAttempt, findNotesElement, RETRIES } from '../../../cib/healing-notes.ts';
+import { findNotesElement, isRetriedAt, RETRIES } from '../../../cib/healing-notes.ts';
 import { computeLoadLevel, getNodeLimit, type LoadLevel, UNKNOWN_LOAD } from '../../../cluster/load.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { parseTransitionKey } from '../../../operation-history/transition-key.ts';
@@ -47,7 +47,7 @@ export function countFreeSlots(state: ControllerState, order: ResourceOrder): nu
 }
 
 export const isRetry = ({ cib }: ControllerState, { resource, node }: ResourceOrder): boolean =>
-  findAttempt(cib, { resource: resource.id, node: node.name }) !== undefined;
+  isRetriedAt(cib, { resource: resource.id, node: node.name });
 
 /** A retry often hangs until its timeout. It takes no slot from other work. */
 function omitRetries(
@@ -55,9 +55,7 @@ function omitRetries(
   node: string,
 ): ControllerState['local']['running'] {
   if (findNotesElement(cib, RETRIES) === undefined) return running;
-  return new Map(
-    [...running].filter(([, { resource }]) => findAttempt(cib, { resource, node }) === undefined),
-  );
+  return new Map([...running].filter(([, { resource }]) => !isRetriedAt(cib, { resource, node })));
 }
 
 /** One entry for each action that takes a slot. Each step counts them for each of up to 250 waiting orders. */

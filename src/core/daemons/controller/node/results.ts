@@ -2,7 +2,7 @@
 
 import { withoutEntry } from '../../../base/map-edits.ts';
 import { durationBetween, type Instant, instant } from '../../../base/time.ts';
-import { findAttempt } from '../../../cib/healing-notes.ts';
+import { findAttempt, isStopRepeated } from '../../../cib/healing-notes.ts';
 import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../../messages/executor.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
@@ -55,6 +55,7 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
 /** The first failure has had its alert. Of a retry, only a success and a failed stop are news. */
 function isRepetition({ state, env }: Turn, result: ExecutorResult): boolean {
   const { resource, operation, interval } = result.action;
+  if (isStopRepeated(state.cib, { resource, node: env.node.name })) return !isSuccess(result);
   if (interval > 0 || findAttempt(state.cib, { resource, node: env.node.name }) === undefined) return false;
   if (operation !== 'stop') return operation === 'notify' || !isSuccess(result);
   return (

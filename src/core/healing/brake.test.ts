@@ -1,0 +1,170 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { inject, load } from '../../../test/support/clusters/paper-cluster.ts';
+import {
+  CLONED,
+  define,
+  failStop,
+  HOUR_MS,
+  healAfter,
+  listActions,
+  listStates,
+  NODES,
+  now,
+  RUNNING,
+  report,
+  run,
+  step,
+  WAITING,
+} from '../../../test/support/clusters/paper-healing.ts';
+import { OUTDATED_PEERS, withHealingNotes } from '../cib/healing-notes.ts';
+import { formatPlace } from '../cib/note-fields.ts';
+import { CibDraft } from '../injection/cib-draft.ts';
+import { healsItself } from '../status/healing-settings.ts';
+import { withAttribute, type XmlElement } from '../xml/element.ts';
+import { listAttemptClearings } from './choices.ts';
+import { clearFencedCounts } from './rehearse.ts';
+import { listFailedServices, listObstacles } from './services.ts';
+
+const listFenced = (cib: XmlElement) => healAfter(cib).notes.fenced.map(({ node }) => node);
+const [FENCED] = healAfter(failStop(RUNNING, 'a')).notes.fenced;
+/** Earlier failures of `web` have had these nodes fenced. */
+const afterFencings = (cib: XmlElement, nodes: readonly string[], change = {}) =>
+  withHealingNotes(cib, {
+    fenced: nodes.map((node, time) => ({ ...FENCED, node, time, result: 'earlier', ...change })),
+  });
+const STOPPED = load(run(load(RUNNING, define('web', 'meta target-role=Stopped'))), define('web'));
+
+test('a failure that fences its node is noted once, and only with self-heal on all nodes', () => {
+  const failed = failStop(RUNNING, 'a');
+  assert.deepEqual(listFenced(step(failed)), ['a']);
+  assert.deepEqual(listFenced(withAttribute(failed, OUTDATED_PEERS, 'c')), []);
+  assert.deepEqual(listFenced(load(failed, define('web', 'meta self-heal=false'))), []);
+  assert.deepEqual(listFenced(report(failed, 'mail_monitor_10000@a=1')), ['a']);
+});
+
+test('the brake outlasts a change of a meta attribute, unless that ends self-heal', () => {
+  const braked = afterFencings(STOPPED, [...NODES, ...NODES]);
+  assert.deepEqual(listActions(load(braked, define('web', 'meta target-role=Started')), 'start'), []);
+  assert.deepEqual(listActions(load(braked, define('web', 'meta self-heal=false')), 'start'), ['a']);
+});
+
+test('an attempt does not clear the failure of a node that was fenced twice', () => {
+  const { plan } = healAfter(afterFencings(WAITING, ['a', 'a']));
+  assert.deepEqual(
+    listAttemptClearings(plan, listFailedServices(plan)[0], { kind: 'family' }).map(formatPlace),
+    ['web b', 'web c'],
+  );
+});
+
+test('a clearing ends the count of a fencing only on its own node', () => {
+  const clearings = [
+    { resource: 'web', node: 'b' },
+    { resource: 'web', node: 'a', keepsCount: true },
+  ];
+  assert.deepEqual(clearFencedCounts([FENCED], clearings), [FENCED]);
+});
+
+/** On paper, the key of a result is its number on its node. The monitors make these keys differ. */
+const failInstances = (cib: XmlElement, ...nodes: string[]): XmlElement =>
+  failStop(
+    report(cib, ...nodes.flatMap((node, i) => Array(3 * i).fill(`web_monitor_10000@${node}=0`))),
+    ...nodes,
+  );
+
+test('failed stops of a clone fence only as many nodes as the quorum allows, and never all', () => {
+  assert.deepEqual(listActions(failInstances(CLONED, 'a', 'b'), 'stonith'), ['a']);
+  const withoutQuorum = load(CLONED, 'property no-quorum-policy=ignore');
+  assert.deepEqual(listActions(failInstances(withoutQuorum, 'a', 'b'), 'stonith'), ['a', 'b']);
+  const crashed = report(withoutQuorum, ...NODES.map(node => `web_monitor_10000@${node}=1`));
+  assert.deepEqual(listActions(failInstances(crashed, ...NODES), 'stonith'), ['a', 'b']);
+});
+
+test('a fencing that would cost the quorum waits for a fenced node, but not for one that a person has stopped', () => {
+  const failed = failStop(inject(RUNNING, { nodesDown: ['b'] }, now), 'a');
+  assert.deepEqual(listActions(failed, 'stonith'), ['a']);
+  assert.deepEqual(listActions(afterFencings(failed, ['b']), 'stonith'), []);
+});
+
+test('a failed stop on a guest is noted, and the guest has the self-heal of its machine', () => {
+  const inside = run(load(RUNNING, `${define('vm', 'meta remote-node=box')}location inside web inf: box`));
+  assert.deepEqual(listFenced(failStop(inside, 'box')), ['box']);
+  const heals = (cib: XmlElement) => healsItself(healAfter(cib).plan.status.resourceById.get('box'));
+  assert.equal(heals(inside), true);
+  assert.equal(heals(load(inside, define('vm', 'meta remote-node=box self-heal=false'))), false);
+});
+
+test('the fencings for one service neither stop another one nor hide its own', () => {
+  const failed = report(afterFencings(STOPPED, ['b', 'c']), 'mail_stop_0@a=1');
+  assert.deepEqual(listActions(failed, 'stonith'), ['a']);
+  assert.deepEqual(listFenced(failed), ['b', 'c', 'a']);
+});
+
+test('the fencing of a node that was removed no longer counts', () =>
+  assert.deepEqual(listFenced(afterFencings(STOPPED, ['a', 'removed'])), ['a']));
+
+test('a fencing that keeps the quorum does not wait for a fenced node', () => {
+  const five = run(inject(load(RUNNING, 'node 4: d; node 5: e'), { nodesUp: ['d', 'e'] }, now));
+  const failed = failStop(inject(five, { nodesDown: ['b'] }, now), 'a');
+  assert.deepEqual(listActions(afterFencings(failed, ['b']), 'stonith'), ['a']);
+});
+
+test('a node that is joining or shuts down is no reserve', () => {
+  const joining = new CibDraft(failStop(afterFencings(RUNNING, ['b']), 'a'));
+  joining.setNodeState('b', { join: 'pending' });
+  assert.deepEqual(listActions(joining.toCib(), 'stonith'), []);
+  const leaving = new CibDraft(WAITING);
+  leaving.setTransientAttribute('a', 'shutdown', '1');
+  const [service] = listFailedServices(healAfter(leaving.toCib()).plan);
+  assert.deepEqual(listObstacles(service).map(formatPlace), ['web b', 'web c']);
+});
+
+test('a node gets one start after its first fencing, also if all nodes were fenced', () =>
+  assert.deepEqual(listActions(afterFencings(STOPPED, NODES), 'start'), ['a']));
+
+test('the second fencing bars its node, and no other', () => {
+  const second = failStop(afterFencings(RUNNING, ['a']), 'a');
+  assert.deepEqual(listActions(second, 'stonith'), ['a']);
+  assert.deepEqual(
+    healAfter(second).notes.fenced.map(({ isCounted }) => isCounted),
+    [false, true],
+  );
+  assert.deepEqual(listActions(afterFencings(STOPPED, ['a', 'a', 'b', 'b']), 'start'), ['c']);
+});
+
+test('a new definition releases the brake', () => {
+  const braked = afterFencings(STOPPED, [...NODES, ...NODES], { isCounted: true });
+  assert.deepEqual(listStates(braked), ['braked']);
+  const corrected = load(braked, define('web', 'params port=81'));
+  assert.deepEqual(listActions(corrected, 'start'), ['a']);
+  assert.deepEqual(listFenced(corrected), []);
+});
+
+const LOST_TICKET = 'rsc_ticket web-at-site site: web';
+
+test('a third failed stop blocks the service, and fences the node only for a ticket', () => {
+  const third = failStop(afterFencings(RUNNING, ['a', 'a']), 'a');
+  assert.deepEqual([...listActions(third, 'stonith'), ...listActions(third, 'start')], []);
+  assert.deepEqual(listActions(load(third, 'node 1: a attributes standby=on'), 'stonith'), []);
+  assert.deepEqual(listActions(load(third, LOST_TICKET), 'stonith'), ['a']);
+});
+
+test('a fencing does not wait for another node after the loss of a ticket', () => {
+  const deferred = step(afterFencings(failStop(inject(RUNNING, { nodesDown: ['b'] }, now), 'a'), ['b']));
+  assert.deepEqual(listActions(deferred, 'stonith'), []);
+  assert.deepEqual(listActions(load(deferred, LOST_TICKET), 'stonith'), ['a']);
+});
+
+test('one fencing is dropped after an hour of good running, and two of one node stay', () => {
+  const list = (cib, delayMs) =>
+    healAfter(afterFencings(cib, ['a', 'b', 'b']), delayMs).notes.fenced.map(({ node }) => node);
+  assert.deepEqual(list(RUNNING, HOUR_MS - 1), ['a', 'b', 'b']);
+  assert.deepEqual(list(RUNNING, HOUR_MS), ['b', 'b']);
+  assert.deepEqual(list(STOPPED, HOUR_MS), ['a', 'b', 'b']);
+});
+
+test('the fencing for an attempt bars its node, and ends the attempts on all', () => {
+  const change = { isOfAttempt: true, isCounted: true };
+  assert.notDeepEqual(listActions(afterFencings(STOPPED, ['a'], change), 'start'), ['a']);
+  assert.deepEqual(listStates(afterFencings(WAITING, ['a'], change)), ['fenced-attempt']);
+});

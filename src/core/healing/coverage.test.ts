@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { inject, load } from '../../../test/support/clusters/paper-cluster.ts';
+import {
+  define,
+  failStarts,
+  HOUR_MS,
+  healAfter,
+  listClearings,
+  now,
+  PAUSE_MS,
+  PROBED,
+  RUNNING,
+  reportCrash,
+  run,
+  step,
+} from '../../../test/support/clusters/paper-healing.ts';
+import { readHealingNotes } from '../cib/healing-notes.ts';
+import { formatPlace } from '../cib/note-fields.ts';
+import { formatAdvice } from '../report/status/retries.ts';
+import { rewrite } from '../scheduler/explain/edit-parts.ts';
+import { withAttribute } from '../xml/element.ts';
+import { listAttemptClearings } from './choices.ts';
+import { listFailedServices } from './services.ts';
+
+const FILES = 'primitive files ocf:heartbeat:Filesystem\n';
+const DATABASE = 'primitive app ocf:heartbeat:mysql';
+const bringDown = (text, id = 'app', cib = RUNNING) => step(failStarts(run(load(cib, text)), id));
+const setAll = (cib, name, key, value) =>
+  rewrite(cib, xml => (xml.name === name ? withAttribute(xml, key, value) : xml));
+const request = cib => setAll(cib, 'retry', 'due', '0');
+
+/** After the rehearsals of all scopes. */
+function decide(cib) {
+  const next = step(cib, PAUSE_MS);
+  const [retry] = readHealingNotes(next).retries;
+  return retry.refused?.length > 0
+    ? decide(next)
+    : { cib: next, retry, verdict: retry.hold?.resources ?? retry.state };
+}
+
+for (const [text, verdict] of [
+  ...[
+    'ocf:heartbeat:IPaddr2',
+    'ocf:heartbeat:Route',
+    'ocf:pacemaker:PostgreSQL',
+    'systemd:nginx',
+    'systemd:haproxy.service',
+    'stonith:fence_x',
+  ].map(agent => [`primitive app ${agent}`, 'probing']),
+  ...[
+    'ocf:heartbeat:Filesystem',
+    'ocf:heartbeat:pgsql',
+    'ocf:site:nginx',
+    'systemd:redis-server',
+    'systemd:nginx-cache',
+    'systemd:srv.mount',
+  ].map(agent => [`primitive app ${agent}`, ['app']]),
+  [`${DATABASE} meta self-heal=true`, 'probing'],
+  [`${DATABASE}; group apps app meta self-heal=true`, 'probing'],
+  [`${DATABASE}; clone apps app meta self-heal=true`, 'probing'],
+  [`${DATABASE}; clone apps app`, ['apps']],
+])
+  test(`"${text}" ${verdict === 'probing' ? 'is tried again' : 'needs its own setting'}`, () =>
+    assert.deepEqual(decide(bringDown(text)).verdict, verdict));
+
+test('an attempt needs a setting for each resource that it would start', () => {
+  const judge = text => decide(bringDown(define('app') + text)).verdict;
+  assert.deepEqual(judge(`${FILES}group apps app files`), ['apps']);
+  assert.deepEqual(judge(`${FILES}order later Mandatory: app files`), ['files']);
+  assert.deepEqual(judge(`${FILES.trim()} meta self-heal=false; group apps app files meta self-heal=true`), [
+    'files',
+  ]);
+  assert.equal(judge(`${FILES}group apps files app`), 'probing');
+});
+
+test('the default covers no resource that needs a ticket', () => {
+  const granted = inject(RUNNING, { ticketsGranted: ['site'] }, now);
+  const judge = text => decide(bringDown(text, 'app', granted)).verdict;
+  assert.deepEqual(judge(`${define('app')}rsc_ticket here site: app`), ['app']);
+  assert.deepEqual(judge(`${define('app')}group apps app; rsc_ticket here site: apps`), ['apps']);
+  assert.deepEqual(judge(`${define('app')}colocation near inf: app web; rsc_ticket here site: web`), ['app']);
+  assert.equal(judge(`${define('app', 'meta self-heal=true')}rsc_ticket here site: app`), 'probing');
+});
+
+test('a unit that systemd would restart without end is covered, unless it may need storage of the cluster', () => {
+  const judge = text =>
+    decide(
+      setAll(bringDown(`primitive app systemd:app\n${text}`), 'lrm_rsc_op', 'restarts-endlessly', 'true'),
+    ).verdict;
+  assert.equal(judge(FILES), 'probing');
+  assert.deepEqual(judge(`${FILES}order later Mandatory: files app`), ['app']);
+  assert.deepEqual(judge('primitive disk ocf:vendor:Array; group apps disk app'), ['apps']);
+});
+
+const HELD = bringDown(DATABASE);
+
+test('the status names both commands at once', () =>
+  assert.match(
+    formatAdvice(readHealingNotes(HELD).retries[0]),
+    /"crm resource retry app".*"crm resource meta app set self-heal true"/,
+  ));
+
+test('a request stands in for the setting, also for that of a later member', () => {
+  assert.equal(decide(request(HELD)).verdict, 'probing');
+  const { cib } = decide(bringDown(`${define('app')}${FILES}group apps app files`));
+  assert.equal(decide(request(cib)).verdict, 'probing');
+});
+
+test('a request does not outlast a maintenance', () => {
+  const paused = step(load(request(HELD), 'property maintenance-mode=true'));
+  assert.deepEqual(decide(load(paused, 'property maintenance-mode=false')).verdict, ['app']);
+});
+
+test('a request clears no failure of a relative with data', () => {
+  const { plan } = healAfter(bringDown(`${FILES}colocation near 1: files app`, 'files', HELD));
+  const clearings = listAttemptClearings(
+    plan,
+    listFailedServices(plan)[0],
+    { kind: 'family' },
+    { isRequested: true },
+  );
+  assert.deepEqual(clearings.map(formatPlace), ['app a', 'app b', 'app c']);
+});
+
+test('a resource with data that is added during the probes ends the attempt', () =>
+  assert.deepEqual(listClearings(run(load(PROBED, `${FILES}order later Mandatory: web files`))), []));
+
+test('after an hour, the failed start of a database stays, and its crash is cleared', () => {
+  const moved = failStarts(
+    run(load(RUNNING, `${DATABASE} op monitor interval=10s; location there app 100: b`)),
+    'app',
+    ['a'],
+  );
+  assert.deepEqual(listClearings(run(reportCrash(moved, { resource: 'app', node: 'b' })), HOUR_MS), [
+    'app b',
+  ]);
+});

@@ -1,0 +1,64 @@
+/**
+ * Which resources an attempt may start unasked. A failed start is just when a person repairs data: a mount on node2 would destroy the
+ * file system that is checked on node1. So the default of `self-heal` covers only resources that are known to hold no data.
+ */
+
+import { memoize } from '../base/memoize.ts';
+import type { Place } from '../cib/note-fields.ts';
+import type { Objection } from '../cib/retry-note.ts';
+import { isSafeToRetry, mayBeStorage } from '../model/known-agents.ts';
+import { stripInstanceNumber } from '../model/names.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import {
+  findPlacedResource,
+  findSettingOwner,
+  getServiceId,
+  hasOwnSetting,
+} from '../status/healing-settings.ts';
+import { type Failure, findFamily, findLastRecord, listPrimitives } from './services.ts';
+import { needsTicket } from './tickets.ts';
+
+const listFamiliesWithStorage = memoize((status: ClusterStatus): ReadonlySet<string> => {
+  const storage = status.resources
+    .flatMap(listPrimitives)
+    .filter(({ agent }) => agent && mayBeStorage(agent));
+  return new Set(storage.map(({ id }) => findFamily(status, id)));
+});
+
+function isCovered(plan: Schedule, place: Place): boolean {
+  const { status } = plan;
+  const resource = findPlacedResource(status, place.resource);
+  if (resource?.agent === undefined) return false;
+  // A person has decided for this resource.
+  if (hasOwnSetting(status, resource)) return true;
+  // A start that hangs would delay the stop that the other site waits for.
+  if (needsTicket(plan, resource)) return false;
+  if (isSafeToRetry(resource.agent)) return true;
+  // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
+  return (
+    findLastRecord(status, place)?.restartsEndlessly === true &&
+    !listFamiliesWithStorage(status).has(findFamily(status, resource.id))
+  );
+}
+
+/** Without `self-heal`, a failed promotion is repeated, too, and without a pause. */
+export const mayClearUnasked = (plan: Schedule, failure: Failure): boolean =>
+  !failure.isBarring || isCovered(plan, failure);
+
+/** The hold for an attempt that would start resources at these places. */
+export function findMissingSetting(plan: Schedule, places: readonly Place[]): Objection | undefined {
+  const { status } = plan;
+  const ids = places
+    .filter(place => !isCovered(plan, place))
+    .map(place => {
+      const resource = findPlacedResource(status, place.resource);
+      // A setting on the group would not replace `self-heal=false` on a member.
+      return resource === undefined
+        ? place.resource
+        : (findSettingOwner(status, resource)?.id ?? getServiceId(resource));
+    });
+  return ids.length === 0
+    ? undefined
+    : { kind: 'no-setting', resources: [...new Set(ids.map(stripInstanceNumber))] };
+}

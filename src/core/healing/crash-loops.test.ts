@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { load } from '../../../test/support/clusters/paper-cluster.ts';
+import {
+  failStarts,
+  healAfter,
+  RUNNING,
+  reportCrash,
+  run,
+  step,
+} from '../../../test/support/clusters/paper-healing.ts';
+import { readHealingNotes } from '../cib/healing-notes.ts';
+import { clearOnPaper } from './rehearse.ts';
+
+const SHOP = 'primitive shop systemd:shop op monitor interval=10s';
+const start = (text = '') =>
+  run(load(RUNNING, `${SHOP} ${text}\nlocation first shop 100: a; location second shop 50: b`));
+const locate = cib => healAfter(cib).plan.status.resourceById.get('shop').activeOn[0]?.name;
+
+/** Returns the node after each recovery. All starts are at `now`. */
+function crash(cib, lifetimesMs) {
+  let nodes = '';
+  for (const lifeMs of lifetimesMs) {
+    const failed = reportCrash(cib, { resource: 'shop', node: locate(cib) }, lifeMs);
+    // The scheduler can run twice for one failure.
+    cib = step(run(step(step(failed))));
+    nodes += locate(cib);
+  }
+  return { cib, nodes };
+}
+
+const THREE = [1000, 1000, 60_000];
+const MOVED = crash(start(), THREE).cib;
+
+test('three early failures move a service, each node has one turn, and then it stays', () =>
+  assert.equal(crash(start(), Array(12).fill(1000)).nodes, 'aabbbccccccc'));
+
+test('a failure after more than a minute begins the count again', () =>
+  assert.equal(crash(start(), [1000, 1000, 61_000, 1000, 1000, 1000]).nodes, 'aaaaab'));
+
+for (const [text, nodes] of [
+  [
+    '; primitive ip ocf:heartbeat:IPaddr2; primitive files ocf:heartbeat:Filesystem; group all ip files shop',
+    'aab',
+  ],
+  ['; primitive db ocf:heartbeat:mysql; group all db shop', 'aaa'],
+  ['; colocation near inf: mail shop', 'aaa'],
+  ['; primitive ip ocf:heartbeat:IPaddr2; group others ip; colocation near inf: others shop', 'aaa'],
+  ['; primitive job systemd:job; group all shop job; location only job rule -inf: #uname ne a', 'aaa'],
+  ['meta migration-threshold=0', 'aaa'],
+  ['meta self-heal=false', 'aaa'],
+])
+  test(`a dying service ${nodes === 'aab' ? 'moves' : 'stays'} with "${text}"`, () =>
+    assert.equal(crash(start(text), THREE).nodes, nodes));
+
+test('a service returns to the node that it has left if no other can run it, and stays there', () => {
+  const returned = step(failStarts(MOVED, 'shop', ['b', 'c']));
+  assert.equal(locate(returned), 'a');
+  assert.deepEqual(readHealingNotes(returned).loops[0].avoided, []);
+});
+
+test('a cleanup lets the service return to its preferred node', () => {
+  assert.equal(locate(MOVED), 'b');
+  assert.equal(locate(run(clearOnPaper(MOVED, [{ resource: 'shop', node: 'a' }]))), 'a');
+});

@@ -1,0 +1,120 @@
+/**
+ * Suppose node1 has a bad release, whose program ends just after each start. No start fails, so the service would be restarted there for
+ * ever. After three such failures in a row it moves. Invariants:
+ *
+ * 1. Beyond the recovery that is due anyway, the move interrupts only addresses and storage of the service.
+ * 2. Each node has one turn. Then the service stays, until it has run for a minute.
+ * 3. No service is down because it avoids a node: `schedule` drops that ban if no other node is left.
+ */
+
+import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
+import { classifyAgent } from '../model/known-agents.ts';
+import { isFailure, isPending } from '../operation-history/operation-record.ts';
+import { getTopResource } from '../report/status/resource-properties.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import { hasFailureOn, listAvoidedNodes } from '../status/avoided-nodes.ts';
+import type { ClusterStatus, FailedOperation, ResourceStatus } from '../status/cluster-status.ts';
+import { getServiceId, healsItself } from '../status/healing-settings.ts';
+import { findClusterHold } from './holds.ts';
+import { rehearse } from './rehearse.ts';
+import { countCopies, findFamily, findLastRecord } from './services.ts';
+
+const MAX_CRASHES = 3;
+const EARLY_MS = 60_000;
+
+export function followCrashLoops(plan: Schedule): readonly CrashLoop[] {
+  const { status } = plan;
+  const known = readHealingNotes(status.cib).loops.flatMap(loop => dropClearedNodes(status, loop) ?? []);
+  const loops = new Map(known.map(loop => [loop.resource, loop]));
+  for (const { resource, node, call, isEarly } of status.failures.flatMap(
+    failure => readCrash(status, failure) ?? [],
+  )) {
+    const old = loops.get(resource.id);
+    if (old?.node === node && old.call === call) continue;
+    const loop = { resource: resource.id, node, call, crashes: 0, turns: [], avoided: old?.avoided ?? [] };
+    // A good run has ended the loop. The service does not return to the nodes that it has left, but each gets a new turn.
+    if (!isEarly) {
+      loops.set(resource.id, loop);
+      continue;
+    }
+    const counted = { ...loop, crashes: (old?.node === node ? old.crashes : 0) + 1, turns: old?.turns ?? [] };
+    const turns = [...new Set([...counted.turns, node])];
+    const moved = { ...counted, turns, avoided: turns };
+    // A move that was ruled out is rehearsed again after as many failures.
+    const mayMove =
+      counted.crashes % MAX_CRASHES === 0 &&
+      isHarmlessMove(plan, resource, [...new Map(loops).set(resource.id, moved).values()]);
+    loops.set(resource.id, mayMove ? moved : counted);
+  }
+  return [...loops.values()].filter(
+    ({ crashes, turns, avoided }) => crashes + turns.length + avoided.length > 0,
+  );
+}
+
+function dropClearedNodes(status: ClusterStatus, loop: CrashLoop): CrashLoop | undefined {
+  const resource = status.resourceById.get(loop.resource);
+  if (resource === undefined || !healsItself(resource)) return undefined;
+  return {
+    ...loop,
+    crashes: hasFailureOn(status, resource, loop.node) ? loop.crashes : 0,
+    turns: loop.turns.filter(node => hasFailureOn(status, resource, node)),
+    avoided: listAvoidedNodes(status, resource),
+  };
+}
+
+interface Crash {
+  readonly resource: ResourceStatus;
+  readonly node: string;
+  /** Of the start. */
+  readonly call: number;
+  readonly isEarly: boolean;
+}
+
+/** A failed monitor whose recovery has not begun. */
+function readCrash(
+  status: ClusterStatus,
+  { resource: id, node, record }: FailedOperation,
+): Crash | undefined {
+  const resource = status.resourceById.get(id);
+  if (resource === undefined || !resource.flags.failed || record.interval === 0 || !isMovable(resource))
+    return undefined;
+  const start = findLastRecord(status, { resource: id, node: node.name });
+  if (start?.operation !== 'start' || isPending(start) || isFailure(start) || start.call > record.call)
+    return undefined;
+  // Both times are from the clock of that node.
+  const lifeMs = ((record.lastChange ?? 0) - (start.lastChange ?? 0)) * 1000 - (start.executionTime ?? 0);
+  return { resource, node: node.name, call: start.call, isEarly: lifeMs <= EARLY_MS };
+}
+
+/** An instance of a clone has its peers on the other nodes. With a threshold of 0, a person has decided that no failure moves the resource. */
+const isMovable = (resource: ResourceStatus): boolean =>
+  healsItself(resource) &&
+  resource.migrationThreshold > 0 &&
+  !resource.flags.remoteConnection &&
+  !resource.flags.bundled &&
+  getTopResource(resource).kind !== 'clone';
+
+function isHarmlessMove(plan: Schedule, resource: ResourceStatus, loops: readonly CrashLoop[]): boolean {
+  const { status } = plan;
+  if (findClusterHold(status, resource.id) !== undefined) return false;
+  const cib = withHealingNotes(status.cib, { loops });
+  const { interrupted, end } = rehearse(
+    plan,
+    cib,
+    other => other.flags.fenceDevice || isAccessory(status, other, resource),
+  );
+  const turns = loops.find(loop => loop.resource === resource.id)?.turns ?? [];
+  const hasArrived =
+    end.resourceById.get(resource.id)?.activeOn.some(({ name }) => !turns.includes(name)) === true;
+  // A later member of the group is stopped for each recovery, but may be unable to follow.
+  const isComplete = status.resources.every(({ id }) => countCopies(end, id) >= countCopies(status, id));
+  return interrupted.length === 0 && hasArrived && isComplete;
+}
+
+/** An address or a storage in the group of the resource, or one that constraints tie to it, such as DRBD. */
+function isAccessory(status: ClusterStatus, other: ResourceStatus, resource: ResourceStatus): boolean {
+  const kind = other.agent && classifyAgent(other.agent);
+  if (kind !== 'address' && kind !== 'route' && kind !== 'storage') return false;
+  if (other.parent?.kind === 'group') return getServiceId(other) === getServiceId(resource);
+  return findFamily(status, other.id) === findFamily(status, resource.id);
+}

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { load } from '../../../test/support/clusters/paper-cluster.ts';
+import {
+  apply,
+  define,
+  failStop,
+  healAfter,
+  listActions,
+  listStates,
+  NEEDS,
+  now,
+  PAUSE_MS,
+  PROBED,
+  report,
+  run,
+  step,
+  TRYING,
+} from '../../../test/support/clusters/paper-healing.ts';
+import { readHealingNotes } from '../cib/healing-notes.ts';
+import { clearOnPaper } from './rehearse.ts';
+import { listExecutedActions } from './services.ts';
+
+const FAILED = failStop(TRYING, 'a');
+const BLOCKED = step(FAILED, PAUSE_MS);
+const findPhase = (cib, delayMs = PAUSE_MS) => healAfter(cib, delayMs).notes.confined[0].stop?.phase;
+
+test('the failed stop of an attempt blocks the service, and is repeated after growing pauses', () => {
+  assert.deepEqual(listExecutedActions(healAfter(BLOCKED, PAUSE_MS).plan), []);
+  assert.deepEqual(listStates(BLOCKED), ['failed-stop']);
+  assert.equal(healAfter(BLOCKED, PAUSE_MS).deadline, now + 20_000);
+  const repeating = step(BLOCKED, 20_000);
+  assert.deepEqual(listActions(repeating, 'stop'), ['a']);
+  const again = step(failStop(repeating, 'a'), 20_000);
+  assert.equal(findPhase(again, 39_999), 'blocked');
+  assert.equal(findPhase(again, 40_000), 'repeating');
+});
+
+test('after a good repetition the attempts continue, and the end of self-heal fences no node', () => {
+  const stopped = step(run(step(BLOCKED, 20_000)), 20_000);
+  assert.equal(readHealingNotes(stopped).retries[0].hold, undefined);
+  const off = define('web', 'meta self-heal=false');
+  assert.deepEqual(listActions(step(load(stopped, off)), 'stonith'), []);
+  assert.deepEqual(listActions(load(BLOCKED, off), 'stonith'), ['a']);
+});
+
+for (const [need, change] of Object.entries(NEEDS))
+  test(`for ${need}, a blocked stop is repeated at once, and its next failure is fenced`, () => {
+    const repeating = step(change(BLOCKED), PAUSE_MS);
+    assert.equal(findPhase(repeating), 'repeating');
+    assert.deepEqual(listActions(repeating, 'stonith'), []);
+    const failed = failStop(repeating, 'a');
+    assert.deepEqual(listActions(failed, 'stonith'), ['a']);
+    assert.partialDeepStrictEqual(healAfter(failed, PAUSE_MS).notes.fenced, [
+      { isOfAttempt: true, isCounted: true },
+    ]);
+  });
+
+const ALONE = failStop(apply(PROBED), 'a');
+
+for (const need of ['a standby', 'a shutdown'])
+  test(`${need} needs the stop of a service without neighbours, too`, () =>
+    assert.equal(findPhase(NEEDS[need](ALONE)), 'fencing'));
+
+for (const [title, cib] of [
+  ['the crash of a stranger', report(ALONE, 'mail_monitor_10000@a=7')],
+  ['a start of the same service elsewhere', clearOnPaper(ALONE, [{ resource: 'web', node: 'b' }])],
+  ['a ticket with loss-policy=freeze', load(FAILED, 'rsc_ticket here site: web loss-policy=freeze')],
+  ['a standby in maintenance mode', load(NEEDS['a standby'](FAILED), 'property maintenance-mode=true')],
+])
+  test(`no node is fenced for ${title}`, () => assert.equal(findPhase(cib), 'blocked'));
+
+test('without fencing, a needed stop is repeated after a pause', () => {
+  const cib = step(load(NEEDS['a standby'](FAILED), 'property fencing-enabled=false'), PAUSE_MS);
+  assert.equal(findPhase(cib), 'blocked');
+  assert.equal(findPhase(cib, 20_000), 'repeating');
+});
+
+test('a stop with on-fail=block is not repeated', () =>
+  assert.equal(
+    findPhase(load(FAILED, `${define('web', 'op stop on-fail=block')}property fencing-enabled=false`)),
+    undefined,
+  ));

@@ -1,0 +1,174 @@
+/**
+ * Notes the failures of attempts, and decides on a stop among them. Without the attempt the resource would be stopped, so a fencing
+ * at once would be a harm of `self-heal`. So would a blocked resource that keeps its neighbour down. Invariants:
+ *
+ * 1. The resource counts as active until a stop has succeeded, or its node was fenced.
+ * 2. The stop is repeated after the usual pauses, and at once when other work needs it.
+ * 3. The node is fenced only for a stop that has failed while other work needed it.
+ */
+
+import { assert } from '../base/assert.ts';
+import {
+  assumeRepeatedStops,
+  type ConfinedFailure,
+  findAttempt,
+  findConfinedFailure,
+  type OpenStop,
+  readHealingNotes,
+  withHealingNotes,
+} from '../cib/healing-notes.ts';
+import { formatPlace, isSamePlace, type Place } from '../cib/note-fields.ts';
+import { settle } from '../rehearsal/settle.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import { isConfined, isStoppedAt, isUnderBrake, type RecordedFailure } from '../status/fenced-failures.ts';
+import { getPlaceId } from '../status/healing-settings.ts';
+import { findOnFail } from '../status/history/apply-record.ts';
+import { blocksOnFailure } from '../status/history/fail-counts.ts';
+import type { GraphAction } from '../transition/graph.ts';
+import type { XmlElement } from '../xml/element.ts';
+import { toInput } from './rehearse.ts';
+import { FIRST_PAUSE_MS, findPause } from './retry-states.ts';
+import { findActiveAt, listExecutedActions, toPlace } from './services.ts';
+import { hasLostTicket } from './tickets.ts';
+import { isUnwanted } from './yielding.ts';
+
+export function followConfinedFailures(plan: Schedule): readonly ConfinedFailure[] {
+  const { status } = plan;
+  const entries = listConfinedFailures(status).map(failure => ({
+    failure,
+    note: describeFailure(status, failure),
+  }));
+  const notes = entries.map(({ note }) => note);
+  return entries.map(({ failure, note }) => {
+    const { stop } = note;
+    if (stop?.phase !== 'blocked') return note;
+    const phase = choosePhase(status, failure, stop, {
+      isNeeded: isStopNeeded(plan, failure, { note, notes }),
+    });
+    return { ...note, stop: { ...stop, phase } };
+  });
+}
+
+const getPlace = ({ resource, node }: RecordedFailure): Place => ({
+  resource: getPlaceId(resource),
+  node: node.name,
+});
+
+/** The newest one of each place. */
+function listConfinedFailures(status: ClusterStatus): readonly RecordedFailure[] {
+  const failures = status.failures.flatMap(({ resource: id, node, record }) => {
+    const resource = status.resourceById.get(id);
+    const failure = resource && { resource, node, record };
+    return failure && (isConfined(status, failure) || isUnderBrake(status, failure)) ? failure : [];
+  });
+  return [...new Map(failures.map(failure => [formatPlace(getPlace(failure)), failure])).values()];
+}
+
+function describeFailure(status: ClusterStatus, failure: RecordedFailure): ConfinedFailure {
+  const { cib, now } = status;
+  const place = getPlace(failure);
+  const result = failure.record.transitionMagic;
+  if (!needsRepetition(status, failure)) return { ...place, result, stop: undefined };
+  const old = findConfinedFailure(cib, place);
+  // The clock may have been set back.
+  if (old?.stop !== undefined && old.result === result)
+    return { ...old, stop: { ...old.stop, at: Math.min(old.stop.at, now) } };
+  const places = findAttempt(cib, place)?.places ?? [place];
+  const attempted = old?.stop?.attempted ?? [...new Set(places.map(({ resource }) => resource))];
+  return {
+    ...place,
+    result,
+    stop: { phase: 'blocked', failures: (old?.stop?.failures ?? 0) + 1, at: now, attempted },
+  };
+}
+
+function needsRepetition(status: ClusterStatus, failure: RecordedFailure): boolean {
+  const { resource, node, record } = failure;
+  if (record.operation !== 'stop' || isStoppedAt(status, getPlace(failure))) return false;
+  const onFail = findOnFail(status, resource, node, record);
+  // `block` is the default without fencing. If a person has chosen it, no further operation runs.
+  return (
+    onFail === 'fence' ||
+    (onFail === 'block' && !status.options.fencingEnabled && !blocksOnFailure(resource, [record]))
+  );
+}
+
+function choosePhase(
+  status: ClusterStatus,
+  failure: RecordedFailure,
+  stop: OpenStop,
+  { isNeeded }: { readonly isNeeded: boolean },
+): OpenStop['phase'] {
+  const { resource, node, record } = failure;
+  assert(record.operation === 'stop', 'only a stop is repeated');
+  if (isNeeded && findOnFail(status, resource, node, record) === 'fence') {
+    // The cause of an older failure may be gone, such as the missing device of a route.
+    const isOld = findConfinedFailure(status.cib, getPlace(failure))?.result === record.transitionMagic;
+    return isOld ? 'repeating' : 'fencing';
+  }
+  // Without fencing, the repetitions are all that the waiting work has.
+  const pause = isNeeded ? FIRST_PAUSE_MS : findPause(stop.failures - 1);
+  return stop.at + pause <= status.now ? 'repeating' : 'blocked';
+}
+
+/** When `choosePhase` can have another answer without an event. */
+export const listStopTimes = ({ stop }: ConfinedFailure): readonly number[] =>
+  stop?.phase === 'blocked' ? [stop.at + FIRST_PAUSE_MS, stop.at + findPause(stop.failures - 1)] : [];
+
+interface Notes {
+  readonly note: ConfinedFailure;
+  readonly notes: readonly ConfinedFailure[];
+}
+
+/** Compares two futures, in which all other stops succeed: this one succeeds, too, or it stays blocked. */
+function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, notes }: Notes): boolean {
+  const { status } = plan;
+  const { resource, node } = failure;
+  const unblocked = assumeRepeatedStops(withHealingNotes(status.cib, { confined: notes }));
+  const wanted = listFutureActions(status, unblocked);
+  // The resource is unmanaged, for example.
+  if (!wanted.some(action => action.operation === 'stop' && isSamePlace(toPlace(action), note))) return false;
+  if (node.shutdown || hasLostTicket(plan, resource)) return true;
+  // The next boot would lead to the same failed stop, and to the next fencing.
+  if (isUnderBrake(status, failure)) return false;
+  if (node.standby) return true;
+  const ofOthers = wanted.filter(
+    action => !isSamePlace(toPlace(action), note) && servesOthers(plan, action, note),
+  );
+  if (ofOthers.length === 0) return false;
+  const confined = readHealingNotes(unblocked).confined.map(other =>
+    isSamePlace(other, note) ? note : other,
+  );
+  const possible = new Set(
+    listFutureActions(status, withHealingNotes(unblocked, { confined })).map(nameEffect),
+  );
+  return ofOthers.some(action => !possible.has(nameEffect(action)));
+}
+
+const CHANGES = ['start', 'stop', 'promote', 'demote', 'migrate_to'];
+
+const listFutureActions = (status: ClusterStatus, cib: XmlElement): readonly GraphAction[] =>
+  settle(toInput(status, cib))
+    .transitions.flatMap(listExecutedActions)
+    .filter(({ operation }) => CHANGES.includes(operation));
+
+/** A start on another node is as good. */
+function nameEffect(action: GraphAction): string {
+  const { resource, node } = toPlace(action);
+  return ['start', 'promote'].includes(action.operation)
+    ? `${action.operation} ${resource}`
+    : `${action.operation} ${resource} ${node}`;
+}
+
+/** The resources of the attempt would be down without it. Their start elsewhere, or the stop of a half-started group, is worth no fencing. */
+function servesOthers(plan: Schedule, action: GraphAction, { stop }: ConfinedFailure): boolean {
+  const place = toPlace(action);
+  // A fence device works wherever its resource runs. Another blocked stop has its own decision.
+  if (action.resource?.class === 'stonith' || findConfinedFailure(plan.status.cib, place)?.stop !== undefined)
+    return false;
+  if (!stop?.attempted.includes(place.resource)) return true;
+  const running = findActiveAt(plan.status, place);
+  if (running === undefined) return false;
+  return action.operation !== 'stop' || running.flags.failed || isUnwanted(plan, place);
+}

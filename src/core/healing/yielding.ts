@@ -1,0 +1,67 @@
+/** An attempt yields: neither the work of its family nor a command waits for a start that may hang until its timeout. */
+
+import { memoize } from '../base/memoize.ts';
+import { readHealingNotes } from '../cib/healing-notes.ts';
+import { isSamePlace, type Place } from '../cib/note-fields.ts';
+import { type Attempt, isAttempting } from '../cib/retry-note.ts';
+import { isStoppedOnPurpose } from '../health/expectations.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import { findActiveAt, findFamily, listExecutedActions, toPlace } from './services.ts';
+import { hasLostTicket } from './tickets.ts';
+
+/** Whether a person or a ticket demands the end of the resource at this place. */
+export function isUnwanted(plan: Schedule, place: Place): boolean {
+  const resource = findActiveAt(plan.status, place);
+  const node = plan.status.nodeByName.get(place.node);
+  if (resource === undefined || node === undefined) return false;
+  return (
+    node.standby ||
+    node.shutdown ||
+    plan.status.options.stopAll ||
+    isStoppedOnPurpose(resource) ||
+    hasLostTicket(plan, resource)
+  );
+}
+
+const listActionsByFamily = memoize((plan: Schedule) =>
+  Map.groupBy(
+    listExecutedActions(plan).filter(({ resource }) => resource !== undefined),
+    action => findFamily(plan.status, toPlace(action).resource),
+  ),
+);
+
+/** Whether the family of `id` has work beyond the starts at these places, and the stops after their failures. */
+function hasForeignWork(plan: Schedule, id: string, places: readonly Place[]): boolean {
+  const { status } = plan;
+  if (places.some(place => isUnwanted(plan, place))) return true;
+  return (listActionsByFamily(plan).get(findFamily(status, id)) ?? []).some(action => {
+    const place = toPlace(action);
+    if (['monitor', 'notify', 'cancel'].includes(action.operation)) return false;
+    if (!places.some(other => isSamePlace(other, place))) return true;
+    return (
+      !['start', 'promote'].includes(action.operation) && findActiveAt(status, place)?.flags.failed !== true
+    );
+  });
+}
+
+/** After the cancellation, the schedule has only the usual stop. So the answer stays until the end of the attempt. */
+export const mustYield = (plan: Schedule, attempt: Attempt): boolean =>
+  (attempt.state === 'trying' && attempt.isYielding) || hasForeignWork(plan, attempt.id, attempt.places);
+
+/** The families whose only work is an attempt that nobody has requested, or the repetition of its stop. */
+export const listBackgroundFamilies = memoize((plan: Schedule): ReadonlySet<string> => {
+  const { retries, confined } = readHealingNotes(plan.status.cib);
+  const attempts = retries.filter(
+    retry => isAttempting(retry) && !retry.isRequested && !mustYield(plan, retry),
+  );
+  const stops = confined.filter(({ stop }) => stop?.phase === 'repeating');
+  const unneeded = stops.filter(({ resource }) => !hasForeignWork(plan, resource, stops));
+  const ids = [...attempts.map(({ id }) => id), ...unneeded.map(({ resource }) => resource)];
+  return new Set(ids.map(id => findFamily(plan.status, id)));
+});
+
+/** Whether `--wait` and the procedures wait for an action of this resource, or of a node. */
+export function isAwaited(plan: Schedule, resource: string | undefined): boolean {
+  const families = listBackgroundFamilies(plan);
+  return !resource || families.size === 0 || !families.has(findFamily(plan.status, resource));
+}

@@ -1,0 +1,58 @@
+/** The agents and units whose nature matters to `self-heal`. Any other one may hold data. */
+
+import { lookUp } from '../base/table.ts';
+
+interface Agent {
+  readonly standard: string;
+  readonly provider?: string | undefined;
+  readonly type: string;
+}
+
+type AgentKind =
+  | 'address'
+  /**
+   * Its stop fails without its device, and changes nothing if it is inactive. So the stop can be tried before the start. That is
+   * wrong for most agents: the stops of nfsserver, portblock, drbd, apache and nginx act even on an inactive resource.
+   */
+  | 'route'
+  /** It holds no data, or guards its data itself. */
+  | 'harmless'
+  | 'storage';
+
+const OCF_TYPES: Readonly<Record<string, Partial<Record<AgentKind, string>>>> = {
+  heartbeat: {
+    address: 'IPaddr IPaddr2 IPv6addr IPsrcaddr',
+    route: 'Route',
+    harmless: 'apache nginx pound Squid varnish',
+    storage:
+      'Filesystem LVM LVM-activate ZFS Raid1 mdraid ManageRAID ServeRAID ICP LinuxSCSI crypt vdo-vol iscsi gcp-pd-move smb-share ' +
+      'sfex sg_persist mpathpersist scsi2reservation',
+  },
+  pacemaker: { harmless: 'ping remote PostgreSQL' },
+  linbit: { storage: 'drbd' },
+  ceph: { storage: 'rbd' },
+};
+
+const HARMLESS_UNITS =
+  /^(?:nginx|apache2|httpd|lighttpd|caddy|haproxy|pound|squid|varnish)(?:@.*|\.service)?$/;
+
+const KINDS: readonly AgentKind[] = ['address', 'route', 'harmless', 'storage'];
+
+export function classifyAgent({ standard, provider = '', type }: Agent): AgentKind | undefined {
+  if (standard === 'stonith') return 'harmless';
+  if (standard === 'ocf')
+    return KINDS.find(kind => lookUp(OCF_TYPES, provider)?.[kind]?.split(' ').includes(type));
+  if (type.endsWith('.mount')) return 'storage';
+  return HARMLESS_UNITS.test(type) ? 'harmless' : undefined;
+}
+
+/** Its start harms no repair by hand. */
+export const isSafeToRetry = (agent: Agent): boolean => (classifyAgent(agent) ?? 'storage') !== 'storage';
+
+/** The agent of a vendor or of the site can attach a disk, too. */
+export const mayBeStorage = (agent: Agent): boolean =>
+  classifyAgent(agent) === 'storage' ||
+  (agent.standard === 'ocf' && lookUp(OCF_TYPES, agent.provider ?? '') === undefined);
+
+/** Its stop ends a half-done start. That of mysql, for example, succeeds at once during a crash recovery, and leaves the server running. */
+export const isSafeToCancel = (agent: Agent): boolean => agent.standard === 'systemd' || isSafeToRetry(agent);
