@@ -1,6 +1,8 @@
 /** Reads the options for the executor from a CIB. A primitive inherits them as it does all meta-attributes. */
+
 import { memoize } from '../base/memoize.ts';
 import { earliest, type Instant } from '../base/time.ts';
+import { isTrue } from '../model/boolean.ts';
 import {
   EMPTY_OPTION_TABLE,
   EXECUTOR_OPTION_NAMES,
@@ -10,6 +12,7 @@ import {
   isAnyOptionOn,
   readExecutorOptions,
 } from '../model/executor-options.ts';
+import { classifyAgent } from '../model/known-agents.ts';
 import { findBundleId } from '../model/names.ts';
 import { attribute, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { idIndexOf } from './id-index.ts';
@@ -23,7 +26,7 @@ export interface ConfiguredOptions {
   readonly nextChange: Instant | undefined;
 }
 
-const NAMES: ReadonlySet<string | undefined> = new Set(EXECUTOR_OPTION_NAMES);
+const NAMES: ReadonlySet<string | undefined> = new Set([...EXECUTOR_OPTION_NAMES, 'self-heal']);
 const PARENTS: ReadonlySet<string> = new Set(['group', 'clone', 'master', 'bundle']);
 
 const hasOption = memoize((xml: XmlElement): boolean =>
@@ -50,7 +53,9 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
         nextChange,
         addNvpairs(meta, source, { setName: 'meta_attributes', context, ids }),
       );
-    return readExecutorOptions(meta);
+    const triesStop =
+      isTrue(meta.get('self-heal')) && context.agent && classifyAgent(context.agent) === 'route';
+    return { ...readExecutorOptions(meta), ...(triesStop && { triesStop }) };
   };
   const visit = (xml: XmlElement, ancestors: readonly XmlElement[]): void => {
     if (xml.name === 'primitive') options.set(idOf(xml) ?? '', read(xml, ancestors));

@@ -246,6 +246,8 @@ export type ExecutorEvent =
       readonly signal?: string;
       readonly stdout: string;
       readonly stderr: string;
+      /** For a stopped unit: systemd alone would restart it without end. */
+      readonly restartsEndlessly?: true;
       /** For `listsParts`: `process 812 (nginx)`, `address 10.0.0.1 on eth0`, `mount /srv`. */
       readonly parts?: readonly string[];
       /** For a verified stop: the processes that have delayed it, and those that it has killed, in the form of `parts`. */

@@ -107,7 +107,9 @@ function isHarmlessMove(plan: Schedule, resource: ResourceStatus, loops: readonl
   const hasArrived =
     end.resourceById.get(resource.id)?.activeOn.some(({ name }) => !turns.includes(name)) === true;
   // A later member of the group is stopped for each recovery, but may be unable to follow.
-  const isComplete = status.resources.every(({ id }) => countCopies(end, id) >= countCopies(status, id));
+  const isComplete = status.resources.every(
+    ({ id }) => countCopies(end, id) >= countCopies(status, id) + (id === getServiceId(resource) ? 1 : 0),
+  );
   return interrupted.length === 0 && hasArrived && isComplete;
 }
 

@@ -14,7 +14,7 @@ const after = (minutes: number) => instant(Date.UTC(2026, 0, 1) + minutes * 60_0
 /** `web` and `mail` run on a. */
 const RUNNING = startOnPaper(
   `node 1: a\nnode 2: b\nprimitive power stonith:fence_x params pcmk_host_list="a b"
-primitive web ocf:heartbeat:nginx op monitor interval=10s\nprimitive mail ocf:pacemaker:Dummy
+primitive web ocf:heartbeat:nginx op monitor interval=10s\nprimitive mail ocf:heartbeat:nginx
 location home mail 5: a\nlocation web-home web 5: a\nrsc_defaults resource-stickiness=10 self-heal=true`,
   after(0),
 ).cib;

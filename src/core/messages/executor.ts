@@ -65,6 +65,8 @@ export type ExecutorRequest =
       readonly operation: string;
       readonly interval: Duration;
     }
+  /** Ends a running start as if its timeout had passed. There is no reply but its result. */
+  | { readonly kind: 'interrupt-start'; readonly node?: string; readonly resource: string }
   | { readonly kind: 'acknowledge'; readonly result: number }
   /** Requests the reply `listed`; sent after each connection. */
   | { readonly kind: 'list' }
@@ -114,6 +116,8 @@ export interface ExecutorResult {
   readonly errorOutput?: string;
   /** The line of `errorOutput` that stands in for a missing exit reason. */
   readonly errorLine?: string;
+  /** For a stopped unit: systemd alone would restart it without end. */
+  readonly restartsEndlessly?: true;
 
   readonly queuedAt: Instant;
   readonly startedAt: Instant;

@@ -33,7 +33,7 @@ export interface RemoteAction extends RemoteOperation {
   readonly userData?: string;
   readonly parameters: Readonly<Record<string, string>>;
   /** Not in Pacemaker. The holder repeats a monitor itself. */
-  readonly options?: Omit<ExecutorOptions, 'monitorRetries'>;
+  readonly options?: Omit<ExecutorOptions, 'monitorRetries' | 'triesStop'>;
   /** Not in Pacemaker. The probe follows a cleanup or a new connection, so the resource is no longer known to be stopped. */
   readonly isFirstProbe?: true;
 }
@@ -157,6 +157,8 @@ export interface RemoteResult {
   /** From a daemon that keeps results. */
   readonly resultId?: number;
   readonly isResent?: true;
+  /** Not in Pacemaker; see `ExecutorResult`. */
+  readonly restartsEndlessly?: true;
 }
 
 /** From the daemon to the holder. Every connection gets all results. */

@@ -18,6 +18,8 @@ export interface ExecutorOptions {
   readonly monitorRetries?: number;
   readonly killsService?: true;
   readonly verifiesStop?: true;
+  /** For a route with `self-heal`: see `executor/trial-stop.ts`. */
+  readonly triesStop?: true;
 }
 
 /** By the id of a primitive, and by `formatBundleKey` for the containers and addresses of a bundle. */

@@ -10,11 +10,13 @@
  *
  * Results use the exit statuses of init scripts.
  */
+
 import { setTimeout as wait } from 'node:timers/promises';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { readJournal } from './systemd-journal.ts';
+import { RestartPolicies } from './systemd-restarts.ts';
 import {
   hasOverride,
   isRunning,
@@ -30,6 +32,7 @@ export interface SystemdResult {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
+  readonly restartsEndlessly?: true;
 }
 
 const STATUS = { running: 0, stopped: 3, unknown: 4, notInstalled: 150 };
@@ -38,6 +41,8 @@ const POLL_MS = 250;
 /** The start of a recovery follows its stop within this time. */
 const LATE_RELOAD_MS = 1000;
 const LATE_RELOAD_TIMEOUT_MS = 30_000;
+/** The result of a stop or a monitor waits this long at most for the unit's restart policy. */
+const POLICY_TIMEOUT_MS = 3000;
 const DESCRIPTION_TIMEOUT_MS = 2000;
 
 const toResult = (status: number, reason?: string): SystemdResult => ({
@@ -58,6 +63,7 @@ export interface SystemdOptions {
 export class Systemd {
   readonly #connection: SystemdConnection | undefined;
   readonly #overrideFolder: string;
+  readonly #policies: RestartPolicies | undefined;
 
   constructor(
     { address, overrideFolder }: SystemdOptions = {
@@ -66,6 +72,7 @@ export class Systemd {
     },
   ) {
     this.#connection = address === undefined ? undefined : new SystemdConnection(address);
+    this.#policies = this.#connection && new RestartPolicies(this.#connection);
     this.#overrideFolder = overrideFolder;
   }
 
@@ -84,13 +91,25 @@ export class Systemd {
     });
     try {
       return await rejectOnAbort(
-        connection.use(() => run.perform(action)),
+        connection.use(async () => this.#addPolicy(toUnitName(agent), action, await run.perform(action))),
         signal,
       );
     } catch (error) {
       const reason = signal.aborted ? run.describeDelay() : (error as Error).message;
       return toResult(isQuery(action) ? STATUS.unknown : EXIT.failed, reason);
     }
+  }
+
+  async #addPolicy(name: string, action: string, result: SystemdResult): Promise<SystemdResult> {
+    if (action === 'start' && result.status !== EXIT.ok) this.#policies?.invalidate(name);
+    const hasStopped = action === 'stop' && result.status === EXIT.ok;
+    const isInactive = hasStopped || (isQuery(action) && result.status === STATUS.stopped);
+    if (!isInactive || this.#policies === undefined) return result;
+    const signal = AbortSignal.timeout(POLICY_TIMEOUT_MS);
+    const reading = this.#policies.restartsEndlessly(name, { mayReload: hasStopped }, signal);
+    // Without an answer, the unit is not tried again.
+    const isEndless = await rejectOnAbort(reading, signal).catch(() => false);
+    return isEndless ? { ...result, restartsEndlessly: true } : result;
   }
 
   async #readMetadata(agent: string): Promise<SystemdResult> {

@@ -79,6 +79,7 @@ import {
 import { handleStorageChange } from './node/storage.ts';
 import { recordDeviceVote, recordQuorumRules } from './node/votes.ts';
 import { handleRecordOutcome, rejectOverdueOrders, startWaitingOrders } from './node/waiting-orders.ts';
+import { interruptYieldingStarts } from './node/yielding-starts.ts';
 import { readOptions } from './options.ts';
 import { routeExecutorReply } from './remote/connections.ts';
 import { continueRemoteNodes } from './remote/holder.ts';
@@ -274,6 +275,7 @@ function continueNodeWork(turn: Turn): void {
   executeHistoryRequests(turn);
   trackIncomingMigrations(turn);
   startWaitingOrders(turn);
+  interruptYieldingStarts(turn);
   probeUnrecordedResources(turn);
   endBurstIfDue(turn);
   rewriteHistory(turn);

@@ -130,6 +130,8 @@ export interface LocalState {
   readonly executorCheck: { readonly isWaiting: boolean; readonly until: Instant } | undefined;
   /** The options that the connected executor has got. Absent if it may have those of an earlier `pacemakerd`. */
   readonly sentOptions: ExecutorOptionTable | undefined;
+  /** The entries of `running` for which the executor has had the request `interrupt-start`. */
+  readonly interruptedStarts: readonly ExecutorAction[];
   /** Absent until the first listing was compared with the CIB. */
   readonly history: History | undefined;
   /** The history as it is saved for the next `pacemakerd`; at first, that of the previous one. */
@@ -311,6 +313,7 @@ const INITIAL_LOCAL_STATE: LocalState = {
   listing: undefined,
   executorCheck: undefined,
   sentOptions: undefined,
+  interruptedStarts: [],
   history: undefined,
   savedHistory: new Map(),
   lastLoadCheck: undefined,

@@ -43,10 +43,11 @@ import {
   handleConnectionRequest,
   handleLinkEvent,
   handleRequestForNode,
+  interruptRemoteStart,
   listConnections,
   updateChannels,
 } from './remote/connections.ts';
-import { endKill, endRun, enforceTimeouts, handleExit, keepFlightRecord } from './run.ts';
+import { endKill, endRun, enforceTimeouts, handleExit, interruptStart, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
 
@@ -189,6 +190,10 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
       return;
     case 'cancel':
       cancelRecurring(turn, request);
+      return;
+    case 'interrupt-start':
+      if (request.node === undefined) interruptStart(turn, request.resource);
+      else interruptRemoteStart(turn, request.node, request.resource);
       return;
     case 'acknowledge':
       turn.state = {

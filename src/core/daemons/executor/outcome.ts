@@ -16,6 +16,7 @@ export interface Outcome {
   readonly output?: string;
   readonly errorOutput?: string;
   readonly errorLine?: string;
+  readonly restartsEndlessly?: true;
 }
 
 type AgentOperation = Pick<ExecutorAction, 'agent' | 'operation' | 'asker'>;
@@ -25,6 +26,7 @@ export interface AgentExit {
   readonly signal?: string;
   readonly stdout: string;
   readonly stderr: string;
+  readonly restartsEndlessly?: true;
 }
 
 /** Standards with the exit statuses of init scripts. */
@@ -56,7 +58,13 @@ export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome 
   const exitStatus = convertExitStatus(action, exit.status);
   const reason = readExitReason(action, exit, exitStatus);
   const exitReason = reason === undefined ? {} : { exitReason: reason };
-  return { status: EXECUTION.done, exitStatus, ...exitReason, ...output };
+  return {
+    status: EXECUTION.done,
+    exitStatus,
+    ...exitReason,
+    ...output,
+    ...(exit.restartsEndlessly && { restartsEndlessly: true }),
+  };
 }
 
 /** `cause`: the last activity of the agent. */
@@ -65,6 +73,13 @@ export const createTimeout = (timeout: Duration, cause?: string): Outcome => ({
   exitStatus: OCF.unknownError,
   exitReason: `Agent did not complete within ${formatTimeout(timeout)}${cause === undefined ? '' : `: ${cleanLine(cause)}`}`,
 });
+
+/** A failure, because the agent may have done a part of its work. */
+export const INTERRUPTED_START: Outcome = {
+  status: EXECUTION.error,
+  exitStatus: OCF.unknownError,
+  exitReason: 'The attempt was cancelled, because other work was waiting for it',
+};
 
 export const CANCELLED: Outcome = { status: EXECUTION.cancelled, exitStatus: OCF.unknown };
 

@@ -1,6 +1,7 @@
 /** One run of an agent, from its start to its end, timeout or cancellation. */
+
 import { assert } from '../../base/assert.ts';
-import { addDuration, type Duration, durationBetween, seconds } from '../../base/time.ts';
+import { addDuration, type Duration, durationBetween, instant, seconds } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { NO_PARTS_REASON } from '../../model/executor-options.ts';
 import {
@@ -20,6 +21,7 @@ import {
   CANCELLED,
   createTimeout,
   findPrintedReason,
+  INTERRUPTED_START,
   interpretExit,
   type Outcome,
   replaceUndefinedStatus,
@@ -32,6 +34,7 @@ import {
   type ActionRun,
   deleteRun,
   type Ending,
+  findActiveRun,
   formatRecurringKey,
   getQueue,
   type QueuedAction,
@@ -42,6 +45,7 @@ import {
   type Turn,
 } from './state.ts';
 import { acceptNeedlessStop, isNeedlessStop, updateStopProof } from './stopped-resources.ts';
+import { describeFailedTrial, needsTrialStop } from './trial-stop.ts';
 import { addWaitReason, describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
 /** For an action without a timeout. */
@@ -64,7 +68,8 @@ export function startRun(turn: Turn, queue: string, queued: QueuedAction): void 
   recordActionStart(turn, action);
   endWatchBefore(turn, action);
   const deadline = addDuration(turn.env.now, getTimeout(action));
-  spawnAgent(turn, { kind: 'action', queue, ...queued, startedAt: turn.env.now, deadline });
+  const isTrialStop = needsTrialStop(turn.state, action);
+  spawnAgent(turn, { kind: 'action', queue, ...queued, startedAt: turn.env.now, deadline, isTrialStop });
 }
 
 function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
@@ -73,13 +78,13 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   turn.state = { ...turn.state, nextEffect: effect + 1 };
   setRun(turn, { ...run, effect });
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
-  const tracking = selectTracking(turn.state, action);
+  const tracking = run.isTrialStop ? {} : selectTracking(turn.state, action);
   const isVerifiedStop = tracking.stopsService && tracking.listsParts;
   turn.effects.push({
     kind: 'spawn',
     effect,
     agent: action.agent,
-    action: translateOperation(action),
+    action: run.isTrialStop ? 'stop' : translateOperation(action),
     parameters: selectParameters(turn, run),
     resource: action.resource,
     ...tracking,
@@ -123,6 +128,8 @@ export function endKill(turn: Turn, { isKilling: _, ...run }: ActionRun, kill: K
 
 /** `errorOutput`: the standard error of the agent. */
 export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput = ''): void {
+  if (run.isTrialStop)
+    return void endTrialStop(turn, { ...run, isTrialStop: false }, agentOutcome, errorOutput);
   if (pauseForRetry(turn, run, agentOutcome, errorOutput)) return;
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
@@ -130,6 +137,15 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   if (outcome === undefined || repeatIfAllowed(turn, { run, outcome, errorOutput })) return;
   const trusted = distrustProbe(turn, run.action, outcome);
   recordOutcome(turn, run, addErrorOutput(run, trusted, errorOutput), errorOutput);
+}
+
+/** The trial and the start share one timeout and one result. */
+function endTrialStop(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): void {
+  if (run.ending === undefined && outcome.status === EXECUTION.done && outcome.exitStatus === OCF.ok) {
+    deleteRun(turn, run.effect);
+    spawnAgent(turn, run);
+  } else
+    endRun(turn, { ...run, executedNothing: true }, describeFailedTrial(run.action, outcome), errorOutput);
 }
 
 /** Returns whether the failed monitor of a fence device gets another attempt. */
@@ -182,6 +198,7 @@ function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string):
     case undefined:
       return replaceUndefinedStatus(action, outcome);
     case 'timeout': {
+      if (run.isInterrupted) return INTERRUPTED_START;
       const left = remains.length === 0 ? undefined : describeRemains(remains);
       const causes = [left, flightRecord?.summary, findPrintedReason(errorOutput)].filter(
         cause => cause !== undefined,
@@ -236,6 +253,21 @@ const isSameOutcome = (left: Outcome, right: Outcome): boolean =>
 function recordDeviceStart(turn: Turn, { queue }: ActionRun, { status, exitStatus }: Outcome): void {
   const deviceStarted = status === EXECUTION.done && exitStatus === OCF.ok;
   setQueue(turn, queue, { ...getQueue(turn.state, queue), deviceStarted });
+}
+
+/** A start that ends within this time is worth the wait. */
+const MIN_START_TIME = seconds(2);
+
+export function interruptStart(turn: Turn, resource: string): void {
+  const run = findActiveRun(turn.state, resource);
+  if (run?.action.operation !== 'start' || run.ending !== undefined) return;
+  const deadline = instant(Math.min(run.deadline, Math.max(turn.env.now, run.startedAt + MIN_START_TIME)));
+  setRun(turn, {
+    ...run,
+    isInterrupted: true,
+    deadline,
+    ...(isPaused(run) && { retryTimeout: MIN_START_TIME }),
+  });
 }
 
 /** Ends a run whose result is no longer needed. */

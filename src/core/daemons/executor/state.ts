@@ -136,6 +136,10 @@ export type Run = {
       readonly retryTimeout?: Duration;
       /** For a stop that `verify-stop` repeats: the parts of the service after its last run. */
       readonly remains?: readonly string[];
+      /** For a start: `interrupt-start` has shortened its deadline. */
+      readonly isInterrupted?: true;
+      /** For a start: its agent runs `stop` first. */
+      readonly isTrialStop?: boolean;
       readonly flightRecord?: FlightRecord;
       /** For a probe or a stop: its failed runs so far. */
       readonly misses?: number;

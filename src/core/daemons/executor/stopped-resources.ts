@@ -8,11 +8,13 @@
  * 3. A stop that executes nothing succeeds only directly after such a start of a stopped resource, or after a probe
  *    that finds the agent still unusable. Any other stop can be for a migration that has failed on the other node.
  */
+
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import type { ExecutorAction, NodeListing, StopProof } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { Outcome } from './outcome.ts';
 import { type ActionRun, type ExecutorState, isClusterService, isProbeAction, type Turn } from './state.ts';
+import { triesStop } from './trial-stop.ts';
 
 const NOTHING_TO_STOP: Outcome = {
   status: EXECUTION.done,
@@ -30,9 +32,11 @@ export const isNeedlessStop = (
   remains === undefined &&
   misses === undefined;
 
-/** Returns the outcome that counts. */
+/** Returns the outcome that counts. The stop of a route fails here for the same cause as its trial. */
 export const acceptNeedlessStop = ({ state }: Turn, run: ActionRun, outcome: Outcome): Outcome =>
-  run.executedNothing && isNeedlessStop(state, run) ? NOTHING_TO_STOP : outcome;
+  (run.executedNothing || triesStop(state, run.action)) && isNeedlessStop(state, run)
+    ? NOTHING_TO_STOP
+    : outcome;
 
 export function updateStopProof(turn: Turn, run: ActionRun, outcome: Outcome): void {
   if (!isClusterService(run.action)) return;

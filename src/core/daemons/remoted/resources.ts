@@ -54,6 +54,14 @@ export function execute(turn: Turn, action: RemoteAction, call: number): number 
 
 export function cancel(turn: Turn, operation: RemoteOperation): number {
   if (!turn.state.resources.has(operation.resource)) return CODES.notRegistered;
+  // A holder with Pacemaker expects a running start to continue.
+  if (operation.operation === 'start' && turn.state.holder?.keepsResults) {
+    turn.effects.push({
+      kind: 'send-to-executor',
+      request: { kind: 'interrupt-start', resource: operation.resource },
+    });
+    return CODES.ok;
+  }
   return cancelMatching(turn, action => isSameOperation(action, operation)) ? CODES.ok : CODES.unsupported;
 }
 
@@ -123,6 +131,7 @@ function convertResult({ state }: Turn, result: ExecutorResult): RemoteResult {
     exitStatus,
     ...(exitReason === undefined ? {} : { exitReason }),
     ...(output === undefined ? {} : { output }),
+    ...(result.restartsEndlessly && { restartsEndlessly: true }),
     isResourceDeleted: !state.resources.has(resource),
     startedAtSeconds: Math.floor(startedAt / 1000),
     changedAtSeconds: Math.floor((changedAt ?? startedAt) / 1000),

@@ -195,6 +195,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     exitStatus: result.exitStatus,
     ...(exitReason === undefined ? {} : { exitReason }),
     errorLine: result.errorLine,
+    restartsEndlessly: result.restartsEndlessly,
     changedAt:
       action.interval > 0
         ? changeTimeAfterEarlierRuns(turn, result)

@@ -90,6 +90,7 @@ function addNode(request: ExecutorRequest, node: NodeName): ExecutorRequest {
     case 'execute':
       return { ...request, action: { ...request.action, node } };
     case 'cancel':
+    case 'interrupt-start':
     case 'forget':
     case 'metadata':
       return { ...request, node };

@@ -61,7 +61,7 @@ const getTimeout = (run: NodeRun): Duration =>
 /** The options that the daemon acts on. Each repetition of a monitor is a call of its own. */
 function selectOptions({ state }: Turn, run: NodeRun): Pick<RemoteAction, 'options'> {
   if (run.kind !== 'action') return {};
-  const { monitorRetries: _, ...options } = getOptions(state, run.action);
+  const { monitorRetries: _, triesStop: __, ...options } = getOptions(state, run.action);
   return isAnyOptionOn(options) ? { options } : {};
 }
 
@@ -124,7 +124,8 @@ function createOrder(run: NodeRun): { readonly agent: RemoteAgent; readonly acti
     const resource = `${formatAgentKey(run.agent).replaceAll(/[:/]/g, '.')}+meta-data`;
     return { agent: run.agent, action: { ...once, resource, operation: 'meta-data', parameters: {} } };
   }
-  const { agent, resource, operation, parameters, userData } = run.action;
+  const { agent, resource, parameters, userData } = run.action;
+  const operation = run.isTrialStop ? 'stop' : run.action.operation;
   return {
     agent,
     action: { ...once, resource, operation, parameters, ...(userData === undefined ? {} : { userData }) },

@@ -1,10 +1,11 @@
 /** The actions of the resource `ocf:pacemaker:remote`; `messages/executor-remote.ts` describes them. */
+
 import { addDuration, durationBetween, hasTimedOut, milliseconds } from '../../../base/time.ts';
 import type { ExecutorResult } from '../../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import type { EffectId } from '../../contract.ts';
 import { listUnfinished } from '../listing.ts';
-import { CANCELLED, type Outcome } from '../outcome.ts';
+import { CANCELLED, INTERRUPTED_START, type Outcome } from '../outcome.ts';
 import { startNextAction } from '../queue.ts';
 import { endRun } from '../run.ts';
 import { type ActionRun, getQueue, isConnectionAction, setRun, type Turn } from '../state.ts';
@@ -88,6 +89,10 @@ function continueStart(turn: Turn, connection: Connection, run: ActionRun): Conn
   continueAttempts(turn, connection);
   const { phase, daemon, attempts, problem } = connection;
   if (phase === 'open' && daemon !== undefined) return { ...OK, daemon };
+  if (run.isInterrupted && run.deadline <= turn.env.now) {
+    close(turn, connection);
+    return INTERRUPTED_START;
+  }
   if (attempts !== undefined) return undefined;
   const reason = `Could not connect to ${formatAddress(turn, connection)}: ${problem?.reason}`;
   close(turn, connection);

@@ -8,8 +8,9 @@
  * 5. A lost connection is opened again only by `start` or `migrate_from`.
  * 6. A resource is never unregistered: Pacemaker's daemon would start its next action beside a running one.
  */
+
 import { unreachable } from '../../../base/assert.ts';
-import { earliest, type Instant } from '../../../base/time.ts';
+import { earliest, type Instant, milliseconds } from '../../../base/time.ts';
 import type { ConnectionListing, ExecutorRequest } from '../../../messages/executor.ts';
 import type { ConnectionRequest } from '../../../messages/executor-remote.ts';
 import { HINT_NOTIFICATION, type RemoteMessage, type RemoteReply } from '../../../messages/remote.ts';
@@ -78,6 +79,19 @@ export function continueConnections(turn: Turn, runsBefore: Turn['state']['runs'
 /** `handle` is the function for the same request without a node. */
 export function handleRequestForNode(turn: Turn, node: string, handle: (turn: Turn) => void): void {
   changeConnection(turn, node, connection => changeWork(turn, connection, handle));
+}
+
+/** A daemon of 0.5.0 refuses this command, and its start continues. */
+export function interruptRemoteStart(turn: Turn, node: string, resource: string): void {
+  changeConnection(turn, node, connection => {
+    if (isRegistered(connection) && connection.daemon?.supportsOptions)
+      sendCommand(turn, connection, {
+        kind: 'cancel',
+        resource,
+        operation: 'start',
+        interval: milliseconds(0),
+      });
+  });
 }
 
 export function findRequestedNode(request: ExecutorRequest): string | undefined {

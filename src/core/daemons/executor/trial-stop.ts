@@ -1,0 +1,24 @@
+/**
+ * A route without its device fails its start, and then its stop, for which its node would be fenced. So with `self-heal`, its stop is
+ * tried before its start. If that fails, the start has executed nothing, and needs no stop: see `stopped-resources.ts`.
+ */
+import type { ExecutorAction } from '../../messages/executor.ts';
+import { findExecutorOptions } from '../../model/executor-options.ts';
+import { classifyAgent } from '../../model/known-agents.ts';
+import type { Outcome } from './outcome.ts';
+import type { ExecutorState } from './state.ts';
+
+/** Also on a remote node with Pacemaker's daemon. After a change of the agent, the table can be that of the other one. */
+export const triesStop = ({ options }: ExecutorState, { resource, agent }: ExecutorAction): boolean =>
+  findExecutorOptions(options, resource).triesStop === true && classifyAgent(agent) === 'route';
+
+/** A repeated start must not delete the route that the first one has added. */
+export const needsTrialStop = (state: ExecutorState, action: ExecutorAction): boolean =>
+  action.operation === 'start' && triesStop(state, action) && state.stoppedResources.has(action.resource);
+
+/** The agent prints nothing for a missing device. */
+export function describeFailedTrial({ parameters: { device } }: ExecutorAction, outcome: Outcome): Outcome {
+  const cause =
+    outcome.exitReason ?? (device ? `check that the device ${device} exists` : 'check its parameters');
+  return { ...outcome, exitReason: `The route was not added, because its stop would fail: ${cause}` };
+}

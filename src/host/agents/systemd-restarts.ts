@@ -1,0 +1,69 @@
+/** Whether systemd alone would restart a unit without end. Only then does the default of `self-heal` try that unit again. */
+import type { SystemdConnection } from './systemd-connection.ts';
+import { Unit, type UnitState } from './systemd-unit.ts';
+
+export interface RestartPolicy {
+  readonly restart: string;
+  readonly pauseUs: number;
+  /** systemd gives up after more than `burst` starts within this time. Either is 0 without a limit. */
+  readonly intervalUs: number;
+  readonly burst: number;
+  /** `RestartPreventExitStatus=` is set. */
+  readonly hasExceptions: boolean;
+}
+
+export function isEndless({ restart, pauseUs, intervalUs, burst, hasExceptions }: RestartPolicy): boolean {
+  if (hasExceptions || (restart !== 'always' && restart !== 'on-failure')) return false;
+  return burst === 0 || pauseUs * burst >= intervalUs;
+}
+
+async function readPolicy(unit: Unit, state: UnitState): Promise<RestartPolicy> {
+  const [restart, pauseUs, intervalUs, burst, exceptions] = await Promise.all([
+    unit.readProperty(state, 'Service.Restart'),
+    unit.readNumber(state, 'Service.RestartUSec'),
+    unit.readNumber(state, 'Unit.StartLimitIntervalUSec'),
+    unit.readNumber(state, 'Unit.StartLimitBurst'),
+    unit.readProperty(state, 'Service.RestartPreventExitStatus'),
+  ]);
+  return {
+    restart: String(restart),
+    pauseUs,
+    intervalUs,
+    burst,
+    hasExceptions: [exceptions].flat(2).length > 0,
+  };
+}
+
+/** The override of a resource hides `Restart=`. A reload without it would slow each recovery, so the last answer stands in. */
+export class RestartPolicies {
+  readonly #systemd: SystemdConnection;
+  readonly #answers = new Map<string, boolean>();
+
+  constructor(systemd: SystemdConnection) {
+    this.#systemd = systemd;
+  }
+
+  /** After a failed start, the answer decides on the attempts, and must be that of the present files. */
+  invalidate(name: string): void {
+    this.#answers.delete(name);
+  }
+
+  /** For a stopped unit. `mayReload`: the file of its override is gone. */
+  async restartsEndlessly(
+    name: string,
+    { mayReload }: { readonly mayReload: boolean },
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const unit = new Unit(this.#systemd, name, signal);
+    const state = name.endsWith('.service') ? await unit.readState() : undefined;
+    if (state === undefined) return false;
+    if (await unit.usesOverride(state)) {
+      const known = this.#answers.get(name);
+      if (known !== undefined || !mayReload) return known === true;
+      await this.#systemd.reload(signal);
+    }
+    const answer = isEndless(await readPolicy(unit, state));
+    this.#answers.set(name, answer);
+    return answer;
+  }
+}

@@ -1,0 +1,73 @@
+/** An attempt of `self-heal` beside a running service, judged by the calls of the agents. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
+import { schedule } from '../core/scheduler/schedule.ts';
+import { describeActivity, findTrouble, listFailureKeys } from '../planning/procedures/outlook.ts';
+
+const createSite = (agent, node) =>
+  new HealingCluster(
+    `primitive web ocf:heartbeat:nginx op monitor interval=5s
+primitive job ${agent} op monitor interval=5s op start timeout=60s meta self-heal=true
+group site web job
+location only site rule -inf: #uname ne ${node}
+${node === 'r1' ? 'primitive r1 ocf:pacemaker:remote op monitor interval=30s' : ''}`,
+    node === 'r1' ? {} : undefined,
+  );
+
+function beginHangingAttempt(agent, node) {
+  const cluster = createSite(agent, node);
+  cluster.bringDown('job')();
+  cluster.inject({ service: 'job', duration: 3_600_000 });
+  assert.deepEqual(cluster.record(15_000), [`start job ${node}`]);
+  return cluster;
+}
+
+for (const node of ['n2', 'r1']) {
+  test(`the crash of a neighbour on ${node} cancels the start of a web server`, () => {
+    const cluster = beginHangingAttempt('ocf:heartbeat:apache', node);
+    cluster.kill('web');
+    assert.deepEqual(cluster.record(10_000), [`stop job ${node}`, `stop web ${node}`, `start web ${node}`]);
+  });
+
+  test(`a route without its device is not started on ${node}, until the device is back`, () => {
+    const cluster = createSite('ocf:heartbeat:Route', node);
+    cluster.bringDown('job')();
+    const repair = cluster.inject({ service: 'job', actions: ['start', 'stop'] });
+    assert.deepEqual(cluster.record(15_000), [`stop job ${node}`, `stop job ${node}`]);
+    assert.equal(cluster.notes.retries[0].state, 'waiting');
+    repair();
+    assert.deepEqual(cluster.record(25_000), [`stop job ${node}`, `start job ${node}`]);
+  });
+}
+
+test('the start of a database runs to its end', () => {
+  const cluster = beginHangingAttempt('ocf:heartbeat:mysql', 'n2');
+  cluster.kill('web');
+  assert.deepEqual(cluster.record(30_000), []);
+});
+
+test('a procedure neither waits for an attempt nor ends with its failure', () => {
+  const cluster = beginHangingAttempt('ocf:heartbeat:apache', 'n2');
+  const { cib, now } = cluster.status;
+  assert.equal(describeActivity(schedule({ cib, now })), undefined);
+  assert.deepEqual(cluster.record(65_000), ['stop job n2']);
+  assert.equal(listFailureKeys(cluster.status).length, 1);
+  assert.equal(findTrouble(cluster.status, []), undefined);
+});
+
+test('after a cleanup during an attempt, commands wait for its start', () => {
+  const cluster = beginHangingAttempt('ocf:heartbeat:apache', 'n2');
+  cluster.change('cleanup site');
+  cluster.run(1000);
+  const { cib, now } = cluster.status;
+  assert.notEqual(describeActivity(schedule({ cib, now })), undefined);
+});
+
+test('a request makes one attempt for a database', () => {
+  const cluster = new HealingCluster('primitive db ocf:heartbeat:mysql op monitor interval=10s');
+  cluster.bringDown('db');
+  assert.deepEqual(cluster.record(15_000, /./), []);
+  cluster.change('retry db');
+  assert.equal(cluster.record(35_000, /^start/).length, 1);
+});
