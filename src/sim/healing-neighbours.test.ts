@@ -1,8 +1,10 @@
 /** An attempt of `self-heal` beside a running service, judged by the calls of the agents. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
+import { listServices } from '../planning/procedures/copies.ts';
 import { describeActivity, findTrouble, listFailureKeys } from '../planning/procedures/outlook.ts';
 
 const createSite = (agent, node) =>
@@ -12,7 +14,7 @@ primitive job ${agent} op monitor interval=5s op start timeout=60s meta self-hea
 group site web job
 location only site rule -inf: #uname ne ${node}
 ${node === 'r1' ? 'primitive r1 ocf:pacemaker:remote op monitor interval=30s' : ''}`,
-    node === 'r1' ? {} : undefined,
+    node === 'r1' ? { release: 'own' } : undefined,
   );
 
 function beginHangingAttempt(agent, node) {
@@ -51,6 +53,7 @@ test('a procedure neither waits for an attempt nor ends with its failure', () =>
   const cluster = beginHangingAttempt('ocf:heartbeat:apache', 'n2');
   const { cib, now } = cluster.status;
   assert.equal(describeActivity(schedule({ cib, now })), undefined);
+  assert.deepEqual(listServices(cluster.status)[0].missing, ['job']);
   assert.deepEqual(cluster.record(65_000), ['stop job n2']);
   assert.equal(listFailureKeys(cluster.status).length, 1);
   assert.equal(findTrouble(cluster.status, []), undefined);

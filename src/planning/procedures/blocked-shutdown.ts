@@ -1,5 +1,6 @@
 /** A node leaves only after its services have stopped. In a group, an unmanaged member keeps those before it from that. */
 
+import { assumeRepeatedStops } from '../../core/cib/healing-notes.ts';
 import { listTies, traceDependents } from '../../core/health/ties.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { findNodeByName, stripInstanceNumber } from '../../core/model/names.ts';
@@ -17,7 +18,7 @@ export function describeBlockedShutdown(status: ClusterStatus, names: readonly s
   const nodes = names
     .flatMap(name => findNodeByName(status.nodes, name) ?? [])
     .filter(({ online }) => online);
-  const draft = new CibDraft(status.cib);
+  const draft = new CibDraft(assumeRepeatedStops(status.cib));
   for (const { name } of nodes)
     draft.setTransientAttribute(name, 'shutdown', String(Math.floor(status.now / 1000)));
   const actions = listPlannedActions(

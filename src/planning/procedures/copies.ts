@@ -1,9 +1,11 @@
 /** The running copies of services, as a procedure judges them. A fence device is no service. */
+import { findAttempt } from '../../core/cib/healing-notes.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { parseScore } from '../../core/model/score.ts';
 import { getDisplayId, getParts, hasPart } from '../../core/report/status/resource-properties.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import { getPlaceId } from '../../core/status/healing-settings.ts';
 
 /** A primitive on a node. */
 interface Copy {
@@ -32,10 +34,16 @@ export const listServices = (status: ClusterStatus): readonly Service[] =>
     .filter(root => !root.flags.removed && !hasPart(root, ({ flags }) => flags.fenceDevice))
     // The connection to a guest follows its virtual machine.
     .filter(root => !(root.flags.remoteConnection && root.launcher !== undefined))
-    .map(readService);
+    .map(root => readService(status, root));
 
-function readService(root: ResourceStatus): Service {
-  const copies = listPrimitives(root).flatMap(part => part.activeOn.map(node => readCopy(part, node)));
+/** A procedure does not wait for an attempt of `self-heal`, and its failure is no loss. */
+const isBeingTried = ({ cib }: ClusterStatus, part: ResourceStatus, { name }: NodeStatus): boolean =>
+  part.flags.startPending && findAttempt(cib, { resource: getPlaceId(part), node: name }) !== undefined;
+
+function readService(status: ClusterStatus, root: ResourceStatus): Service {
+  const copies = listPrimitives(root).flatMap(part =>
+    part.activeOn.filter(node => !isBeingTried(status, part, node)).map(node => readCopy(part, node)),
+  );
   const primaries = root.clone?.promotedMax ?? root.bundle?.promotedMax ?? 0;
   const instances = root.clone?.max ?? root.bundle?.replicas.length ?? 1;
   const kind = instances === 1 ? 'single' : primaries === 1 ? 'primary' : 'several';

@@ -64,7 +64,7 @@ export const listActions = (cib: XmlElement, operation: string) =>
     .sort();
 
 export const WAITING = step(failStarts(RUNNING, 'web'));
-export const PROBING = step(WAITING, PAUSE_MS);
+const PROBING = step(WAITING, PAUSE_MS);
 
 function reportMonitor(cib: XmlElement, result: Omit<SimulatedResult, 'operation'>): XmlElement {
   const draft = new CibDraft(cib);

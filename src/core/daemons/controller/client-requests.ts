@@ -190,7 +190,9 @@ function refreshHistory(turn: Turn, body: Refresh): ClientReply {
 }
 
 const isWholeService = (cib: XmlElement, id: string, body: Refresh): boolean =>
-  body.node === undefined && body.failedOperation === undefined && [...primitivesOf(cib, id)].every(createSelection(cib, body));
+  body.node === undefined &&
+  body.failedOperation === undefined &&
+  [...primitivesOf(cib, id)].every(createSelection(cib, body));
 
 interface ResourceHistory {
   /** The element `node_state`. */

@@ -79,7 +79,7 @@ import {
 import { handleStorageChange } from './node/storage.ts';
 import { recordDeviceVote, recordQuorumRules } from './node/votes.ts';
 import { handleRecordOutcome, rejectOverdueOrders, startWaitingOrders } from './node/waiting-orders.ts';
-import { interruptYieldingStarts } from './node/yielding-starts.ts';
+import { hasYieldingAttempt, interruptYieldingStarts } from './node/yielding-starts.ts';
 import { readOptions } from './options.ts';
 import { routeExecutorReply } from './remote/connections.ts';
 import { continueRemoteNodes } from './remote/holder.ts';
@@ -261,6 +261,7 @@ function continueWork(turn: Turn): void {
   continueOrderQueue(turn);
   continueNodeWork(turn);
   continueRemoteNodes(turn, continueNodeWork);
+  if (hasYieldingAttempt(turn.state.cib)) onAllNodes(turn, interruptYieldingStarts);
   reportLoad(turn);
   checkExecutor(turn);
   continueJoin(turn);
@@ -275,7 +276,6 @@ function continueNodeWork(turn: Turn): void {
   executeHistoryRequests(turn);
   trackIncomingMigrations(turn);
   startWaitingOrders(turn);
-  interruptYieldingStarts(turn);
   probeUnrecordedResources(turn);
   endBurstIfDue(turn);
   rewriteHistory(turn);

@@ -1,5 +1,6 @@
 import { readHealingNotes, withFencedFailures } from '../../cib/healing-notes.ts';
 import { createMoveConstraint } from '../../cib/move-constraint.ts';
+import type { Place } from '../../cib/note-fields.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { OCF } from '../../model/operation-status.ts';
 import {
@@ -19,7 +20,6 @@ import {
   type XmlElement,
 } from '../../xml/element.ts';
 import { editNodeElements, rewrite, setClusterOption, setPair, setTransientAttribute } from './edit-parts.ts';
-import type { Place } from '../../cib/note-fields.ts';
 
 /** A change of the configuration or status in the CIB that removes the cause of a decision. */
 export type Edit =

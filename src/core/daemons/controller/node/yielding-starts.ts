@@ -1,17 +1,24 @@
 /** Cancels the starts of an attempt of `self-heal` that other work waits for: see `healing/yielding.ts`. */
 
-import { findAttempt, findNotesElement, RETRIES } from '../../../cib/healing-notes.ts';
+import { findAttempt, findNotesElement, RETRIES, readHealingNotes } from '../../../cib/healing-notes.ts';
+import type { Retry } from '../../../cib/retry-note.ts';
 import { isSafeToCancel } from '../../../model/known-agents.ts';
+import type { XmlElement } from '../../../xml/element.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+
+const isYielding = (retry: Retry | undefined): boolean => retry?.state === 'trying' && retry.isYielding;
+
+export const hasYieldingAttempt = (cib: XmlElement | undefined): boolean =>
+  findNotesElement(cib, RETRIES) !== undefined && readHealingNotes(cib).retries.some(isYielding);
 
 export function interruptYieldingStarts(turn: Turn): void {
   const { cib, local } = turn.state;
-  if (local.executor !== 'ready' || findNotesElement(cib, RETRIES) === undefined) return;
-  const starts = [...local.running.values()].filter(({ resource, operation, agent }) => {
-    const attempt =
-      operation === 'start' ? findAttempt(cib, { resource, node: turn.env.node.name }) : undefined;
-    return attempt?.state === 'trying' && attempt.isYielding && isSafeToCancel(agent);
-  });
+  if (local.executor !== 'ready') return;
+  const node = turn.env.node.name;
+  const starts = [...local.running.values()].filter(
+    ({ resource, operation, agent }) =>
+      operation === 'start' && isSafeToCancel(agent) && isYielding(findAttempt(cib, { resource, node })),
+  );
   const added = starts.filter(start => !local.interruptedStarts.includes(start));
   if (added.length === 0) return;
   updateLocal(turn, { interruptedStarts: starts });
