@@ -74,3 +74,21 @@ test('a request makes one attempt for a database', () => {
   cluster.change('retry db');
   assert.equal(cluster.record(35_000, /^start/).length, 1);
 });
+
+for (const [order, calls] of [
+  ['', ['stop web n1', 'start web n1']],
+  ['order later Mandatory: web job', []],
+])
+  test(`the hanging stop of an attempt ${order ? 'holds the stop that is ordered after it' : 'does not delay a colocated service'}`, () => {
+    const primitives = ['web', 'job']
+      .map(id => `primitive ${id} ocf:heartbeat:nginx op monitor interval=5s\n`)
+      .join('');
+    const cluster = new HealingCluster(
+      `${primitives}colocation near inf: job web\nlocation only web rule -inf: #uname ne n1\n${order}`,
+    );
+    cluster.bringDown('job');
+    cluster.inject({ service: 'job', actions: ['stop'], duration: 3_600_000 });
+    assert.deepEqual(cluster.record(12_000), ['start job n1', 'stop job n1']);
+    cluster.kill('web');
+    assert.deepEqual(cluster.record(8000), calls);
+  });

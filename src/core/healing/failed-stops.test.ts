@@ -81,3 +81,9 @@ test('a stop with on-fail=block is not repeated', () =>
     findPhase(load(FAILED, `${define('web', 'op stop on-fail=block')}property fencing-enabled=false`)),
     undefined,
   ));
+
+test('the recovery of a resource that a blocked group is ordered after needs the stop', () => {
+  const ordered = load(ALONE, 'group site web; order later Mandatory: mail site');
+  assert.equal(findPhase(ordered), 'blocked');
+  assert.equal(findPhase(report(ordered, 'mail_monitor_10000@a=7')), 'fencing');
+});

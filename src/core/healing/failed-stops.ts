@@ -18,18 +18,19 @@ import {
   withHealingNotes,
 } from '../cib/healing-notes.ts';
 import { formatPlace, isSamePlace, type Place } from '../cib/note-fields.ts';
-import { settle } from '../rehearsal/settle.ts';
+import { type SettledCluster, settle } from '../rehearsal/settle.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isConfined, isStoppedAt, isUnderBrake, type RecordedFailure } from '../status/fenced-failures.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
 import { findOnFail } from '../status/history/apply-record.ts';
 import { blocksOnFailure } from '../status/history/fail-counts.ts';
+import { toPlace } from '../transition/actions.ts';
+import { listActions } from '../transition/continuation.ts';
 import type { GraphAction } from '../transition/graph.ts';
-import type { XmlElement } from '../xml/element.ts';
 import { toInput } from './rehearse.ts';
 import { FIRST_PAUSE_MS, findPause } from './retry-states.ts';
-import { findActiveAt, listExecutedActions, toPlace } from './services.ts';
+import { findActiveAt, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
 import { isUnwanted } from './yielding.ts';
 
@@ -126,7 +127,8 @@ function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, notes }:
   const { status } = plan;
   const { resource, node } = failure;
   const unblocked = assumeRepeatedStops(withHealingNotes(status.cib, { confined: notes }));
-  const wanted = listFutureActions(status, unblocked);
+  const future = settle(toInput(status, unblocked));
+  const wanted = listChanges(future);
   // The resource is unmanaged, for example.
   if (!wanted.some(action => action.operation === 'stop' && isSamePlace(toPlace(action), note))) return false;
   if (node.shutdown || hasLostTicket(plan, resource)) return true;
@@ -137,26 +139,43 @@ function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, notes }:
     action => !isSamePlace(toPlace(action), note) && servesOthers(plan, action, note),
   );
   if (ofOthers.length === 0) return false;
+  // The scheduler would unmount a file system under a blocked group.
+  const followers = future.transitions.flatMap(transition => listFollowers(transition, note));
+  if (ofOthers.some(action => !ARRIVALS.includes(action.operation) && followers.includes(action)))
+    return true;
   const confined = readHealingNotes(unblocked).confined.map(other =>
     isSamePlace(other, note) ? note : other,
   );
   const possible = new Set(
-    listFutureActions(status, withHealingNotes(unblocked, { confined })).map(nameEffect),
+    listChanges(settle(toInput(status, withHealingNotes(unblocked, { confined })))).map(nameEffect),
   );
   return ofOthers.some(action => !possible.has(nameEffect(action)));
 }
 
-const CHANGES = ['start', 'stop', 'promote', 'demote', 'migrate_to'];
+const ARRIVALS = ['start', 'promote'];
+const CHANGES = [...ARRIVALS, 'stop', 'demote', 'migrate_to'];
 
-const listFutureActions = (status: ClusterStatus, cib: XmlElement): readonly GraphAction[] =>
-  settle(toInput(status, cib))
-    .transitions.flatMap(listExecutedActions)
-    .filter(({ operation }) => CHANGES.includes(operation));
+const listChanges = ({ transitions }: SettledCluster): readonly GraphAction[] =>
+  transitions.flatMap(listExecutedActions).filter(({ operation }) => CHANGES.includes(operation));
+
+/** The stop at this place, and all actions that the graph orders after it. */
+function listFollowers({ graph: { synapses } }: Schedule, place: Place): readonly GraphAction[] {
+  const followers = new Set(
+    listActions(synapses).filter(
+      action => action.operation === 'stop' && isSamePlace(toPlace(action), place),
+    ),
+  );
+  // The loop also visits the actions that it adds.
+  for (const { id } of followers)
+    for (const next of listActions(synapses.filter(({ inputs }) => inputs.some(input => input.id === id))))
+      followers.add(next);
+  return [...followers];
+}
 
 /** A start on another node is as good. */
 function nameEffect(action: GraphAction): string {
   const { resource, node } = toPlace(action);
-  return ['start', 'promote'].includes(action.operation)
+  return ARRIVALS.includes(action.operation)
     ? `${action.operation} ${resource}`
     : `${action.operation} ${resource} ${node}`;
 }

@@ -14,12 +14,12 @@ import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
-import { isProbe } from '../transition/actions.ts';
+import { isProbe, toPlace } from '../transition/actions.ts';
 import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
 import { child, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
 import { listAttemptClearings } from './choices.ts';
 import { rehearseAdoption } from './rehearse.ts';
-import { findLastRecord, isWorking, listExecutedActions, listFailedServices, toPlace } from './services.ts';
+import { findLastRecord, isWorking, listExecutedActions, listFailedServices } from './services.ts';
 
 const NO_CALL = -2;
 

@@ -19,11 +19,11 @@ import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
 import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
-import { getFencingAction } from '../transition/actions.ts';
+import { getFencingAction, toPlace } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import { identifyAction } from '../transition/held-actions.ts';
 import { idOf, type XmlElement } from '../xml/element.ts';
-import { findActiveAt, listExecutedActions, listPrimitives, toPlace } from './services.ts';
+import { findActiveAt, listExecutedActions, listPrimitives } from './services.ts';
 
 export interface Rehearsal {
   /** The running resources that would be stopped, moved or demoted, and the nodes that would be fenced. */

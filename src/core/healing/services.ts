@@ -74,11 +74,6 @@ export function countCopies({ resourceById }: ClusterStatus, id: string): number
   return working.length + working.filter(({ role }) => role === 'Promoted').length;
 }
 
-export const toPlace = ({ resource, node }: GraphAction): Place => ({
-  resource: resource?.id ?? '',
-  node: node?.name ?? '',
-});
-
 export const findActiveAt = (
   { nodeByName }: ClusterStatus,
   { resource, node }: Place,

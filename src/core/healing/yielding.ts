@@ -6,7 +6,8 @@ import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import { type Attempt, isAttempting } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
-import { findActiveAt, findFamily, listExecutedActions, toPlace } from './services.ts';
+import { toPlace } from '../transition/actions.ts';
+import { findActiveAt, findFamily, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
 
 /** Whether a person or a ticket demands the end of the resource at this place. */

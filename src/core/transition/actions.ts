@@ -1,4 +1,5 @@
 /** The properties of an action of the graph. */
+import type { Place } from '../cib/note-fields.ts';
 import { type NodeName, nodeName } from '../model/names.ts';
 import { isMigration } from '../operation-history/operation-record.ts';
 import type { GraphAction } from './graph.ts';
@@ -41,3 +42,8 @@ export const nodeOf = ({ node, routerNode }: GraphAction): NodeName | undefined 
   const name = routerNode ?? node?.name;
   return name === undefined ? undefined : nodeName(name);
 };
+
+export const toPlace = ({ resource, node }: GraphAction): Place => ({
+  resource: resource?.id ?? '',
+  node: node?.name ?? '',
+});

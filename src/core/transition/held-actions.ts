@@ -13,11 +13,16 @@
  * 6. An action of a deleted resource holds all probes: its service may have a new name, and a probe would miss it.
  * 7. A held fencing, unfencing or shutdown holds the new actions that would hold it in turn. Otherwise two services that
  *    restart alternately could delay it for ever.
+ * 8. The stop of an attempt of `self-heal` holds its family only through an action that the graph orders after it. Without the
+ *    attempt, a crashed relative would not wait.
  */
+
 import { assert, expectDefined } from '../base/assert.ts';
+import { isRetriedAt } from '../cib/healing-notes.ts';
+import { formatPlace } from '../cib/note-fields.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { XmlElement } from '../xml/element.ts';
-import { getActionAttribute, getFencingAction, isProbe } from './actions.ts';
+import { getActionAttribute, getFencingAction, isProbe, toPlace } from './actions.ts';
 import { Families } from './families.ts';
 import type { GraphAction, Synapse } from './graph.ts';
 import { NodeLinks } from './node-links.ts';
@@ -29,6 +34,8 @@ export interface Situation {
   readonly configuration: XmlElement;
   /** Those for which the actions in flight were planned. A deleted constraint still holds for these actions. */
   readonly earlierConfigurations?: readonly XmlElement[];
+  /** For the notes of `self-heal`. */
+  readonly cib?: XmlElement | undefined;
 }
 
 /** Returns the ids of the held actions, each with an action in flight that it waits for. */
@@ -131,13 +138,20 @@ class Locks {
   readonly #presentFamilies: Families;
   readonly #links: NodeLinks;
   readonly #planned: ReadonlySet<string>;
+  /** Invariant 8. Only a graph that repeats such a stop shows what depends on it. */
+  readonly #retriedStops: ReadonlySet<string>;
 
-  constructor(synapses: readonly Synapse[], { configuration, earlierConfigurations = [] }: Situation) {
+  constructor(
+    synapses: readonly Synapse[],
+    { configuration, earlierConfigurations = [], inFlight, cib }: Situation,
+  ) {
     const configurations = [...new Set([configuration, ...earlierConfigurations])];
     this.#families = new Families(configurations);
     this.#presentFamilies = configurations.length === 1 ? this.#families : new Families([configuration]);
     this.#links = new NodeLinks(configurations, this.#families);
     this.#planned = new Set(synapses.flatMap(({ actions }) => actions.map(identifyAction)));
+    const stops = inFlight.filter(action => action.operation === 'stop' && isRetriedAt(cib, toPlace(action)));
+    this.#retriedStops = new Set(stops.map(identifyAction).filter(stop => this.#planned.has(stop)));
   }
 
   listNeeded({ actions, inputs }: Synapse): readonly string[] {
@@ -179,7 +193,7 @@ class Locks {
     const target = getActionAttribute(action, 'CRM_meta_migrate_target');
     const targets = target !== undefined && this.#families.has(target) ? [this.#families.of(target)] : [];
     return [
-      `family ${family}`,
+      this.#retriedStops.has(identifyAction(action)) ? namePlaceLock(action) : `family ${family}`,
       `connections of ${family}`,
       ...[...this.#listConnections(action), ...targets].map(connection => `remote nodes of ${connection}`),
       ...listNodes(action).map(node => `resources on ${node}`),
@@ -197,6 +211,7 @@ class Locks {
     return [
       ...locks,
       `family ${family}`,
+      namePlaceLock(action),
       // The start or the monitor of a connection ends no action on its node.
       ...(operation === 'start' || operation === 'monitor' ? [] : [`remote nodes of ${family}`]),
       ...this.#listConnections(action).map(connection => `connections of ${connection}`),
@@ -211,6 +226,8 @@ class Locks {
     return node === undefined || routerNode === undefined ? [] : [this.#families.of(node.name)];
   }
 }
+
+const namePlaceLock = (action: GraphAction): string => `place ${formatPlace(toPlace(action))}`;
 
 /** A fencing waits only for a held fencing that the graph orders after it, such as that of the DC. */
 function findAwaitedByNodeAction(action: GraphAction): string {

@@ -48,6 +48,7 @@ const findHolders = memoize((cluster: Cluster): ReadonlyMap<Resource, PendingOpe
     ]),
   );
   const held = findHeldActions(buildGraph(cluster, actions, 0).synapses, {
+    cib: cluster.status.cib,
     inFlight: [...byAction.keys()],
     configuration,
   });

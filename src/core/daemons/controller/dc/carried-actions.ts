@@ -86,7 +86,12 @@ export function carryActions(
     };
   const inFlight = inFlightIds.flatMap(id => findAction(previous, id) ?? []);
   const earlierConfigurations = inFlightIds.map(id => findOrigin(id).configuration);
-  const held = findHeldActions(graph.synapses, { inFlight, configuration, earlierConfigurations });
+  const held = findHeldActions(graph.synapses, {
+    inFlight,
+    configuration,
+    earlierConfigurations,
+    cib: turn.state.cib,
+  });
   const waiting = groupByCause(listActions(graph.synapses), held, inFlight);
   const isAwaited = (id: number) => previous.abortPriority > 0 || findOrigin(id).isAwaited || waiting.has(id);
   const open = listOpenSynapses(previous);
