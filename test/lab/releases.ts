@@ -12,6 +12,7 @@ export const RELEASES = {
   '0.2.0': '19510635',
   '0.3.0': '046eacae',
   '0.4.0': 'c8cba41c',
+  '0.5.0': '5eadc349',
 } as const;
 
 /** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */
