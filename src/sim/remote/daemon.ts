@@ -1,5 +1,7 @@
 /** The connections and the agents of a simulated `pacemaker-remoted`. A subclass adds the protocol. */
+
 import { type Instant, instant } from '../../core/base/time.ts';
+import { MIN_START_TIME } from '../../core/daemons/executor/run.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { RemoteAction, RemoteMessage, RemoteRequest } from '../../core/messages/remote.ts';
 import { EXECUTION, OCF } from '../../core/model/operation-status.ts';
@@ -107,6 +109,15 @@ export abstract class RemoteDaemon {
     const queue = [...(this.#queues.get(resource) ?? []), { number, action, run }];
     this.#queues.set(resource, queue);
     if (queue.length === 1) this.#startNext(resource);
+  }
+
+  /** As the executor does for the request `interrupt-start`. */
+  protected interruptStart(resource: string): void {
+    const [call] = this.#queues.get(resource) ?? [];
+    if (call?.run.action !== 'start') return;
+    this.host.schedule(MIN_START_TIME, () => {
+      if (this.#queues.get(resource)?.[0] === call) this.#finish(call, undefined);
+    });
   }
 
   #startNext(resource: string): void {

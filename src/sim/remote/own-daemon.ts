@@ -108,6 +108,8 @@ export class OwnDaemon extends RemoteDaemon {
     else if (effect.kind === 'close-link' && client !== undefined) {
       this.clients.delete(client);
       client.disconnect('connection closed');
+    } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'interrupt-start') {
+      this.interruptStart(effect.request.resource);
     } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'execute') {
       const { action } = effect.request;
       this.#actions.set(action.call, action);

@@ -256,7 +256,7 @@ function recordDeviceStart(turn: Turn, { queue }: ActionRun, { status, exitStatu
 }
 
 /** A start that ends within this time is worth the wait. */
-const MIN_START_TIME = seconds(2);
+export const MIN_START_TIME = seconds(2);
 
 export function interruptStart(turn: Turn, resource: string): void {
   const run = findActiveRun(turn.state, resource);
