@@ -37,14 +37,14 @@ function drawCase(seed: number) {
     `primitive power stonith:fence_sim params pcmk_host_list="none ${drawNodes(0.93).join(' ')}"`,
     `property dc-deadtime=3s load-threshold=10000% no-quorum-policy=${random.pick(['stop', 'stop', 'freeze', 'demote', 'ignore', 'suicide'])}`,
     `rsc_defaults resource-stickiness=1 self-heal=${random.chance(0.3)}`,
-    ...SERVICES.map(id => `primitive ${id} ocf:pacemaker:Dummy op monitor interval=60s`),
+    ...SERVICES.map(id => `primitive ${id} ocf:heartbeat:nginx op monitor interval=60s`),
     ...SERVICES.flatMap(id =>
       drawNodes(0.12).map(node => `location cli-ban-${id}-on-${node} ${id} -inf: ${node}`),
     ),
     home && `location pin disk rule -inf: #uname ne ${home}`,
     tie,
     random.chance(0.3)
-      ? `primitive store ocf:pacemaker:Stateful\nclone stores store meta promotable=true clone-max=2\n${maybe(0.5, 'colocation on-primary inf: web stores:Promoted')}`
+      ? `primitive store ocf:heartbeat:nginx\nclone stores store meta promotable=true clone-max=2\n${maybe(0.5, 'colocation on-primary inf: web stores:Promoted')}`
       : maybe(0.2, 'colocation apart -inf: web db'),
   ];
   return {

@@ -10,7 +10,7 @@ import { createPageFolder, launchBrowser, openPage, photograph, skip } from './b
 
 const UNITS = ['shop', 'once', 'jobs'];
 const SERVICES = ['web', ...UNITS];
-const CONFIGURATION = `${[...SERVICES, 'site-ip', 'address', 'db'].map(id => `primitive ${id} Dummy op monitor interval=10s`).join('\n')}
+const CONFIGURATION = `${[...SERVICES, 'site-ip', 'address', 'db'].map(id => `primitive ${id} Dummy meta self-heal=true op monitor interval=10s`).join('\n')}
 ${['n1', 'n2', 'n3'].map(node => `primitive fence-${node} stonith:fence_sim params pcmk_host_list=${node} op monitor interval=60s`).join('\n')}
 group site site-ip web
 clone database db meta promotable=true

@@ -13,7 +13,7 @@ import { formatXml } from '../../xml/format.ts';
 import { readFencingHistory } from '../status/fencing-history.ts';
 import { formatLastEvents, listAwaitedNodes } from './last-events.ts';
 
-const WEB = 'primitive web Dummy op monitor interval=10s\nlocation home web 50: n3';
+const WEB = 'primitive web nginx op monitor interval=10s\nlocation home web 50: n3';
 
 const computePlan = ({ status: { cib, now } }: HealingCluster): Schedule => schedule({ cib, now });
 
