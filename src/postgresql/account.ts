@@ -21,6 +21,13 @@ export function findAccount(name: string): Account | undefined {
   return gid === undefined ? undefined : { name, uid: Number(uid), gid: Number(gid) };
 }
 
+/** For the rest of the process. */
+export function joinGroups({ name }: Account): void {
+  if (!isRoot()) return;
+  const { stdout } = spawnSync('id', ['-G', '--', name], { encoding: 'utf8' });
+  process.setgroups?.(stdout?.match(/\d+/g)?.map(Number) ?? []);
+}
+
 /** Returns the previous ids. */
 function switchTo({ uid, gid }: typeof ROOT): typeof ROOT {
   const previous = { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 };

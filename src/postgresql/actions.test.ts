@@ -15,7 +15,7 @@ import { OCF } from '../core/model/operation-status.ts';
 import { ACTIONS } from './actions.ts';
 import { readMark } from './data-folder.ts';
 import { RunFolder } from './run-state.ts';
-import { findPostmaster } from './server.ts';
+import { findPostmaster, listServerProcesses } from './server.ts';
 
 const { start, stop, monitor, promote, demote, notify } = ACTIONS;
 
@@ -182,4 +182,27 @@ test('a start waits for a short recovery', async context => {
   );
   await start(db.context);
   assert.equal(findPostmaster(db.context.instance)?.isReady, true);
+});
+
+test('no server starts if its settings name other data', async context => {
+  const db = new FakeDatabase(context);
+  db.write('data/postgresql.conf', `data_directory = ${db.locate('other')}`);
+  await assert.rejects(start(db.context), /data_directory is .*other, but/);
+  assert.deepEqual(db.events, []);
+});
+
+test('the log has the reason of a decision once', async context => {
+  const db = await startStandby(context);
+  await ACTIONS.monitor(db.context);
+  assert.deepEqual(db.read('log')?.match(/course: .*/g), ['course: wait, because there is no primary']);
+});
+
+test('a stop works without the programs of PostgreSQL', async context => {
+  const db = await startStandby(context);
+  await promote(db.context);
+  for (const name of ['psql', 'pg_controldata']) db.setProgram(name, 'exit 1');
+  rmSync(db.locate('bin/postgres'));
+  assert.equal(await ACTIONS.stop(db.context), 0);
+  assert.deepEqual(listServerProcesses(db.context.instance), []);
+  assert.equal(db.read('data/standby.signal'), '');
 });

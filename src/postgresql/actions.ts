@@ -2,19 +2,22 @@
 import { uptime } from 'node:os';
 import { describeError } from '../core/base/failure.ts';
 import { OCF } from '../core/model/operation-status.ts';
-import { formatState } from '../core/postgresql/attributes.ts';
+import { formatState, SCORES } from '../core/postgresql/attributes.ts';
 import { chooseCourse } from '../core/postgresql/decision.ts';
-import type { Context } from './context.ts';
-import { getSidePath, hasSideFile, hasUsableData, isDiskFull, readControl } from './data-folder.ts';
+import { endArchiving, endRepair, isArchiving, isRepairing } from './background.ts';
+import { setAsideUnarchived } from './backlog.ts';
+import type { Context, Occasion } from './context.ts';
+import { getSidePath, hasData, hasSideFile, hasUsableData, isDiskFull, readControl } from './data-folder.ts';
 import { moveDurably } from './files.ts';
 import { returnTimelines } from './free-timeline.ts';
+import { allowIdleMonitors } from './idle.ts';
+import { rememberWalFolder } from './layout.ts';
 import { attempt, logDecision } from './log.ts';
 import { addAccepted, findManualWork, noticeNewData } from './manual-work.ts';
 import { promoteServer, reportPrimary, tendPrimary } from './primary.ts';
 import { ProgramTimeout } from './programs.ts';
 import { readServerFacts } from './queries.ts';
-import { endRepair, isRepairing } from './repair-process.ts';
-import { publishStop, reportWithoutServer, SCORES } from './reports.ts';
+import { publishStop, reportWithoutServer } from './reports.ts';
 import {
   findPostmaster,
   hasRecoverySignal,
@@ -34,14 +37,15 @@ const LEAVING_SECONDS = 60;
 
 const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
 
-/** A refused connection, a slow query or a silent cluster is no reason to restart the database. The next monitor tries again. */
-async function tend(
-  context: Context,
-  options: { readonly mayRepair?: boolean; readonly successor?: string | undefined } = {},
-): Promise<void> {
+/**
+ * Returns whether nothing is left to do. A refused connection, a slow query or a silent cluster is no reason to restart the database:
+ * the next monitor tries again.
+ */
+async function tend(context: Context, occasion: Occasion = {}): Promise<boolean> {
   const { instance, run, cluster } = context;
   await attempt(() => addAccepted(instance, []));
   try {
+    let isSettled = false;
     if (isRepairing(context)) {
       await cluster.read();
       const report = { ...reportWithoutServer(context), state: 'repairing' } as const;
@@ -50,9 +54,9 @@ async function tend(
         score: SCORES.never,
         state: run.read('progress') ?? formatState('repairing'),
       });
-    } else
-      await (isPromoted(context) ? tendPrimary(context, options.successor) : tendStandby(context, options));
+    } else isSettled = await (isPromoted(context) ? tendPrimary : tendStandby)(context, occasion);
     run.update({ silentSince: undefined });
+    return isSettled;
   } catch (error) {
     await attempt(() =>
       run.update({
@@ -62,6 +66,7 @@ async function tend(
     const state = formatState('hindered', describeError(error));
     await attempt(() => cluster.publish({ state }));
     await attempt(() => logDecision(context, 'state', state));
+    return false;
   }
 }
 
@@ -77,6 +82,9 @@ function rejectRewind({ instance, run }: Context): boolean {
 async function launch(context: Context): Promise<void> {
   const { instance, run, cluster } = context;
   noticeNewData(instance);
+  // Data that a person has given up can also have WAL that the archive needs.
+  if (hasData(instance) && !hasRecoverySignal(instance) && !isArchiving(context))
+    await attempt(() => setAsideUnarchived(instance));
   if (!hasUsableData(instance) || hasRecoverySignal(instance)) return run.update({ expectsServer: false });
   const control = readControl(instance);
   const reading = await cluster.read();
@@ -87,6 +95,7 @@ async function launch(context: Context): Promise<void> {
     throw new Error(`${instance.data} has another database than the cluster`);
   if (isDiskFull(instance)) throw new Error(`the disk of ${instance.data} is full`);
   returnTimelines(instance);
+  await attempt(() => rememberWalFolder(instance));
   run.update({ expectsServer: true, hasCrashed: !control.isShutDown });
   try {
     await startServer(context, control);
@@ -118,6 +127,7 @@ async function shutDown(context: Context): Promise<void> {
     wasPromoted = isPromoted(context) && findManualWork(instance) === undefined;
   });
   await endRepair(context);
+  await endArchiving(context);
   if (wasPromoted && findPostmaster(instance))
     await attempt(() => reportPrimary(context, readServerFacts(instance, 2000)));
   await stopServer(instance, context.timeoutMs / 2);
@@ -175,8 +185,10 @@ async function monitor(context: Context): Promise<number> {
       state && `PostgreSQL has ended: see ${instance.log}`,
     );
   }
-  await tend(context, { mayRepair: !isProbe });
-  return isPromoted(context) ? OCF.runningPromoted : OCF.ok;
+  const isSettled = await tend(context, { mayRepair: !isProbe });
+  const status = isPromoted(context) ? OCF.runningPromoted : OCF.ok;
+  if (isSettled && !isProbe) await attempt(() => allowIdleMonitors(context, status));
+  return status;
 }
 
 /** After a repair, with or without success. */

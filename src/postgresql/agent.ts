@@ -10,12 +10,13 @@ import { seconds } from '../core/base/time.ts';
 import { parseBoolean } from '../core/model/boolean.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { attribute } from '../core/xml/element.ts';
-import { awaitAs } from './account.ts';
+import { awaitAs, joinGroups } from './account.ts';
 import { ACTIONS } from './actions.ts';
+import type { ArchivingJob } from './archiving.ts';
 import { Cluster } from './cluster.ts';
 import { findInstance, type Instance } from './instance.ts';
-import type { RepairJob } from './repair.ts';
 import { RunFolder } from './run-state.ts';
+import type { RepairJob } from './transfer.ts';
 
 type Problem = readonly [status: number, reason: string];
 
@@ -99,17 +100,23 @@ export async function runAction(
     isStrict: parseBoolean(environment.OCF_RESKEY_strict ?? '') === true,
     timeoutMs: Number(readMeta('timeout')) || 60_000,
   };
+  // Each action can change the result of the next monitor.
+  context.run.delete('idle');
   return awaitAs(instance.account, () => action(context));
 }
 
-/** `repair` and `setup` are no actions of OCF. They read their job from the standard input. */
+/** `repair`, `archive` and `setup` are no actions of OCF. They read their job from the standard input. */
 async function runCommand(name: string, environment: Environment): Promise<number | Problem> {
   if (name === 'repair') {
-    const [job, { performRepair }] = [
-      JSON.parse(readFileSync(0, 'utf8')) as RepairJob,
-      await import('./repair.ts'),
-    ];
+    const job: RepairJob = JSON.parse(readFileSync(0, 'utf8'));
+    const { performRepair } = await import('./repair.ts');
+    // The account can have access to a key only by one of its groups.
+    joinGroups(job.instance.account);
     await awaitAs(job.instance.account, () => performRepair(job));
+  } else if (name === 'archive') {
+    const job: ArchivingJob = JSON.parse(readFileSync(0, 'utf8'));
+    const { performArchiving } = await import('./archiving.ts');
+    await awaitAs(job.instance.account, () => performArchiving(job));
   } else if (name === 'setup') {
     const { performSetup } = await import('./setup.ts');
     process.stdout.write(JSON.stringify(await performSetup(JSON.parse(readFileSync(0, 'utf8')))));

@@ -17,6 +17,9 @@ interface Publication {
   readonly state?: string;
   readonly score?: string;
   readonly kept?: string | undefined;
+  readonly archive?: string | undefined;
+  readonly archiver?: string | undefined;
+  readonly slots?: string | undefined;
 }
 
 interface ClusterOptions {
@@ -63,7 +66,8 @@ export class Cluster {
     const peers: Report[] = [];
     this.#published = new Map();
     for (const entry of values?.children ?? []) {
-      const [name = '', value] = [attribute(entry, 'name'), attribute(entry, 'value')];
+      const name = attribute(entry, 'name') ?? '';
+      const value = attribute(entry, 'value');
       if (attribute(entry, 'host') === node) this.#published.set(name, value);
       else if (name === names.report && value) peers.push(JSON.parse(value));
     }
@@ -100,10 +104,25 @@ export class Cluster {
     return true;
   }
 
+  /** It differs after each change of the configuration. */
+  async readEpoch(): Promise<string | undefined> {
+    const [root] = await this.#select('/cib');
+    return root && `${attribute(root, 'admin_epoch')}.${attribute(root, 'epoch')}`;
+  }
+
+  /** Whether the scheduler would promote the standby in the place of the local node. */
+  async wouldPromote(standby: string): Promise<boolean> {
+    const { resource, node } = this.#options;
+    const cib = await this.#query({ kind: 'cib', operation: 'query' });
+    // Few actions need the scheduler.
+    const { wouldPromote } = await import('./succession.ts');
+    return cib !== undefined && wouldPromote(cib, { resource, primary: node, standby });
+  }
+
   /** Sends the values that have changed. The score is last, because it can cause a promotion. */
   async publish(publication: Publication): Promise<void> {
     const names = nameAttributes(this.#options.resource);
-    for (const key of ['report', 'state', 'kept', 'score'] as const) {
+    for (const key of ['report', 'state', 'kept', 'archive', 'archiver', 'slots', 'score'] as const) {
       const name = names[key];
       const value = key === 'report' ? JSON.stringify(publication.report) : publication[key];
       if (!(key in publication) || (this.#published !== undefined && this.#published.get(name) === value))

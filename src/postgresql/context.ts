@@ -13,3 +13,11 @@ export interface Context {
   /** The value of `OCF_RESKEY_CRM_meta_NAME`, or an empty text. */
   readonly readMeta: (name: string) => string;
 }
+
+/** What an action adds to the usual care for a copy. */
+export interface Occasion {
+  /** Only a recurring monitor begins work in the background, so that no transition waits for it. */
+  readonly mayRepair?: boolean;
+  /** It is about to be promoted, and must be in the record for that. */
+  readonly successor?: string | undefined;
+}

@@ -1,5 +1,6 @@
 /** The facts on the disk of a copy. None needs a running server. */
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
+import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { type Mark, type Position, parseHistory, parseLsn } from '../core/postgresql/position.ts';
 import { deleteDurably, listFolder, MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
@@ -24,7 +25,17 @@ type SideFile =
   /** A person has decided the next promotion. It has the command that reads the archive. */
   | 'free-timeline'
   /** The timelines whose history files that promotion has taken from the archive. */
-  | 'borrowed';
+  | 'borrowed'
+  /** The files that this copy owes to the archive. */
+  | 'unarchived'
+  /** The former primaries that can owe files to the archive. */
+  | 'archive-debts'
+  /** The archive lacks WAL for good. A person deletes this file after a new backup. */
+  | 'archive-hole'
+  /** Those that the copy had when it was last the primary. */
+  | 'logical-slots'
+  /** The target of the link pg_wal. */
+  | 'wal-folder';
 
 export const getSidePath = ({ side }: Instance, name: SideFile): string => join(side, name);
 export const hasSideFile = (instance: Instance, name: SideFile): boolean =>
@@ -51,10 +62,23 @@ export function deleteSideFiles(instance: Instance, ...names: readonly SideFile[
   for (const name of names) if (hasSideFile(instance, name)) deleteDurably(getSidePath(instance, name));
 }
 
+/** An empty text deletes the file. */
+export function updateSideFile(instance: Instance, name: SideFile, text: string): void {
+  if (text === '') deleteSideFiles(instance, name);
+  else if (readSideFile(instance, name) !== text) writeSideFile(instance, name, text);
+}
+
+/** In a folder that cannot be renamed, a new copy arrives in a subfolder of this name. */
+export const STAGE = 'pacemaker-new';
+
+export const listContents = (folder: string): readonly string[] =>
+  listFolder(folder).filter(name => name !== 'lost+found' && name !== STAGE);
+
+/** A mount point pg_wal stays when the data are deleted. */
+export const hasData = ({ data }: Instance): boolean => listContents(data).some(name => name !== 'pg_wal');
+
 export const hasUsableData = (instance: Instance): boolean =>
-  listFolder(instance.data).length > 0 &&
-  !hasSideFile(instance, 'replace') &&
-  !hasSideFile(instance, 'unusable');
+  hasData(instance) && !hasSideFile(instance, 'replace') && !hasSideFile(instance, 'unusable');
 
 /** No copy holds this mark, so a person decides. */
 const DAMAGED_MARK: Mark = { system: 'unknown', timeline: { id: 0, begin: 0 }, lsn: 0 };
@@ -94,6 +118,8 @@ export interface Control {
   /** The WAL can go further. */
   readonly position: Position;
   readonly isShutDown: boolean;
+  /** No standby has recovered these data since a primary has written them. */
+  readonly wasPrimary: boolean;
   readonly segmentBytes: number;
   /** A standby does not run with lower values of these settings. */
   readonly limits: Readonly<Record<string, number>>;
@@ -117,6 +143,9 @@ export function readControl(instance: Instance): Control {
       lsn: Math.max(checkpoint, recovered),
     },
     isShutDown: read('Database cluster state').startsWith('shut down'),
+    wasPrimary: /^(?:in production|shut(?:ting)? down|in crash recovery)$/.test(
+      read('Database cluster state'),
+    ),
     segmentBytes: Number(read('Bytes per WAL segment')),
     limits: {
       max_connections: readLimit('max_connections'),
@@ -128,20 +157,35 @@ export function readControl(instance: Instance): Control {
   };
 }
 
-/** The files of the WAL, each with the position of its first byte. */
+export const isSegment = (name: string): boolean => /^[\dA-F]{24}$/.test(name);
+
+/** `lsn` is the position of the first byte. */
+export const parseSegment = (name: string, segmentBytes: number) => ({
+  name,
+  timeline: Number.parseInt(name.slice(0, 8), 16),
+  lsn:
+    Number.parseInt(name.slice(8, 16), 16) * 2 ** 32 + Number.parseInt(name.slice(16, 24), 16) * segmentBytes,
+});
+
 export const listSegments = ({ data }: Instance, segmentBytes: number) =>
   listFolder(join(data, 'pg_wal'))
-    .filter(name => /^[\dA-F]{24}$/.test(name))
-    .map(name => ({
-      name,
-      timeline: Number.parseInt(name.slice(0, 8), 16),
-      lsn:
-        Number.parseInt(name.slice(8, 16), 16) * 2 ** 32 + Number.parseInt(name.slice(16), 16) * segmentBytes,
-    }));
+    .filter(isSegment)
+    .map(name => parseSegment(name, segmentBytes));
+
+/** A file that is recycled for later use still has the address of its former place in the header of its first page. */
+export function isWritten(path: string, lsn: number): boolean {
+  const descriptor = openSync(path, 'r');
+  const address = Buffer.alloc(8);
+  readSync(descriptor, address, { position: 8 });
+  closeSync(descriptor);
+  return Number(endianness() === 'LE' ? address.readBigUInt64LE() : address.readBigUInt64BE()) === lsn;
+}
 
 /** With less than the usual size of a WAL file, the server can fail at any commit. */
+export const FULL_DISK_BYTES = 16 * MEGABYTE;
+
 export const isDiskFull = ({ data }: Instance): boolean =>
-  [data, join(data, 'pg_wal')].some(folder => measureDisk(folder).free < 16 * MEGABYTE);
+  [data, join(data, 'pg_wal')].some(folder => measureDisk(folder).free < FULL_DISK_BYTES);
 
 export const readPassword = (instance: Instance): string | undefined =>
   /:(\w+)\n/.exec(readText(getSidePath(instance, 'pgpass')) ?? '')?.[1];

@@ -13,6 +13,10 @@ import { dirname, join } from 'node:path';
 import { replaceFileSync } from '../system/replace-file.ts';
 
 export const MEGABYTE = 2 ** 20;
+/** A repair leaves this much of a disk free. */
+export const RESERVE_BYTES = 64 * MEGABYTE;
+
+export const isOtherDisk = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EXDEV';
 
 /** Another error must not look like a missing mark, or like missing data. */
 function unlessMissing<Result>(read: () => Result): Result | undefined {

@@ -16,11 +16,13 @@ import {
 } from '../../test/support/hosts/fake-postgresql.ts';
 import type { Connection } from '../client/connection.ts';
 import { OCF } from '../core/model/operation-status.ts';
+import { SCORES } from '../core/postgresql/attributes.ts';
 import type { Report } from '../core/postgresql/decision.ts';
 import { holds } from '../core/postgresql/position.ts';
 import { element } from '../core/xml/element.ts';
 import { readProcess } from '../system/process-table.ts';
 import { ACTIONS } from './actions.ts';
+import { endRepair, isRepairing } from './background.ts';
 import { Cluster } from './cluster.ts';
 import { hasUsableData, readMark } from './data-folder.ts';
 import { keepWal } from './kept-folders.ts';
@@ -28,8 +30,7 @@ import { tendPrimary } from './primary.ts';
 import { ProgramTimeout, runProgram } from './programs.ts';
 import { dropCopySlots, nameSlot, readServerFacts, type ServerFacts } from './queries.ts';
 import { performRepair } from './repair.ts';
-import { endRepair, isRepairing } from './repair-process.ts';
-import { moveMark, SCORES } from './reports.ts';
+import { moveMark } from './reports.ts';
 import { findPostmaster, listServerProcesses, stopServer } from './server.ts';
 import { performSetup } from './setup.ts';
 

@@ -2,11 +2,10 @@
  * The folders that repairs leave beside the data. `wal`: WAL that the primary lacks. `data`: the folder from before a new copy.
  * `replaced`: data that a person has given up; only a person deletes these.
  */
-import { closeSync, copyFileSync, mkdirSync, openSync, readSync } from 'node:fs';
-import { endianness } from 'node:os';
+import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Repair } from '../core/postgresql/decision.ts';
-import { listSegments, readControl } from './data-folder.ts';
+import { isWritten, listSegments, readControl } from './data-folder.ts';
 import { deleteDurably, flush, listFolder, measureDisk, measureFolder, moveDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 
@@ -29,19 +28,12 @@ export function nameKept(instance: Instance, kind: Kind): string {
   return join(instance.side, `kept-${String(last + 1).padStart(5, '0')}-${kind}`);
 }
 
-/** A file that is recycled for later use still has the address of its former place in the header of its first page. */
-function isWritten(path: string, lsn: number): boolean {
-  const [descriptor, address] = [openSync(path, 'r'), Buffer.alloc(8)];
-  readSync(descriptor, address, { position: 8 });
-  closeSync(descriptor);
-  return Number(endianness() === 'LE' ? address.readBigUInt64LE() : address.readBigUInt64BE()) === lsn;
-}
-
 export function keepWal(instance: Instance, { primary, fork = 0 }: Repair): void {
   // Earlier timelines can have a file for the same place, whose WAL the primary has.
   const common = primary.position.ancestors.findLast(({ begin }) => begin < fork)?.id ?? 0;
   const { segmentBytes } = readControl(instance);
-  const [source, unfinished] = [join(instance.data, 'pg_wal'), join(instance.side, 'new-wal')];
+  const source = join(instance.data, 'pg_wal');
+  const unfinished = join(instance.side, 'new-wal');
   const segments = listSegments(instance, segmentBytes).filter(
     ({ name, timeline, lsn }) =>
       timeline >= common && lsn + segmentBytes > fork && isWritten(join(source, name), lsn),

@@ -112,6 +112,9 @@ export function acceptTimelines(instance: Instance): void {
   deleteSideFiles(instance, 'replace', 'bypassed');
 }
 
+export const markUnusable = (instance: Instance): void =>
+  writeSideFile(instance, 'unusable', readBackupSign(instance.data));
+
 const DISCARD = 'keep=false';
 
 export function giveUpData(instance: Instance, { keepsOld }: { readonly keepsOld: boolean }): void {

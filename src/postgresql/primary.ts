@@ -1,31 +1,32 @@
-/** Promotes a server, and keeps its synchronous standby in the record. */
-import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { COMMITS_WAIT, formatState } from '../core/postgresql/attributes.ts';
+import { COMMITS_WAIT, formatState, SCORES } from '../core/postgresql/attributes.ts';
 import { planPromotion, planReplication, type Report, type Step } from '../core/postgresql/decision.ts';
-import { holds } from '../core/postgresql/position.ts';
 import { formatRecord } from '../core/postgresql/record.ts';
 import { readProcess } from '../system/process-table.ts';
+import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
-import type { Context } from './context.ts';
+import type { Context, Occasion } from './context.ts';
 import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from './data-folder.ts';
 import { measureDisk, readText } from './files.ts';
 import { findNewestKept } from './kept-folders.ts';
-import { log } from './log.ts';
+import { attempt, log, logDecision } from './log.ts';
 import { waitUntil } from './programs.ts';
 import { endRecovery } from './promotion.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
-import { moveMark, SCORES } from './reports.ts';
+import { moveMark } from './reports.ts';
 import { findPostmaster, reloadServer } from './server.ts';
 import {
+  canResumeRecycling,
   deleteOverrides,
   formatStandbyNames,
   parseStandbyNames,
   REPLICATION_ROLE,
   writeSettings,
 } from './settings.ts';
-import { MAX_LAG_BYTES, observeStandby, withReceivedWal } from './standby.ts';
+import { observeStandby, withReceivedWal } from './standby.ts';
+import { chooseStandby, findFlushed } from './standby-choice.ts';
+import { findArchivedLsn, publishConsumers, tendBacklog } from './wal-consumers.ts';
 
 export async function promoteServer(context: Context): Promise<void> {
   const { instance, cluster, run } = context;
@@ -85,14 +86,6 @@ function isAwaitedAlone({ standbyNames, senders, checkpointer }: ServerFacts, st
   );
 }
 
-const findFlushed = ({ senders }: ServerFacts, standby: string): number =>
-  Math.max(
-    -1,
-    ...senders.map(({ name, state, flushed }) =>
-      name === standby && state === 'streaming' ? (flushed ?? -1) : -1,
-    ),
-  );
-
 async function waitForStandby({ instance }: Context, standby: string, patienceMs: number): Promise<boolean> {
   if (!(await waitUntil(() => isAwaitedAlone(readServerFacts(instance), standby), patienceMs))) return false;
   let goal: number | undefined;
@@ -116,6 +109,9 @@ export function reportPrimary(context: Context, facts: ServerFacts): Report {
       (oldest, { lsn }) => Math.min(oldest, lsn),
       position.lsn,
     ),
+    archivedLsn: findArchivedLsn(instance, facts),
+    backlog: reportBacklog(instance),
+    logicalSlots: facts.logicalSlots,
     address: { host: readText(getSidePath(instance, 'address'))?.trim() ?? node, port },
   };
   const lsn =
@@ -125,45 +121,23 @@ export function reportPrimary(context: Context, facts: ServerFacts): Report {
   return moveMark(context, report, isEndOfRecord ? { ...position, lsn } : undefined);
 }
 
-function chooseStandby(
-  { run }: Context,
-  { peers }: Reading,
-  facts: ServerFacts,
-  successor: string | undefined,
-): string | undefined {
-  const { leaving } = run.state ?? {};
-  const awaited = parseStandbyNames(facts.standbyNames);
-  const candidates = peers
-    .filter(
-      ({ state, position }) =>
-        state === 'standby' &&
-        position?.timeline.id === facts.position.timeline.id &&
-        holds(facts.position, position),
-    )
-    .map(({ node }) => node)
-    .filter(node => !(leaving?.nodes.includes(node) && uptime() < leaving.until))
-    .filter(
-      node => findFlushed(facts, node) >= (node === awaited ? 0 : Math.max(0, facts.flushed - MAX_LAG_BYTES)),
-    )
-    .sort((left, right) => findFlushed(facts, right) - findFlushed(facts, left));
-  return [successor, awaited, ...candidates].find(node => node !== undefined && candidates.includes(node));
-}
-
 /** One standby leaves, the next one enters, and the result is published. */
 const ROUNDS = 3;
 
-/** `successor` is about to be promoted, and must be in the record for that. */
-export async function tendPrimary(context: Context, successor?: string): Promise<void> {
+/** Returns whether no step is left. */
+export async function tendPrimary(
+  context: Context,
+  { successor, mayRepair }: Occasion = {},
+): Promise<boolean> {
   const { instance, cluster, run } = context;
   for (let round = 1; ; round += 1) {
     const reading = await cluster.read();
     const facts = readServerFacts(instance);
     const local = reportPrimary(context, facts);
     await cluster.publish({ report: local, score: SCORES.primary, kept: findNewestKept(instance) });
-    const [awaited, wanted] = [
-      parseStandbyNames(facts.standbyNames),
-      chooseStandby(context, reading, facts, successor),
-    ];
+    const awaited = parseStandbyNames(facts.standbyNames);
+    const { wanted, reason } = await chooseStandby(context, reading, facts, successor);
+    logDecision(context, 'synchronous standby', `${wanted ?? 'none'}, because ${reason}`);
     const generation = run.state?.generation ?? 0;
     const steps = planReplication(
       { ...reading, local },
@@ -176,10 +150,12 @@ export async function tendPrimary(context: Context, successor?: string): Promise
       (await performSteps(context, reading, steps, successor ? 20_000 : 2000))
     )
       continue;
-    // The parameter `strict` has changed, or a person has overridden a setting.
+    // The parameter `strict` has changed, a person has overridden a setting, or the backlog is archived.
     if (
       steps.length === 0 &&
-      (facts.standbyNames !== formatStandbyNames(context, awaited) || deleteOverrides(context))
+      (facts.standbyNames !== formatStandbyNames(context, awaited) ||
+        deleteOverrides(context) ||
+        canResumeRecycling(context))
     )
       await setAwaited(context, awaited);
     createReplicationRole(context);
@@ -197,9 +173,12 @@ export async function tendPrimary(context: Context, successor?: string): Promise
       copying.map(({ node }) => node),
     );
     const alone = context.isStrict ? COMMITS_WAIT : 'no synchronous standby';
-    return cluster.publish({
+    await cluster.publish({
       state: formatState('primary', reading.record?.standby === undefined ? alone : undefined),
     });
+    if (mayRepair) await attempt(() => tendBacklog(context, facts.position, { isFinal: true }));
+    await publishConsumers(context, reading.peers, facts);
+    return steps.length === 0;
   }
 }
 

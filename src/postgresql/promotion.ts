@@ -2,11 +2,12 @@ import { NEXT_STAMP_PREFIX } from '../core/postgresql/position.ts';
 import type { Context } from './context.ts';
 import { borrowTimelines, endBorrowing } from './free-timeline.ts';
 import type { Instance } from './instance.ts';
-import { log } from './log.ts';
+import { attempt, log } from './log.ts';
 import { addAccepted } from './manual-work.ts';
 import { runProgram, waitUntil } from './programs.ts';
 import { query, readServerFacts } from './queries.ts';
 import { findPostmaster } from './server.ts';
+import { takeOverArchive } from './wal-consumers.ts';
 
 /** The server does not show for which lock, snapshot or buffer the replay waits. It can be that of any open transaction. */
 const END_BLOCKERS = `SELECT client.pid, pg_terminate_backend(client.pid)
@@ -35,8 +36,9 @@ export async function endRecovery(context: Context): Promise<void> {
   };
   if (!(await waitUntil(isPromoted, timeoutMs))) throw new Error('PostgreSQL has not ended its recovery');
   run.delete('stamp');
-  const { position } = readServerFacts(instance, timeoutMs);
+  const facts = readServerFacts(instance, timeoutMs);
   // A server that 0.5.0 has started, and that cannot reload its settings, writes no stamp.
-  addAccepted(instance, [position.timeline]);
+  addAccepted(instance, [facts.position.timeline]);
   endBorrowing(instance);
+  await attempt(() => takeOverArchive(context, facts));
 }

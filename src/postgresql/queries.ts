@@ -10,10 +10,10 @@ import { formatConnection, formatSource } from './settings.ts';
 
 export const PSQL = ['psql', '-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d'] as const;
 
-export function query(instance: Instance, input: string, timeoutMs = 10_000): string {
+export function formatLocalConnection(instance: Instance, timeoutMs: number): string {
   const postmaster = findPostmaster(instance);
   if (postmaster === undefined) throw new Error('PostgreSQL has ended');
-  const connection = formatConnection({
+  return formatConnection({
     host: postmaster.socketFolder || 'localhost',
     port: postmaster.port,
     user: instance.account.name,
@@ -26,8 +26,10 @@ export function query(instance: Instance, input: string, timeoutMs = 10_000): st
       '--log_statement=none --log_min_error_statement=panic --log_min_duration_statement=-1',
     ].join(' '),
   });
-  return runProgram(instance, [...PSQL, connection], { input, timeoutMs });
 }
+
+export const query = (instance: Instance, input: string, timeoutMs = 10_000): string =>
+  runProgram(instance, [...PSQL, formatLocalConnection(instance, timeoutMs)], { input, timeoutMs });
 
 export const formatRepairSource = (instance: Instance, { node, address }: PlacedReport): string =>
   formatSource(instance, address ?? { host: node, port: 5432 }, 'pacemaker repair');
@@ -71,6 +73,10 @@ export interface ServerFacts {
   readonly checkpointer: { readonly pid: number; readonly wait: string | null } | null;
   readonly senders: readonly Sender[];
   readonly idleSlots: readonly string[];
+  readonly logicalSlots: readonly string[];
+  readonly archiveMode: string;
+  /** The last file for which the archiver has failed. */
+  readonly failedFile: string | null;
   readonly standbyNames: string;
   readonly source: string;
   readonly port: number;
@@ -79,7 +85,7 @@ export interface ServerFacts {
 }
 
 /** Only `IDENTIFY_SYSTEM` has the present timeline of a standby. */
-const FACTS = `SELECT jsonb_build_object(
+export const FACTS = `SELECT jsonb_build_object(
   'isStandby', pg_is_in_recovery(),
   'replayed', pg_last_wal_replay_lsn() - '0/0',
   'isStreaming', EXISTS (SELECT FROM pg_stat_get_wal_receiver() WHERE status = 'streaming' AND sender_host IS NOT NULL),
@@ -88,6 +94,9 @@ const FACTS = `SELECT jsonb_build_object(
   'senders', ARRAY(SELECT jsonb_build_object('name', application_name, 'state', state, 'flushed', flush_lsn - '0/0',
     'isSynchronous', sync_priority > 0) FROM pg_stat_replication),
   'idleSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() WHERE NOT active),
+  'logicalSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() WHERE slot_type = 'logical' AND NOT temporary),
+  'archiveMode', current_setting('archive_mode'),
+  'failedFile', (pg_stat_get_archiver()).last_failed_wal,
   'standbyNames', current_setting('synchronous_standby_names'),
   'source', current_setting('primary_conninfo'),
   'port', current_setting('port')::int,

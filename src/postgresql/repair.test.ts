@@ -1,21 +1,13 @@
 import assert from 'node:assert/strict';
-import { rmSync, symlinkSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { FakeDatabase, formatControl, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
+import { FakeDatabase, formatControl, repair, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
 import type { Repair } from '../core/postgresql/decision.ts';
 import { ACTIONS } from './actions.ts';
 import { listFolder } from './files.ts';
 import { keepWal } from './kept-folders.ts';
-import { performRepair } from './repair.ts';
 import { findPostmaster } from './server.ts';
 
-const repair = ({ context: { instance, run } }: FakeDatabase, kind: Repair['kind']) =>
-  performRepair({
-    instance,
-    node: 'a',
-    runFolder: run.path,
-    repair: { kind, reason: 'a test', primary: SUCCESSOR, fork: 200 },
-  });
 const list = (db: FakeDatabase, path: string) => listFolder(db.locate(path));
 
 function assertRepaired(db: FakeDatabase): void {
@@ -111,11 +103,6 @@ test('after an interrupted rewind, the copy gets the settings from before that r
   assertRepaired(db);
 });
 
-function linkWal(db: FakeDatabase): void {
-  rmSync(db.locate('data/pg_wal'), { recursive: true });
-  symlinkSync(db.folder, db.locate('data/pg_wal'));
-}
-
 const REFUSALS: readonly (readonly [Repair['kind'], string, (db: FakeDatabase) => void, RegExp])[] = [
   ['rewind', 'the source is a standby', db => db.write('source', 't\n7|2|'), /no longer the primary/],
   [
@@ -138,8 +125,28 @@ const REFUSALS: readonly (readonly [Repair['kind'], string, (db: FakeDatabase) =
     db => db.write('control', `WARNING\n${formatControl('7')}`),
     /damaged/,
   ],
-  ['copy', 'there is a tablespace', db => db.write('data/pg_tblspc/1', ''), /by hand/],
-  ['copy', 'pg_wal is a link', linkWal, /by hand/],
+  [
+    'copy',
+    'a tablespace is inside the data',
+    db => db.write('source', `f\n7|2|\n9|${db.locate('data/fast')}`),
+    /by hand/,
+  ],
+  [
+    'copy',
+    'the folder of a tablespace has unknown files',
+    db => {
+      db.write('source', `f\n7|2|\n9|${db.locate('fast')}`);
+      db.write('fast/PG_f_1/rows', '');
+    },
+    /fast has files that .* does not use/,
+  ],
+  ['rewind', 'a person has restored them meanwhile', db => db.write('data/recovery.signal', ''), /by hand/],
+  [
+    'copy',
+    'a person restores them meanwhile',
+    db => db.setProgram('pg_basebackup', 'mkdir side/new-data; touch data/recovery.signal'),
+    /by hand/,
+  ],
   [
     'copy',
     'it fails',

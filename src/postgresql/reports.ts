@@ -1,28 +1,15 @@
 /** The mark, the score and the report of a copy. */
-import { formatState } from '../core/postgresql/attributes.ts';
+import { formatState, SCORES } from '../core/postgresql/attributes.ts';
 import { advanceMark, findPrimary, type Report, type View } from '../core/postgresql/decision.ts';
 import type { Mark } from '../core/postgresql/position.ts';
 import { listTimelines } from '../core/postgresql/position.ts';
+import { reportBacklog } from './backlog.ts';
 import type { Context } from './context.ts';
 import { hasUsableData, isDiskFull, readMark, readSideFile, writeSideFile } from './data-folder.ts';
 import type { Instance } from './instance.ts';
 import { log } from './log.ts';
 import { addAccepted, findManualWork, findPosition, type ManualWork } from './manual-work.ts';
 import { checkPrimary } from './queries.ts';
-
-/** Scores only guide the scheduler. The action `promote` decides again. */
-export const SCORES = {
-  primary: '1000',
-  /** So a restart leaves the primary on its node. */
-  stoppedPrimary: '200',
-  recorded: '100',
-  /** Its standby is ready sooner, and may lack the cause of the crash. */
-  crashedPrimary: '50',
-  /** Before a switchover, the primary makes this standby the synchronous one. */
-  streaming: '10',
-  /** A constraint would outweigh any other negative score. */
-  never: '-INFINITY',
-} as const;
 
 export function moveMark(
   { instance, cluster }: Context,
@@ -39,6 +26,7 @@ export const reportWithoutServer = ({ instance, node }: Context): Report => ({
   node,
   state: hasUsableData(instance) ? 'stopped' : 'empty',
   mark: readMark(instance),
+  backlog: reportBacklog(instance),
 });
 
 /** Whether a primary has run beside the work. That is stored, so that the copy blocks no later failover. */

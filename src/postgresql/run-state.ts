@@ -5,6 +5,12 @@ import { replaceFileSync } from '../system/replace-file.ts';
 import { runAsRoot } from './account.ts';
 import { readText } from './files.ts';
 
+/** The leader of a session in the background. */
+export interface Leader {
+  readonly pid: number;
+  readonly startTime: string;
+}
+
 /** Times are seconds since the boot. */
 interface RunState {
   /** False while the copy has no usable data, or is being repaired. */
@@ -19,14 +25,26 @@ interface RunState {
   readonly silentSince?: number | undefined;
   /** The last sign of progress of a server that accepts no connections yet. */
   readonly recovery?: { readonly sign: string; readonly since: number };
-  readonly repair?: { readonly pid: number; readonly startTime: string } | undefined;
+  readonly repair?: Leader | undefined;
+  readonly archiving?: Leader & { readonly next: number };
+  /** How far the primary had archived at its last report. */
+  readonly archived?: { readonly node: string; readonly timeline: number; readonly lsn: number } | undefined;
+  /** The scheduler's last answers about the standbys. */
+  readonly promotable?: readonly {
+    readonly node: string;
+    readonly isPromotable: boolean;
+    readonly epoch: string | undefined;
+    readonly until: number;
+  }[];
   /** The last decision of each topic. */
   readonly logged?: Readonly<Record<string, string>>;
   /** The repairs since the standby has last streamed. */
-  readonly attempts?: { readonly count: number; readonly next: number } | undefined;
+  readonly attempts?:
+    | { readonly count: number; readonly next: number; readonly decision?: string | undefined }
+    | undefined;
 }
 
-type RunFile = 'state' | 'postgresql.conf' | 'progress' | 'stamp';
+type RunFile = 'state' | 'postgresql.conf' | 'progress' | 'stamp' | 'archive-problem' | 'look' | 'idle';
 
 export class RunFolder {
   readonly path: string;

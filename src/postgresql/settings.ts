@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import type { Address } from '../core/postgresql/decision.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
+import { listUnarchived } from './backlog.ts';
 import type { Context } from './context.ts';
 import { getSidePath } from './data-folder.ts';
 import { MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
@@ -92,6 +93,7 @@ export function writeSettings(context: Context, role: RoleSettings): boolean {
     ...listDefaults(instance),
     include: join(instance.configuration, 'postgresql.conf'),
     ...listManaged(context, role),
+    ...(listUnarchived(instance).length > 0 && { wal_recycle: 'off' }),
   };
   const lines = Object.entries(settings).map(
     ([name, value]) => `${name} = '${value.replace(/['\\]/g, '$&$&')}'\n`,
@@ -102,6 +104,9 @@ export function writeSettings(context: Context, role: RoleSettings): boolean {
   );
   return deleteOverrides(context) || hasChanged;
 }
+
+export const canResumeRecycling = ({ instance, run }: Context): boolean =>
+  /^wal_recycle /m.test(run.read('postgresql.conf') ?? '') && listUnarchived(instance).length === 0;
 
 /** `ALTER SYSTEM` and `pg_basebackup -R` write to a file that overrides all others. Returns whether it had a managed setting. */
 export function deleteOverrides(context: Context): boolean {

@@ -12,8 +12,8 @@ import {
   startStandby,
 } from '../../test/support/hosts/fake-postgresql.ts';
 import { replaceInFs } from '../../test/support/hosts/service-host.ts';
+import { SCORES } from '../core/postgresql/attributes.ts';
 import type { ServerFacts } from './queries.ts';
-import { SCORES } from './reports.ts';
 import { MAX_LAG_BYTES, observeStandby, setSource, tendStandby } from './standby.ts';
 
 test('a standby outside the record has a score only close behind the primary, and with room on its disk', async context => {
@@ -76,7 +76,7 @@ test('half-rewound data have no position', async context => {
   const db = createCopy(context);
   db.write('side/unusable', '');
   const { local } = observeStandby(db.context, await db.context.cluster.read());
-  assert.deepEqual(local, { node: 'a', state: 'empty', mark: undefined });
+  assert.deepEqual(local, { node: 'a', state: 'empty', backlog: undefined, mark: undefined });
 });
 
 test('a recovery counts as stuck only after two minutes in one WAL file', async context => {

@@ -1,7 +1,7 @@
 /** Lets a copy follow the primary, and publishes whether it can take over. */
 import { uptime } from 'node:os';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { formatState } from '../core/postgresql/attributes.ts';
+import { formatState, SCORES } from '../core/postgresql/attributes.ts';
 import {
   type Address,
   type Course,
@@ -12,15 +12,16 @@ import {
   type View,
 } from '../core/postgresql/decision.ts';
 import { readProcessFile } from '../system/process-table.ts';
+import { beginRepair } from './background.ts';
+import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
-import type { Context } from './context.ts';
+import type { Context, Occasion } from './context.ts';
 import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
 import { MEGABYTE } from './files.ts';
 import { findNewestKept } from './kept-folders.ts';
-import { logDecision } from './log.ts';
+import { attempt, logDecision } from './log.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
-import { beginRepair } from './repair-process.ts';
-import { moveMark, reportWithoutServer, SCORES, withManualWork } from './reports.ts';
+import { moveMark, reportWithoutServer, withManualWork } from './reports.ts';
 import {
   findPostmaster,
   hasRecoverySignal,
@@ -29,6 +30,7 @@ import {
   stopServer,
 } from './server.ts';
 import { formatSource, writeSettings } from './settings.ts';
+import { publishConsumers, rememberArchiver, tendBacklog } from './wal-consumers.ts';
 
 /** A standby that lacks more is not made the synchronous one, because commits would wait for it. */
 export const MAX_LAG_BYTES = 16 * MEGABYTE;
@@ -105,8 +107,8 @@ export function setSource(context: Context, source: Address | undefined, facts?:
     reloadServer(context.instance);
 }
 
-/** Only a recurring monitor repairs, so that no transition waits for a repair. */
-export async function tendStandby(context: Context, { mayRepair = false } = {}): Promise<void> {
+/** Returns whether the standby streams from the primary, and needs nothing else. */
+export async function tendStandby(context: Context, { mayRepair }: Occasion = {}): Promise<boolean> {
   const { instance, cluster, run } = context;
   const reading = await cluster.read();
   const { local, facts } = observeStandby(context, reading);
@@ -119,18 +121,24 @@ export async function tendStandby(context: Context, { mayRepair = false } = {}):
     setSource(context, primary?.address, facts);
   const received = moveMark(context, withReceivedWal(local, facts), facts && primary?.mark);
   const view = { ...reading, local: received };
-  const report = { ...local, mark: received.mark };
+  const report = { ...local, mark: received.mark, backlog: reportBacklog(instance) };
+  if (primary !== undefined) rememberArchiver(context, primary);
+  await publishConsumers(context, reading.peers);
   if (course.kind === 'rewind' || course.kind === 'copy') {
     await cluster.publish({ report, score: SCORES.never });
     if (mayRepair && (await cluster.isManaged())) await beginRepair(context, course);
-    return cluster.publish({
+    await cluster.publish({
       state: run.read('progress') ?? formatState('repairing', `a ${course.kind} is due`),
     });
+    return false;
   }
   const { score, state } = judge(context, view, course, facts);
   await cluster.publish({ report, kept: findNewestKept(instance), score, state });
   logDecision(context, 'state', state);
-  if (facts === undefined) return;
+  const history = findPrimary(view)?.position;
+  if (mayRepair && history !== undefined && course.kind !== 'wait')
+    await attempt(() => tendBacklog(context, history, { isFinal: course.kind === 'follow' }));
+  if (facts === undefined) return false;
   deleteSideFiles(instance, 'rewound');
   if (facts.isStreaming) {
     run.update({ attempts: undefined });
@@ -142,7 +150,9 @@ export async function tendStandby(context: Context, { mayRepair = false } = {}):
     // The next monitor starts it with the values of the primary.
     run.update({ expectsServer: false });
     await stopServer(instance, context.timeoutMs / 3);
+    return false;
   }
+  return course.kind === 'follow' && facts.isStreaming;
 }
 
 /** A standby pauses for ever when its primary raises a setting such as `max_connections`. */

@@ -18,6 +18,20 @@ export const nameAttributes = (resource: string) => ({
   report: `${resource}-report`,
 });
 
+/** Scores only guide the scheduler. The action `promote` decides again. */
+export const SCORES = {
+  primary: '1000',
+  /** So a restart leaves the primary on its node. */
+  stoppedPrimary: '200',
+  recorded: '100',
+  /** Its standby is ready sooner, and may lack the cause of the crash. */
+  crashedPrimary: '50',
+  /** Before a switchover, the primary makes this standby the synchronous one. */
+  streaming: '10',
+  /** A constraint would outweigh any other negative score. */
+  never: '-INFINITY',
+} as const;
+
 type Condition =
   | 'primary'
   | 'synchronous standby'

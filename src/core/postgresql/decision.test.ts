@@ -31,6 +31,7 @@ const copy = (node: string, facts: Partial<Report> = {}): Report => ({
   position: first(200),
   ...facts,
 });
+const byHand = (isBypassed: boolean) => ({ manualWork: { reason: 'by hand', isBypassed } });
 const look = (view: Partial<View>): View => ({
   record: record('a', 'b'),
   local: copy('a'),
@@ -56,6 +57,9 @@ for (const [title, view, expected] of [
     { local: copy('b'), peers: [copy('a', { position: first(300) })] },
     /^write 6 b; wait-for; promote$/,
   ],
+  ["a person's work", { local: copy('a', byHand(true)) }, /a was restored/],
+  ["beside a person's work", { peers: [copy('c', byHand(false))] }, /c was restored/],
+  ['beside work that was found beside a primary', { peers: [copy('c', byHand(true))] }, /^write 6 a/],
   ['a node outside the record', { local: copy('c') }, /only a or b/],
   ['a node without the mark of a peer', { peers: [copy('c', { mark: first(201) })] }, /confirmed on c/],
   ['a node without its own mark', { local: copy('a', { mark: first(201) }) }, /confirmed on a/],

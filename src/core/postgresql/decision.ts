@@ -40,6 +40,12 @@ export interface Report {
   readonly manualWork?: { readonly reason: string; readonly isBypassed: boolean };
   /** Of a primary: the first byte of WAL that it still has. */
   readonly oldestLsn?: number;
+  /** Of a primary that archives: it has no complete segment before this byte that waits for its archiver. */
+  readonly archivedLsn?: number | undefined;
+  /** Of a former primary: its last timeline as one, and the number of files that it still owes to the archive. */
+  readonly backlog?: { readonly timeline: number; readonly count: number } | undefined;
+  /** Of a primary. */
+  readonly logicalSlots?: readonly string[];
   /** Of a primary: where its standbys connect. */
   readonly address?: Address;
 }

@@ -6,6 +6,8 @@ export interface Timeline {
   readonly begin: number;
   /** A random text from its promotion by the agent. After a restore, two nodes can begin the same id at the same byte. */
   readonly stamp?: string;
+  /** It is certain that it has no stamp. Otherwise a mark or a report of 0.5.0 may only have missed it. */
+  readonly isUnstamped?: true;
 }
 
 /** The WAL of one copy. */
@@ -28,10 +30,16 @@ export const listTimelines = ({ ancestors, timeline }: Position): readonly Timel
   timeline,
 ];
 
+export const withFinalStamp = (timeline: Timeline): Timeline =>
+  timeline.stamp === undefined && timeline.begin > 0 ? { ...timeline, isUnstamped: true } : timeline;
+
+const isStampKnown = ({ stamp, isUnstamped }: Timeline): boolean =>
+  stamp !== undefined || isUnstamped === true;
+
 const isSameTimeline = (left: Timeline, right: Timeline): boolean =>
   left.id === right.id &&
   left.begin === right.begin &&
-  (left.stamp === undefined || right.stamp === undefined || left.stamp === right.stamp);
+  (left.stamp === right.stamp || !isStampKnown(left) || !isStampKnown(right));
 
 /** The byte at which the copy leaves the timeline; -1 if it has never been on it. */
 function findEnd(position: Position, timeline: Timeline): number {
@@ -79,7 +87,9 @@ export function parseHistory(id: number, text: string): Pick<Position, 'ancestor
   for (const line of text.split('\n')) {
     const [, parent, end] = /^\s*(\d+)\s+(\w+\/\w+)/.exec(line) ?? [];
     if (end !== undefined) {
-      ancestors.push({ ...timeline, id: Number(parent) });
+      const ancestor = { ...timeline, id: Number(parent) };
+      // The agent has promoted a copy on a person's timeline. Another copy can be on a twin of it.
+      ancestors.push(next.stamp === undefined ? ancestor : withFinalStamp(ancestor));
       timeline = { id, begin: parseLsn(end), ...next };
       next = {};
     } else if (line.startsWith(NEXT_STAMP_PREFIX)) next = { stamp: line.slice(NEXT_STAMP_PREFIX.length) };

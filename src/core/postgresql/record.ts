@@ -39,7 +39,9 @@ export function readRecord(properties: XmlElement, resource: string): DatabaseRe
 
 /** A compare-and-set: the CIB refuses this call unless the record is still as in `properties`. */
 export function createRecordWrite(properties: XmlElement, resource: string, record: DatabaseRecord): CibCall {
-  const [name, value, id] = [getName(resource), formatRecord(record), `${resource}-record`];
+  const name = getName(resource);
+  const value = formatRecord(record);
+  const id = `${resource}-record`;
   const sets = '/cib/configuration/crm_config/cluster_property_set';
   const old = findPair(properties, resource);
   if (old !== undefined) {

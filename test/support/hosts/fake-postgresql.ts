@@ -14,15 +14,16 @@ import { tmpdir, userInfo } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { ClientReply, ClientRequest } from '../../../src/core/messages/client.ts';
-import type { Report } from '../../../src/core/postgresql/decision.ts';
+import type { Repair, Report } from '../../../src/core/postgresql/decision.ts';
 import type { Position } from '../../../src/core/postgresql/position.ts';
 import { attribute, element } from '../../../src/core/xml/element.ts';
 import { ACTIONS } from '../../../src/postgresql/actions.ts';
+import { endRepair } from '../../../src/postgresql/background.ts';
 import { Cluster } from '../../../src/postgresql/cluster.ts';
 import type { Context } from '../../../src/postgresql/context.ts';
 import { readText } from '../../../src/postgresql/files.ts';
 import type { ServerFacts } from '../../../src/postgresql/queries.ts';
-import { endRepair } from '../../../src/postgresql/repair-process.ts';
+import { performRepair } from '../../../src/postgresql/repair.ts';
 import { RunFolder } from '../../../src/postgresql/run-state.ts';
 import { stopServer } from '../../../src/postgresql/server.ts';
 import { listProcessIds, readProcess } from '../../../src/system/process-table.ts';
@@ -181,7 +182,15 @@ export class FakeDatabase {
   }
 
   setFacts(change: Partial<ServerFacts>): void {
-    const facts = { senders: [], idleSlots: [], standbyNames: '', source: '', pageBytes: 100, ...change };
+    const facts = {
+      senders: [],
+      idleSlots: [],
+      logicalSlots: [],
+      standbyNames: '',
+      source: '',
+      pageBytes: 100,
+      ...change,
+    };
     this.write('facts', `${JSON.stringify(facts)}\n7|1|0/100|`);
   }
 
@@ -242,3 +251,11 @@ export function setPrimary(db: FakeDatabase, change: Partial<Report> = {}): void
   db.record = 'system=7 generation=2 primary=b';
   db.peers = [{ ...SUCCESSOR, position: onFirstTimeline(300), ...change }];
 }
+
+export const repair = ({ context: { instance, run } }: FakeDatabase, kind: Repair['kind']) =>
+  performRepair({
+    instance,
+    node: 'a',
+    runFolder: run.path,
+    repair: { kind, reason: 'a test', primary: SUCCESSOR, fork: 200 },
+  });

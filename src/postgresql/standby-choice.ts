@@ -1,0 +1,80 @@
+/** Chooses the synchronous standby. Only that one can take over, so the scheduler must be willing to promote it (rule 13). */
+import { uptime } from 'node:os';
+import { holds } from '../core/postgresql/position.ts';
+import type { Reading } from './cluster.ts';
+import type { Context } from './context.ts';
+import type { ServerFacts } from './queries.ts';
+import { parseStandbyNames } from './settings.ts';
+import { MAX_LAG_BYTES } from './standby.ts';
+
+/** Node attributes and the time change the scheduler's answer without a change of the configuration. */
+const ANSWER_SECONDS = 20;
+
+/** -1 unless the standby streams. */
+export const findFlushed = ({ senders }: ServerFacts, standby: string): number =>
+  Math.max(
+    -1,
+    ...senders.map(({ name, state, flushed }) =>
+      name === standby && state === 'streaming' ? (flushed ?? -1) : -1,
+    ),
+  );
+
+/** The standbys that stream close behind the primary, the closest first. */
+function listCandidates({ run }: Context, { peers }: Reading, facts: ServerFacts): readonly string[] {
+  const { leaving } = run.state ?? {};
+  const awaited = parseStandbyNames(facts.standbyNames);
+  return peers
+    .filter(
+      ({ state, position }) =>
+        state === 'standby' &&
+        position?.timeline.id === facts.position.timeline.id &&
+        holds(facts.position, position),
+    )
+    .map(({ node }) => node)
+    .filter(node => !(leaving?.nodes.includes(node) && uptime() < leaving.until))
+    .filter(
+      node => findFlushed(facts, node) >= (node === awaited ? 0 : Math.max(0, facts.flushed - MAX_LAG_BYTES)),
+    )
+    .sort((left, right) => findFlushed(facts, right) - findFlushed(facts, left));
+}
+
+async function isPromotable({ run, cluster }: Context, node: string): Promise<boolean> {
+  const epoch = await cluster.readEpoch();
+  const answers = run.state?.promotable ?? [];
+  const last = answers.find(answer => answer.node === node);
+  if (last !== undefined && last.epoch === epoch && uptime() < last.until) return last.isPromotable;
+  const next = {
+    node,
+    epoch,
+    until: uptime() + ANSWER_SECONDS,
+    isPromotable: await cluster.wouldPromote(node),
+  };
+  run.update({ promotable: [...answers.filter(answer => answer !== last), next] });
+  return next.isPromotable;
+}
+
+export async function chooseStandby(
+  context: Context,
+  reading: Reading,
+  facts: ServerFacts,
+  successor: string | undefined,
+): Promise<{ readonly wanted: string | undefined; readonly reason: string }> {
+  const awaited = parseStandbyNames(facts.standbyNames);
+  // During a change of the standby, no node can take over. So the present one is first.
+  const candidates = listCandidates(context, reading, facts).toSorted(
+    (left, right) => Number(right === awaited) - Number(left === awaited),
+  );
+  const [first] = candidates;
+  if (first === undefined) return { wanted: undefined, reason: 'no standby streams close behind' };
+  if (successor !== undefined && candidates.includes(successor))
+    return { wanted: successor, reason: 'it is about to be promoted' };
+  if (candidates.length === 1) return { wanted: first, reason: 'no other standby streams close behind' };
+  for (const node of candidates) {
+    // Commits can be waiting for a lost standby, so a failure must not prevent the choice.
+    const verdict = await isPromotable(context, node).catch(() => undefined);
+    if (verdict === undefined)
+      return { wanted: first, reason: 'it streams, and the scheduler gives no answer' };
+    if (verdict) return { wanted: node, reason: 'it streams, and the scheduler would promote it' };
+  }
+  return { wanted: first, reason: 'it streams, and the scheduler would promote no standby' };
+}

@@ -1,0 +1,33 @@
+/** Bans, rules, colocations and maintenance can all keep the promoted role from a node. Only the scheduler weighs them all. */
+import { sectionOf } from '../core/cib/sections.ts';
+import { CibDraft } from '../core/injection/cib-draft.ts';
+import { nameAttributes, SCORES } from '../core/postgresql/attributes.ts';
+import { schedule } from '../core/scheduler/schedule.ts';
+import { attribute, childrenNamed, type XmlElement } from '../core/xml/element.ts';
+import { hostTime } from '../system/clock.ts';
+
+interface Succession {
+  readonly resource: string;
+  readonly primary: string;
+  readonly standby: string;
+}
+
+/** Schedules with the scores of a failover in which only `standby` is in the record. */
+export function wouldPromote(cib: XmlElement, { resource, primary, standby }: Succession): boolean {
+  const draft = new CibDraft(cib);
+  const states = childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state');
+  for (const node of states.flatMap(state => attribute(state, 'uname') ?? [])) {
+    draft.setTransientAttribute(
+      node,
+      nameAttributes(resource).score,
+      node === standby ? SCORES.recorded : SCORES.never,
+    );
+    if (node === primary) draft.setTransientAttribute(node, 'standby', 'on');
+  }
+  return schedule({ cib: draft.toCib(), ...hostTime() }).cluster.resources.some(({ children }) =>
+    children.some(
+      ({ id, nextRole, assignedNode }) =>
+        id.split(':')[0] === resource && nextRole === 'Promoted' && assignedNode?.name === standby,
+    ),
+  );
+}

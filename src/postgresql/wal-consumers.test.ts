@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { utimesSync } from 'node:fs';
+import { test } from 'node:test';
+import { createCopy, onFirstTimeline, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
+import type { ServerFacts } from './queries.ts';
+import { publishConsumers, rememberArchiver, takeOverArchive } from './wal-consumers.ts';
+
+const FACTS = {
+  position: SUCCESSOR.position,
+  segmentBytes: 100,
+  archiveMode: 'on',
+  failedFile: null,
+  logicalSlots: ['feed'],
+} as Partial<ServerFacts> as ServerFacts;
+
+for (const [title, archivedLsn, report, expected] of [
+  ['had archived all', 200, undefined, undefined],
+  ['is absent', 100, undefined, 'pending'],
+  ['is stopped with its backlog', 100, { state: 'stopped', backlog: { timeline: 1, count: 1 } }, 'pending'],
+  ['is stopped without a backlog', 100, { state: 'stopped', backlog: { timeline: 1, count: 0 } }, undefined],
+  ['reports its backlog itself', 100, { state: 'standby', backlog: { timeline: 1, count: 1 } }, undefined],
+  ['returns without its WAL', 100, { state: 'standby' }, 'lost'],
+] as const)
+  test(`the hole after a primary that ${title} is ${expected ?? 'not reported'}`, async context => {
+    const db = createCopy(context);
+    rememberArchiver(db.context, { ...SUCCESSOR, position: onFirstTimeline(200), archivedLsn });
+    takeOverArchive(db.context, FACTS);
+    await publishConsumers(db.context, report ? [{ node: 'b', ...report }] : [], FACTS);
+    assert.equal(db.attributes.get('db-wal-archive')?.split(':')[0], expected);
+  });
+
+test('an archiver is reported while a file waits after a failure, or for a minute', async context => {
+  const db = createCopy(context);
+  const judge = async (failedFile: string) => {
+    await publishConsumers(db.context, [], { ...FACTS, failedFile });
+    return db.attributes.get('db-wal-archiver')?.split(':')[0];
+  };
+  db.write('data/pg_wal/archive_status/2.ready', '');
+  assert.equal(await judge('1'), undefined);
+  assert.equal(await judge('2'), 'failing');
+  utimesSync(db.locate('data/pg_wal/archive_status/2.ready'), 1, 1);
+  assert.equal(await judge('1'), 'stalled');
+});
+
+test('a former primary names its logical slots until the next one has them', async context => {
+  const db = createCopy(context);
+  await publishConsumers(db.context, [], FACTS);
+  assert.equal(db.attributes.get('db-wal-slots'), 'held: feed');
+  await publishConsumers(db.context, [SUCCESSOR]);
+  assert.match(db.attributes.get('db-wal-slots') ?? '', /^left: .* feed;/);
+  await publishConsumers(db.context, [{ ...SUCCESSOR, logicalSlots: ['feed'] }]);
+  assert.equal(db.attributes.get('db-wal-slots'), undefined);
+});

@@ -1,0 +1,159 @@
+/** Watches over the archive and the logical slots, which a change of the primary can leave without WAL. */
+import { statSync } from 'node:fs';
+import { describeError } from '../core/base/failure.ts';
+import { belongsInArchive } from '../core/postgresql/archive.ts';
+import type { PlacedReport, Report } from '../core/postgresql/decision.ts';
+import type { Position } from '../core/postgresql/position.ts';
+import { beginArchiving, isArchiving } from './background.ts';
+import { dropUnarchived, listUnarchived, readBacklog, recordHole, returnToServer } from './backlog.ts';
+import type { Context } from './context.ts';
+import {
+  getSidePath,
+  getStatusPath,
+  isSegment,
+  listReady,
+  parseSegment,
+  readSideFile,
+  readSideJson,
+  updateSideFile,
+} from './data-folder.ts';
+import type { Instance } from './instance.ts';
+import { attempt, log } from './log.ts';
+import type { ServerFacts } from './queries.ts';
+
+const STALL_SECONDS = 60;
+
+/** A former primary whose archiver was behind at its last report. */
+interface Debt {
+  readonly node: string;
+  readonly timeline: number;
+}
+
+const listDebts = (instance: Instance) => readSideJson<readonly Debt[]>(instance, 'archive-debts') ?? [];
+const saveDebts = (instance: Instance, debts: readonly Debt[]): void =>
+  updateSideFile(instance, 'archive-debts', debts.length === 0 ? '' : JSON.stringify(debts));
+
+/** With archive_mode=always, the standbys archive all WAL themselves. */
+export function findArchivedLsn(
+  instance: Instance,
+  { archiveMode, flushed, segmentBytes }: ServerFacts,
+): number | undefined {
+  if (archiveMode !== 'on') return undefined;
+  const oldest = listReady(instance).find(isSegment);
+  return oldest === undefined ? flushed - (flushed % segmentBytes) : parseSegment(oldest, segmentBytes).lsn;
+}
+
+/** The report of the primary is deleted with its node. */
+export function rememberArchiver({ run }: Context, { node, position, archivedLsn: lsn }: PlacedReport): void {
+  run.update({ archived: lsn === undefined ? undefined : { node, timeline: position.timeline.id, lsn } });
+}
+
+/** After a promotion. */
+export function takeOverArchive(context: Context, { position, segmentBytes }: ServerFacts): void {
+  const { instance, run } = context;
+  const archived = run.state?.archived;
+  if (archived !== undefined && archived.lsn + segmentBytes <= position.timeline.begin)
+    saveDebts(instance, [...listDebts(instance), { node: archived.node, timeline: archived.timeline }]);
+  if (!isArchiving(context)) returnToServer(instance, position);
+}
+
+/** Only a recurring monitor calls it. `isFinal`: the copy is no conflict, so no person can still choose its other WAL. */
+export async function tendBacklog(
+  context: Context,
+  primary: Position,
+  { isFinal }: { readonly isFinal: boolean },
+): Promise<void> {
+  const { instance, cluster } = context;
+  // The list has one writer at a time.
+  if (isArchiving(context)) return;
+  const files = listUnarchived(instance);
+  if (files.length === 0 || !(await cluster.isManaged())) return;
+  const diverged = files.filter(file => !belongsInArchive(file, primary));
+  if (isFinal && diverged.length > 0) {
+    log(
+      instance,
+      `${diverged.length} files from ${diverged[0]?.name} on are not archived: the primary has another history`,
+    );
+    dropUnarchived(instance, diverged);
+  }
+  if (diverged.length < files.length) await beginArchiving(context, primary);
+}
+
+function settleDebts(instance: Instance, peers: readonly Report[]): readonly Debt[] {
+  const open = listDebts(instance).filter(({ node, timeline }) => {
+    const { state, backlog } = peers.find(peer => peer.node === node) ?? {};
+    if (backlog !== undefined && backlog.timeline >= timeline) return backlog.count > 0;
+    // A copy sets its files aside before it starts.
+    if (state !== 'standby') return true;
+    recordHole(
+      instance,
+      `${node} has returned without the last WAL of timeline ${timeline}, which it may not have archived`,
+    );
+    return false;
+  });
+  saveDebts(instance, open);
+  return open;
+}
+
+function describeHole({ instance, run }: Context, peers: readonly Report[]): string | undefined {
+  // A running copy reports its own backlog.
+  const debt = settleDebts(instance, peers).find(
+    ({ node }) => !peers.some(peer => peer.node === node && peer.state !== 'stopped'),
+  );
+  const hole = readSideFile(instance, 'archive-hole');
+  if (hole !== undefined)
+    return `lost: ${hole}; make a new backup, and then delete ${getSidePath(instance, 'archive-hole')}`;
+  const last = readBacklog(instance)?.files.at(-1);
+  if (last !== undefined)
+    return `pending: its WAL up to ${last.name} is not archived yet; ${run.read('archive-problem') ?? 'the agent sends it once there is a primary'}`;
+  if (debt === undefined) return undefined;
+  const remedy = `start it there, or make a new backup and delete ${getSidePath(instance, 'archive-debts')}`;
+  return `pending: the copy on ${debt.node} may not have archived the last WAL of timeline ${debt.timeline}; ${remedy}`;
+}
+
+function describeArchiver(instance: Instance, { archiveMode, failedFile }: ServerFacts): string | undefined {
+  const ready = archiveMode === 'off' ? [] : listReady(instance);
+  if (ready[0] === undefined) return undefined;
+  if (failedFile !== null && ready.includes(failedFile))
+    return `failing: ${failedFile} cannot be archived; ${instance.log} has the reason`;
+  const since = statSync(getStatusPath(instance, ready[0], 'ready'), { throwIfNoEntry: false })?.mtimeMs;
+  const isStalled = since !== undefined && Date.now() - since > STALL_SECONDS * 1000;
+  return isStalled ? `stalled: WAL has waited for the archiver for over ${STALL_SECONDS} s` : undefined;
+}
+
+/** The names are stored, because a repair deletes the slots. */
+function describeSlots(
+  instance: Instance,
+  peers: readonly Report[],
+  asPrimary: ServerFacts | undefined,
+): string | undefined {
+  const successor = peers.find(({ state }) => state === 'primary');
+  const stored = readSideFile(instance, 'logical-slots')?.match(/\w+/g) ?? [];
+  const names = (
+    asPrimary?.logicalSlots ?? stored.filter(name => !successor?.logicalSlots?.includes(name))
+  ).join(', ');
+  updateSideFile(instance, 'logical-slots', names);
+  if (names === '') return undefined;
+  if (asPrimary !== undefined) return `held: ${names}`;
+  const remedy = `create them there, or delete ${getSidePath(instance, 'logical-slots')}`;
+  return successor && `left: the primary ${successor.node} lacks its logical slots ${names}; ${remedy}`;
+}
+
+/** `asPrimary`: the facts of the local server, if it is the primary. */
+export function publishConsumers(
+  context: Context,
+  peers: readonly Report[],
+  asPrimary?: ServerFacts,
+): Promise<void> {
+  const { instance, cluster } = context;
+  let archive: string | undefined;
+  try {
+    archive = describeHole(context, peers);
+  } catch (error) {
+    archive = `pending: ${describeError(error)}`;
+  }
+  return attempt(async () => {
+    await cluster.publish({ archive, archiver: asPrimary && describeArchiver(instance, asPrimary) });
+    await cluster.publish({ slots: describeSlots(instance, peers, asPrimary) });
+  });
+}
