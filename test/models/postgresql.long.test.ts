@@ -20,6 +20,9 @@ for (const bounds of [
   { ...TWO, commits: 1 + MORE, restore: 'disk' },
   { nodes: 3, commits: 1, promotions: 1, restore: 'record' },
   { nodes: 3, commits: 1, promotions: 1, restore: 'disk' },
+  { ...TWO, hasArchive: true },
+  { ...TWO, promotions: 1 + MORE, restore: 'person', hasArchive: true },
+  { nodes: 3, commits: MORE, promotions: 1, restore: 'person' },
   ...(MORE ? [{ nodes: 3, commits: 1, promotions: 2 }] : []),
 ] as const) {
   test(`PostgreSQL loses no confirmed commit: ${JSON.stringify(bounds)}`, context => {
@@ -43,6 +46,16 @@ const withoutMarks = (view: View): View => ({
   ...view,
   local: { ...view.local, mark: undefined },
   peers: view.peers.map(peer => ({ ...peer, mark: undefined })),
+});
+
+const assumeBypassed = (isBypassed: boolean): Partial<Rules> => ({
+  planPromotion: view =>
+    planPromotion({
+      ...view,
+      peers: view.peers.map(peer =>
+        peer.manualWork ? { ...peer, manualWork: { ...peer.manualWork, isBypassed } } : peer,
+      ),
+    }),
 });
 
 const LOSS = /the primary lacks a confirmed commit/;
@@ -123,12 +136,32 @@ const BROKEN_RULES: readonly (readonly [string, Partial<Rules>, RegExp, Bounds['
     /destroys a confirmed commit/,
     'disk',
   ],
+  [
+    '7: each timeline counts as that of the agent',
+    { isManualTimeline: () => false },
+    /changed unasked/,
+    'person',
+  ],
+  [
+    "7: a timeline counts as the primary's by its number",
+    {
+      isManualTimeline: (line, accepted) =>
+        RULES.isManualTimeline(line, []) && !accepted.some(({ id }) => id === line.id),
+    },
+    /changed unasked/,
+    'person',
+  ],
+  ['7: another node is promoted', assumeBypassed(true), /before the person has decided/, 'person'],
+  ['7: each conflict blocks', assumeBypassed(false), /blocks a failover/, 'person'],
+  ['7: the stamp follows the promotion', { stampsWithPromotion: false }, /no node can be promoted/],
+  ['8: a former primary recycles its files', { setsAsideUnarchived: false }, /has a hole/],
+  ['8: a former primary archives all its files', { belongsInArchive: () => true }, /diverged is archived/],
 ];
 
 for (const [title, change, expected, restore] of BROKEN_RULES) {
   test(`the model of PostgreSQL fails without rule ${title}`, () => {
     const { violation = 'none', trace } = explore(
-      { ...TWO, ...(restore && { restore }) },
+      { ...TWO, hasArchive: title.startsWith('8'), ...(restore && { restore }) },
       { ...RULES, ...change },
       expected,
     );

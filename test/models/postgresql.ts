@@ -1,10 +1,14 @@
 /**
  * All states of a replicated PostgreSQL under the agent's real decisions, within small bounds.
  *
- * A log is a text: a letter is a promotion, and a digit a commit. Fencing is assumed, so one node at most is the primary, or is being
+ * A log is a text: a small letter is a promotion by the agent, a capital one a promotion without a stamp, and a digit a commit. Each
+ * character is also a file for the archive, which the log up to it identifies.
+ *
+ * Fencing is assumed, so one node at most is the primary, or is being
  * promoted. Each decision is tried with each set of present nodes, which covers the crashes and partitions of the others.
  */
 import { isExpectedFailure } from '../../src/core/base/failure.ts';
+import { belongsInArchive } from '../../src/core/postgresql/archive.ts';
 import {
   advanceMark,
   chooseCourse,
@@ -14,13 +18,23 @@ import {
   type Step,
   type View,
 } from '../../src/core/postgresql/decision.ts';
-import { type Position, parseHistory, STAMP_PREFIX } from '../../src/core/postgresql/position.ts';
+import {
+  isManualTimeline,
+  listTimelines,
+  NEXT_STAMP_PREFIX,
+  type Position,
+  parseHistory,
+} from '../../src/core/postgresql/position.ts';
 import { type DatabaseRecord, formatRecord } from '../../src/core/postgresql/record.ts';
 
 export const RULES = {
   planPromotion,
   planReplication,
   chooseCourse,
+  isManualTimeline,
+  belongsInArchive,
+  stampsWithPromotion: true,
+  setsAsideUnarchived: true,
   startsAsStandby: true,
   needsConfirmation: true,
 };
@@ -30,7 +44,9 @@ export interface Bounds {
   readonly nodes: number;
   readonly commits: number;
   readonly promotions: number;
-  readonly restore?: 'record' | 'disk';
+  /** `person`: a person restores or promotes one copy, and decides about it at any later time. */
+  readonly restore?: 'record' | 'disk' | 'person';
+  readonly hasArchive?: boolean;
 }
 
 interface Disk {
@@ -48,7 +64,18 @@ interface Leader {
   readonly isCurrent: boolean;
 }
 
+interface Work {
+  readonly node: string;
+  readonly hasRecoverySignal: boolean;
+  readonly stage: 'new' | 'bypassed' | 'accepted';
+}
+
 interface State {
+  readonly work?: Work | undefined;
+  /** The files that wait for the archive, each with its node. */
+  readonly unarchived: readonly (readonly [node: string, file: string])[];
+  /** The last characters of the files that were deleted without being archived. */
+  readonly dropped: string;
   readonly disks: readonly Disk[];
   readonly record: DatabaseRecord | undefined;
   /** A write without an answer, whose comparison would still succeed. */
@@ -66,15 +93,22 @@ type Moves = Generator<readonly [label: string, next: State | string]>;
 const SYSTEM = '1';
 /** Only the change of a generation matters, so each stored record has this one. A restored record has 0. */
 const GENERATION = 1;
+/** No promotion is at the byte 0. */
+const FIRST_LSN = 1;
 const positions = new Map<string, Position>();
 
 function toPosition(log: string): Position {
   let position = positions.get(log);
   if (position === undefined) {
-    const lines = [...log.matchAll(/[a-z]/g)].map(
-      (match, i) => `${i + 1} 0/${match.index}\n${STAMP_PREFIX}${match[0]}`,
-    );
-    position = { system: SYSTEM, lsn: log.length, ...parseHistory(lines.length + 1, lines.join('\n')) };
+    const lines = [...log.matchAll(/[a-z]/gi)].map(({ 0: letter, index }, i) => {
+      const stamp = /[a-z]/.test(letter) ? `${NEXT_STAMP_PREFIX}${letter}\n` : '';
+      return `${stamp}${i + 1} 0/${FIRST_LSN + index}`;
+    });
+    position = {
+      system: SYSTEM,
+      lsn: FIRST_LSN + log.length,
+      ...parseHistory(lines.length + 1, lines.join('\n')),
+    };
     positions.set(log, position);
   }
   return position;
@@ -107,8 +141,32 @@ function withRecord(state: State, record: DatabaseRecord): State {
   );
 }
 
-function report(state: State, node: string): Report {
+function append(state: State, node: string, entry: string, { hasArchive }: Bounds): State {
+  const log = getDisk(state, node).log + entry;
+  return {
+    ...withDisk(state, node, { log }),
+    unarchived: hasArchive ? [...state.unarchived, [node, log]] : [],
+  };
+}
+
+const hasUndecidedWork = ({ work }: State, node: string): boolean =>
+  work?.node === node && work.stage !== 'accepted';
+
+/** As the agent finds it, from the disk and the history of the primary. */
+function looksManual(state: State, node: string, rules: Rules): boolean {
+  const { work, leader } = state;
+  if (work?.stage === 'accepted') return false;
+  if (work?.node === node && work.hasRecoverySignal) return true;
+  const history = leader?.isPromoted ? listTimelines(toPosition(getDisk(state, leader.node).log)) : [];
+  return rules.isManualTimeline(toPosition(getDisk(state, node).log).timeline, history);
+}
+
+function report(state: State, node: string, rules = RULES): Report {
   const { log, mark } = getDisk(state, node);
+  if (looksManual(state, node, rules)) {
+    const manualWork = { reason: 'by hand', isBypassed: state.work?.stage === 'bypassed' };
+    return { node, state: 'standby', mark: toPosition(mark), manualWork };
+  }
   const isPrimary = state.leader?.node === node && state.leader.isPromoted;
   return {
     node,
@@ -119,12 +177,28 @@ function report(state: State, node: string): Report {
   };
 }
 
-const look = (state: State, node: string, present = listOthers(state, node)): View => ({
+const look = (state: State, node: string, rules: Rules, present = listOthers(state, node)): View => ({
   record: state.record,
-  local: report(state, node),
-  peers: present.map(peer => report(state, peer)),
+  local: report(state, node, rules),
+  peers: present.map(peer => report(state, peer, rules)),
   absent: listOthers(state, node).filter(peer => !present.includes(peer)),
 });
+
+function* checkBesideWork(
+  state: State,
+  rules: Rules,
+  { node, present }: { node: string; present: string[] },
+): Moves {
+  const { work } = state;
+  if (work === undefined || work.stage === 'accepted') return;
+  const isChosen = (peers: string[]) =>
+    !isExpectedFailure(rules.planPromotion(look(state, node, rules, peers)));
+  const label = `${node} is considered beside [${present}]`;
+  if (work.node === node || (work.stage === 'new' && present.includes(work.node))) {
+    if (isChosen(present)) yield [label, 'a node is chosen before the person has decided'];
+  } else if (!isChosen(present) && isChosen(present.filter(peer => peer !== work.node)))
+    yield [label, 'a conflict from beside a running primary blocks a failover'];
+}
 
 function* elect(state: State, rules: Rules, bounds: Bounds): Moves {
   let hasCandidate = false;
@@ -133,7 +207,8 @@ function* elect(state: State, rules: Rules, bounds: Bounds): Moves {
     if (!rules.startsAsStandby && node === '0')
       yield ['0 starts as the primary that it was', { ...state, leader: { ...leader, isPromoted: true } }];
     for (const present of listSubsets(listOthers(state, node))) {
-      const steps = rules.planPromotion(look(state, node, present));
+      const steps = rules.planPromotion(look(state, node, rules, present));
+      yield* checkBesideWork(state, rules, { node, present });
       if (isExpectedFailure(steps)) continue;
       hasCandidate ||= present.length === bounds.nodes - 1;
       const label = `${node} is chosen beside [${present}]`;
@@ -146,7 +221,7 @@ function* elect(state: State, rules: Rules, bounds: Bounds): Moves {
   if (!hasCandidate && !state.isRestored) yield ['all nodes are present', 'no node can be promoted'];
 }
 
-function* performStep(state: State, leader: Leader, rules: Rules): Moves {
+function* performStep(state: State, leader: Leader, rules: Rules, bounds: Bounds): Moves {
   const [step, ...steps] = leader.steps;
   if (step === undefined) return;
   const next = withLeader(state, { steps, isCurrent: leader.isCurrent || steps.length === 0 });
@@ -160,7 +235,9 @@ function* performStep(state: State, leader: Leader, rules: Rules): Moves {
   if (step.kind === 'catch-up' && leader.awaited === step.standby && getDisk(state, step.standby).log === log)
     yield [`${step.standby} has caught up`, next];
   if (step.kind === 'promote') {
-    const promoted = withDisk(next, leader.node, { log: log + 'abcd'[state.promotions] });
+    if (!rules.stampsWithPromotion)
+      yield ['a power cut before the stamp', append(ended, leader.node, 'A', bounds)];
+    const promoted = append(next, leader.node, 'abcd'.charAt(state.promotions), bounds);
     yield [
       `${leader.node} is promoted`,
       withLeader({ ...promoted, promotions: state.promotions + 1 }, { isPromoted: true }),
@@ -182,12 +259,19 @@ function moveMark(state: State, node: string, confirmed: string): State {
 
 function* serve(state: State, { node, awaited, steps }: Leader, rules: Rules, bounds: Bounds): Moves {
   const { log } = getDisk(state, node);
-  if (!state.isRestored && lacks(log, state.confirmed))
+  // Work by hand excuses no loss: only the person's decision does.
+  const isTrusted = !state.isRestored || (state.work !== undefined && state.work.stage !== 'accepted');
+  if (isTrusted && lacks(log, state.confirmed))
     yield [`${node} serves`, 'the primary lacks a confirmed commit'];
+  if (state.work?.stage === 'accepted' && !log.includes('P'))
+    yield [`${node} serves`, 'the primary lacks the work that the person has chosen'];
+  if ([...state.dropped].some(entry => log.includes(entry)))
+    yield [`${node} serves`, 'the archive has a hole'];
+  yield* archive(state, node, { source: getDisk(state, node), rules, isFinal: true });
   if (state.commits < bounds.commits)
     yield [
       `commit ${state.commits}`,
-      { ...withDisk(state, node, { log: log + state.commits }), commits: state.commits + 1 },
+      { ...append(state, node, String(state.commits), bounds), commits: state.commits + 1 },
     ];
   const flushed = getDisk(state, awaited ?? node).log;
   if (log.startsWith(flushed)) {
@@ -199,7 +283,7 @@ function* serve(state: State, { node, awaited, steps }: Leader, rules: Rules, bo
   if (steps.length > 0) return;
   // A reading can show a provisional write.
   for (const record of new Set([state.record, state.late ?? state.record])) {
-    const view = { ...look(state, node), record };
+    const view = { ...look(state, node, rules), record };
     for (const wanted of [undefined, ...listOthers(state, node)]) {
       const plan = rules.planReplication(view, { system: SYSTEM, generation: GENERATION, awaited, wanted });
       if (!isExpectedFailure(plan) && plan.length > 0)
@@ -211,19 +295,82 @@ function* serve(state: State, { node, awaited, steps }: Leader, rules: Rules, bo
   }
 }
 
+/** The archive can take the oldest file of a node at any time, or never. */
+function* archive(
+  state: State,
+  node: string,
+  { source, rules, isFinal }: { source: Disk; rules: Rules; isFinal: boolean },
+): Moves {
+  const entry = state.unarchived.find(([owner]) => owner === node);
+  if (entry === undefined) return;
+  const [, file] = entry;
+  const sent = { ...state, unarchived: state.unarchived.filter(other => other !== entry) };
+  const deleted = { ...sent, dropped: [...state.dropped, file.slice(-1)].sort().join('') };
+  if (!rules.setsAsideUnarchived && node !== state.leader?.node) yield [`${node} recycles ${file}`, deleted];
+  else if (rules.belongsInArchive({ name: file, end: toPosition(file) }, toPosition(source.log)))
+    yield [
+      `${node} archives ${file}`,
+      source.log.startsWith(file) ? sent : 'WAL that has diverged is archived',
+    ];
+  else if (isFinal) yield [`${node} drops ${file}`, deleted];
+}
+
+/** The mark is beside the data, so it stays. */
+function* workByHand(state: State, bounds: Bounds): Moves {
+  for (const node of listNodes(state).filter(node => node !== state.leader?.node)) {
+    const { log } = getDisk(state, node);
+    for (let length = 0; length <= log.length; length += 1)
+      for (const hasRecoverySignal of [false, true]) {
+        const restored = withDisk(state, node, { log: log.slice(0, length) });
+        const changed = hasRecoverySignal ? restored : append(restored, node, 'P', bounds);
+        yield [
+          `a person leaves ${node} with "${getDisk(changed, node).log}"`,
+          {
+            ...changed,
+            isRestored: true,
+            work: { node, hasRecoverySignal, stage: 'new' },
+          },
+        ];
+      }
+  }
+}
+
+/** A takeover that gives up all other copies. It begins a new series of backups. */
+function* acceptWork(state: State): Moves {
+  const { work } = state;
+  if (work === undefined || work.stage === 'accepted' || work.hasRecoverySignal) return;
+  const disks = state.disks.map(({ log }, i) => ({ log: String(i) === work.node ? log : '', mark: '' }));
+  const accepted: State = { ...state, disks, dropped: '', work: { ...work, stage: 'accepted' } };
+  yield [
+    `the person chooses ${work.node}`,
+    withRecord(accepted, { system: SYSTEM, generation: GENERATION + 1, primary: work.node }),
+  ];
+}
+
 function* follow(state: State, node: string, source: Disk, rules: Rules): Moves {
   const { log, mark } = getDisk(state, node);
-  const course = rules.chooseCourse(look(state, node));
+  const course = rules.chooseCourse(look(state, node, rules));
   const label = `${node}: ${course.kind}`;
   if (course.kind === 'wait') return;
+  if (course.kind !== 'conflict' && hasUndecidedWork(state, node))
+    yield [label, "a person's work is changed unasked"];
+  if (course.kind === 'conflict' || course.kind === 'follow')
+    yield* archive(state, node, { source, rules, isFinal: course.kind === 'follow' });
   if (course.kind === 'conflict') {
+    if (state.work?.node === node && state.work.stage === 'new')
+      yield [`${node} finds a running primary`, { ...state, work: { ...state.work, stage: 'bypassed' } }];
+    if (hasUndecidedWork(state, node))
+      yield [
+        `the person gives up ${node}`,
+        { ...withDisk(state, node, { log: source.log, mark: '' }), work: undefined },
+      ];
     if (!state.isRestored) yield [label, 'a person is needed without a restore'];
   } else if (course.kind === 'follow') {
     if (!source.log.startsWith(log)) yield [label, 'a diverged standby follows'];
     yield [label, withDisk(state, node, { log: source.log.slice(0, log.length + 1) })];
     yield [`${node} moves its mark`, moveMark(state, node, source.mark)];
   } else {
-    const kept = log.slice(course.fork ?? log.length);
+    const kept = course.fork === undefined ? '' : log.slice(course.fork - FIRST_LSN);
     if (lacks(source.log, selectConfirmed(state, mark))) yield [label, 'a repair removes a marked commit'];
     if (lacks(source.log + kept, selectConfirmed(state, log)))
       yield [label, 'a repair destroys a confirmed commit'];
@@ -258,10 +405,12 @@ function* restore(state: State, bounds: Bounds): Moves {
 function* listMoves(state: State, rules: Rules, bounds: Bounds): Moves {
   const { leader, late } = state;
   if (late !== undefined) yield ['the unanswered write arrives', withRecord(state, late)];
-  if (!state.isRestored) yield* restore(state, bounds);
+  if (!state.isRestored)
+    yield* bounds.restore === 'person' ? workByHand(state, bounds) : restore(state, bounds);
+  if (leader === undefined) yield* acceptWork(state);
   if (leader === undefined) return yield* elect(state, rules, bounds);
   yield [`${leader.node} crashes`, { ...state, leader: undefined }];
-  yield* performStep(state, leader, rules);
+  yield* performStep(state, leader, rules, bounds);
   if (!leader.isPromoted) return;
   yield* serve(state, leader, rules, bounds);
   for (const node of listOthers(state, leader.node))
@@ -271,9 +420,12 @@ function* listMoves(state: State, rules: Rules, bounds: Bounds): Moves {
 const encodeRecord = (record: DatabaseRecord | undefined): string =>
   record === undefined ? '' : `${record.generation}${record.primary}${record.standby ?? ''}`;
 
-function encode({ disks, record, late, leader, confirmed, commits, promotions, isRestored }: State): string {
+function encode(state: State): string {
+  const { disks, record, late, leader, confirmed, commits, promotions, isRestored, work } = state;
   let key = `${encodeRecord(record)},${encodeRecord(late)},${confirmed},${commits}${promotions}${+isRestored}`;
   for (const { log, mark } of disks) key += `,${log},${mark}`;
+  key += `;${state.unarchived};${state.dropped};`;
+  if (work !== undefined) key += `${work.node}${+work.hasRecoverySignal}${work.stage[0]}`;
   if (leader === undefined) return key;
   key += `,${leader.node}${+leader.isPromoted}${+leader.isCurrent}${leader.awaited ?? ''}`;
   for (const step of leader.steps)
@@ -302,6 +454,8 @@ export function explore(
     record: { system: SYSTEM, generation: GENERATION, primary: '0' },
     late: undefined,
     leader: { node: '0', isPromoted: true, awaited: undefined, steps: [], isCurrent: true },
+    unarchived: [],
+    dropped: '',
     confirmed: '',
     commits: 0,
     promotions: 0,
