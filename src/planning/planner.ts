@@ -4,6 +4,7 @@ import { isExpectedFailure } from '../core/base/failure.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
 import { rehearseLoss, simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { createOverview } from '../core/health/overview.ts';
+import { withoutDatabaseRecords } from '../core/rehearsal/agent-attributes.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
 import { type Assumptions, simulateAssumptions } from '../core/rehearsal/node-loss.ts';
 import { settle } from '../core/rehearsal/settle.ts';
@@ -205,7 +206,7 @@ export class Planner {
     if (change === undefined) return rehearseLoss(this.#status, nodes).loss;
     const key = JSON.stringify(change);
     if (this.#settled?.key !== key) this.#settled = { key, status: settle(this.#change(change)).status };
-    return rehearseLoss(this.#settled.status, nodes).loss;
+    return rehearseLoss(withoutDatabaseRecords(this.#settled.status), nodes).loss;
   }
 
   sweep(lost: 'node' | 'pair') {

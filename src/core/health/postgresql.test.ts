@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { planProcedure } from '../../planning/procedures/procedure.ts';
 import { instant } from '../base/time.ts';
+import { rehearseLoss } from '../healing/node-losses.ts';
+import { withoutDatabaseRecords } from '../rehearsal/agent-attributes.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { createOverview } from './overview.ts';
 import { listRows } from './rows.ts';
@@ -22,6 +25,17 @@ for (const [attributes, expected, agent] of [
   ['db-state="conflict: newer"', /^failed .*postgresql id=shop replace=n2/],
   ['db-state="primary: commits wait for a standby"', /^failed /],
   ['db-state=standby db-kept=/kept', /^note .* has kept \/kept/],
+  [
+    'db-state="conflict: it was promoted by hand"',
+    /restore id=shop primary=n2 step=finish.*id=shop replace=n2/,
+  ],
+  ['db-state="waiting: n1 was promoted by hand"', /hand Decide about that copy first.$/],
+  ['db-state=standby db-wal-archiver="failing: 3 times"', /^attention .* does not archive its WAL: 3 times/],
+  ['db-state=standby db-wal-archiver="stalled: a file waits"', /^attention .* does not archive/],
+  ['db-wal-archive="pending: 2 files"', /^attention .* has a hole \(n2\): 2 files/],
+  ['db-wal-archive="lost: take a backup"', /^attention .* permanent hole .*take a backup/],
+  ['db-state=standby db-wal-slots="held: feed"', /^note .* slots behind on n2: feed/],
+  ['db-state=standby db-wal-slots="left: feed is gone"', /^attention shop on n2: feed is gone/],
   ['db-state="conflict: of another agent"', /^$/, 'Stateful'],
 ] as const)
   test(`the health of a copy with ${attributes}`, () => {
@@ -33,6 +47,28 @@ for (const [attributes, expected, agent] of [
       expected,
     );
   });
+
+const startWithReportingNode = (standby: string) =>
+  startOnPaper(
+    `node 1: n1 attributes master-db=1000 db-wal-slots="held: feed"\nnode 2: n2 attributes master-db=10\nnode 3: n3 attributes master-db=10
+primitive power stonith:fence_xvm\nprimitive db ocf:pacemaker:PostgreSQL\nclone shop db meta promotable=true
+location reports shop role=Promoted -inf: n3\nproperty db_REPL_INFO="system=7 generation=2 primary=n1${standby}"\n`,
+    now,
+  );
+
+test('the forecast of a failover counts only on the recorded standby, but not after a planned change', () => {
+  const failsOver = status => rehearseLoss(status, ['n1']).exposed.length === 0;
+  assert.equal(failsOver(startWithReportingNode(' standby=n2')), true);
+  assert.equal(failsOver(startWithReportingNode(' standby=n3')), false);
+  assert.equal(failsOver(startWithReportingNode('')), false);
+  assert.equal(failsOver(withoutDatabaseRecords(startWithReportingNode(' standby=n3'))), true);
+});
+
+test('the plan of a switchover names the logical slots that stay behind', () => {
+  const { cib } = startWithReportingNode(' standby=n2');
+  const { notes } = planProcedure({ cib, now }, { kind: 'switchover', resource: 'shop', node: 'n2' });
+  assert.match(notes.join(), /slots of shop stay behind on n1.*: feed/);
+});
 
 test('the rows of the database have the state of each copy', () =>
   assert.deepEqual(

@@ -1,12 +1,33 @@
 /** The states that the agent for PostgreSQL publishes as node attributes. */
-import { AGENT, COMMITS_WAIT, nameAttributes, parseState } from '../postgresql/attributes.ts';
+import { sectionOf } from '../cib/sections.ts';
+import {
+  AGENT,
+  COMMITS_WAIT,
+  isManualConflict,
+  nameAttributes,
+  parseState,
+} from '../postgresql/attributes.ts';
+import { listRecordedNodes, readRecord } from '../postgresql/record.ts';
+import { findRestoredNode, formatFinish, formatScript, nameRestoreBan } from '../postgresql/restore-ban.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import type { Finding } from './problems.ts';
 
+const isCopy = ({ agent }: ResourceStatus): boolean =>
+  agent?.type === AGENT.type && agent.provider === AGENT.provider;
+
+/** `id` is that of the clone, and `server` that of its primitive. */
+export const listDatabases = ({ resources }: ClusterStatus) =>
+  resources.flatMap(({ id, children }) => {
+    const primitive = children.find(isCopy);
+    return primitive === undefined
+      ? []
+      : { id, server: getDisplayId(primitive), primitive, instances: children };
+  });
+
 const listCopies = (instances: readonly ResourceStatus[]) =>
   instances
-    .filter(({ agent }) => agent?.type === AGENT.type && agent.provider === AGENT.provider)
+    .filter(isCopy)
     .flatMap(instance => {
       const names = nameAttributes(getDisplayId(instance));
       return instance.activeOn.flatMap(({ name, online, attributes }) => {
@@ -22,21 +43,36 @@ export const describeCopies = (resources: readonly ResourceStatus[]): string =>
     .map(({ node, state }) => `${node} ${state}`)
     .join('; ');
 
-function judgeState(id: string, node: string, state: string): Omit<Finding, 'kind'> | undefined {
+type Judgement = Omit<Finding, 'kind'>;
+
+function adviseOnConflict(id: string, node: string, details: string): string {
+  const replace = formatScript('postgresql', id, `replace=${node}`);
+  return isManualConflict(details)
+    ? `"${formatFinish(id, node)}" makes it the primary, and sets the other copies aside. "${replace}" sets it aside.`
+    : `No node is promoted beside it. Save the data that you need; then "${replace}" makes a new copy.`;
+}
+
+function adviseOnWait(id: string, node: string, details: string): string {
+  if (isManualConflict(details)) return 'Decide about that copy first.';
+  const takeover = formatScript('postgresql-takeover', id, `primary=${node} --plan`);
+  return `Bring back the node with the newest data. If they are gone, "${takeover}" shows the loss.`;
+}
+
+function judgeState(id: string, node: string, state: string): Judgement | undefined {
   const { condition, details } = parseState(state);
-  const [copy, option] = [`${id} on ${node}`, id === 'postgresql' ? '' : ` id=${id}`];
+  const copy = `${id} on ${node}`;
   switch (condition) {
     case 'waiting':
       return {
         severity: 'attention',
         text: `${copy} is not promoted: ${details}`,
-        details: `Bring back the node with the newest data. If they are gone, "crm script run postgresql-takeover${option} primary=${node} --plan" shows the loss.`,
+        details: adviseOnWait(id, node, details),
       };
     case 'conflict':
       return {
         severity: 'failed',
         text: `${copy} is not repaired: ${details}`,
-        details: `No node is promoted beside it. Save the data that you need; then "crm script run postgresql${option} replace=${node}" makes a new copy.`,
+        details: adviseOnConflict(id, node, details),
       };
     case 'hindered':
       return { severity: 'attention', text: `${copy}: ${details}`, details: 'The agent tries again.' };
@@ -51,16 +87,93 @@ function judgeState(id: string, node: string, state: string): Omit<Finding, 'kin
   }
 }
 
-export const findDatabaseProblems = ({ resources }: ClusterStatus): readonly Finding[] =>
-  resources.flatMap(({ id, children }) =>
-    listCopies(children).flatMap(({ node, state, kept }) => {
-      const note = {
+const noteKeptFolder = (id: string, node: string, kept: string): Judgement => ({
+  severity: 'note',
+  text: `A repair of ${id} on ${node} has kept ${kept}`,
+  details: 'Delete that folder if you miss no data.',
+});
+
+function judgeWal(id: string, node: string, value: string): Judgement {
+  const { condition, details } = parseState(value);
+  switch (condition) {
+    case 'failing':
+    case 'stalled':
+      return {
+        severity: 'attention',
+        text: `${id} on ${node} does not archive its WAL: ${details}`,
+        details: 'No backup has the newer commits, and the WAL fills the disk. See the log of PostgreSQL.',
+      };
+    case 'pending':
+      return {
+        severity: 'attention',
+        text: `The WAL archive of ${id} has a hole (${node}): ${details}`,
+        details: 'Until the agent has closed it, a restore of an earlier backup ends there.',
+      };
+    case 'lost':
+      return {
+        severity: 'attention',
+        text: `The WAL archive of ${id} has a permanent hole (${node}): ${details}`,
+        details: 'A restore of an earlier backup ends there.',
+      };
+    case 'held':
+      return {
         severity: 'note',
-        text: `A repair of ${id} on ${node} has kept ${kept}`,
-        details: 'Delete that folder if you miss no data.',
-      } as const;
-      return [judgeState(id, node, state), kept === undefined ? undefined : note].flatMap(finding =>
-        finding === undefined ? [] : { kind: 'database-copy' as const, subject: id, ...finding },
-      );
-    }),
-  );
+        text: `A failover of ${id} would leave logical slots behind on ${node}: ${details}`,
+        details: 'Their consumers would miss changes, and need new slots.',
+      };
+    default:
+      return { severity: 'attention', text: `${id} on ${node}: ${details}` };
+  }
+}
+
+function judgeRestore({ cib }: ClusterStatus, id: string): Judgement | undefined {
+  const node = findRestoredNode(cib, id);
+  if (node === undefined) return undefined;
+  return {
+    severity: 'attention',
+    text: `${id} is stopped for a restore of ${node}`,
+    details: `"${formatFinish(id, node)}" finishes it, and "crm configure delete ${nameRestoreBan(id, node)}" cancels it.`,
+  };
+}
+
+export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] =>
+  listDatabases(status).flatMap(({ id, server, instances }) => {
+    const { archive, archiver, slots } = nameAttributes(server);
+    const copies = listCopies(instances);
+    const ofCopies = copies.flatMap(({ node, state, kept }) => [
+      judgeState(id, node, state),
+      kept === undefined ? undefined : noteKeptFolder(id, node, kept),
+    ]);
+    const ofWal = status.nodes
+      .filter(({ online }) => online)
+      .flatMap(({ name, attributes }) => {
+        // A hole outlasts the stop of the copy that has reported it.
+        const keys = copies.some(({ node }) => node === name) ? [archive, archiver, slots] : [archive];
+        return keys.flatMap(key => attributes.get(key) ?? []).map(value => judgeWal(id, name, value));
+      });
+    return [judgeRestore(status, id), ...ofCopies, ...ofWal].flatMap(judgement =>
+      judgement === undefined ? [] : { kind: 'database-copy' as const, subject: id, ...judgement },
+    );
+  });
+
+/** For the plan of a move of these services. */
+export const describeSlotsLeftBehind = (status: ClusterStatus, moved: readonly string[]): readonly string[] =>
+  listDatabases(status)
+    .filter(({ id }) => moved.includes(id))
+    .flatMap(({ id, server }) =>
+      status.nodes.flatMap(({ name, attributes }) => {
+        const { condition, details } = parseState(attributes.get(nameAttributes(server).slots) ?? '');
+        if (condition !== 'held') return [];
+        return `logical slots of ${id} stay behind on ${name}, so their consumers miss changes: ${details}`;
+      }),
+    );
+
+/** The promotion scores that the agent withdraws when its primary is lost: only a node in the record takes over. */
+export const listWithdrawnScores = (status: ClusterStatus) =>
+  listDatabases(status).flatMap(({ server }) => {
+    const record = readRecord(sectionOf(status.cib, 'crm_config') ?? status.cib, server);
+    if (record === undefined) return [];
+    return status.nodes
+      .filter(({ name, online }) => online && !listRecordedNodes(record).includes(name))
+      .map(({ name }) => ({ node: name, name: nameAttributes(server).score }));
+  });

@@ -2,11 +2,12 @@
 
 import { memoize } from '../base/memoize.ts';
 import { pathOfSection, sectionOf } from '../cib/sections.ts';
+import { listDatabases, listWithdrawnScores } from '../health/postgresql.ts';
 import { listServices, readConnectionValues } from '../health/settings.ts';
 import { listPrimitiveIds } from '../health/ties.ts';
 import { listPromotables } from '../health/weaknesses.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
-import { isAgentNote } from '../model/agent-notes.ts';
+import { isAgentNote, isReplicationRecord } from '../model/agent-notes.ts';
 import { getActiveNodes } from '../report/status/resource-properties.ts';
 import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
@@ -76,5 +77,21 @@ export function assumeAgentAttributes(status: ClusterStatus, cib: XmlElement): X
         for (const node of spares.filter(({ attributes }) => !attributes.has(name)))
           draft.setTransientAttribute(node.name, name, '1');
   }
+  for (const { node, name } of listWithdrawnScores(status))
+    draft.setTransientAttribute(node, name, '-INFINITY');
   return draft.toCib();
+}
+
+/** For the status after a planned change, to which the agent for PostgreSQL would adapt its record. */
+export function withoutDatabaseRecords(status: ClusterStatus): ClusterStatus {
+  const path = pathOfSection(status.cib, 'crm_config');
+  if (path === undefined || listDatabases(status).length === 0) return status;
+  const isKept = (pair: XmlElement): boolean => !isReplicationRecord(attribute(pair, 'name') ?? '');
+  const cib = updateElementAt(status.cib, path, section =>
+    withChildren(
+      section,
+      section.children.map(set => withChildren(set, set.children.filter(isKept))),
+    ),
+  );
+  return { ...status, cib };
 }

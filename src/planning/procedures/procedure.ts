@@ -3,6 +3,7 @@
  * repetition replaces. So a procedure that was killed needs no record of its progress.
  */
 
+import { describeSlotsLeftBehind } from '../../core/health/postgresql.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -15,7 +16,7 @@ import { act, type Decision, done, type Past, stop, waitAtMost, waitFor } from '
 import { beginDrain, checkStandby, listDamage } from './drain.ts';
 import { replaceLocations } from './holds.ts';
 import { describeActivity, findNodeOf, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
-import { applyStage, isHoldOf, type Procedure, type ProcedureRequest } from './stage.ts';
+import { applyStage, isHoldOf, type Procedure, type ProcedureRequest, type Stage } from './stage.ts';
 import { beginSwitchover, type Ending, endSwitchover } from './switchover.ts';
 
 type Begun = { readonly procedure: Procedure } | { readonly refusals: readonly string[] };
@@ -81,7 +82,7 @@ function decideWhenIdle(
       kind: 'write',
       request: createWrite(input.cib, applyStage(input.cib, prefix, stage)),
       procedure: { ...procedure, position: position + 1, takenNode },
-      text: stage.text,
+      text: [stage.text, ...listSlotWarnings(status, stage)].join('\n  '),
     });
   }
   const { cib, lines, dependsOnScores } = endProcedure(input, status, procedure);
@@ -93,6 +94,12 @@ function decideWhenIdle(
     act({ kind: 'write', request: write, procedure: { ...procedure, isEnding: true } })
   );
 }
+
+const listSlotWarnings = (status: ClusterStatus, { arrivals }: Stage): readonly string[] =>
+  describeSlotsLeftBehind(
+    status,
+    arrivals.map(({ id }) => id),
+  );
 
 /** The aims of the last stage that the idle cluster has not reached. */
 function listMisses(
@@ -182,7 +189,8 @@ export function planProcedure(
   { durations }: { readonly durations?: Durations | undefined } = {},
 ): ProcedurePlan & { readonly result: ScheduleInput } {
   let current = { ...input, cib: lookAhead(input, input.cib).status.cib };
-  const begun = beginProcedure(current, schedule(current), request);
+  const present = schedule(current);
+  const begun = beginProcedure(current, present, request);
   if ('refusals' in begun) {
     const plan = createFailedPlan(input.cib, []);
     return { refusals: begun.refusals, steps: [], notes: [], plan, result: input };
@@ -204,7 +212,8 @@ export function planProcedure(
     ? [...lines, 'if the agents then change their scores in favour of the new primary, no constraint stays']
     : lines;
   const steps = procedure.stages.map(({ text }) => text);
-  return { refusals: [], steps, notes, plan, result: { ...current, cib } };
+  const slots = procedure.stages.flatMap(stage => listSlotWarnings(present.status, stage));
+  return { refusals: [], steps, notes: [...notes, ...slots], plan, result: { ...current, cib } };
 }
 
 function appendPlan(first: Plan, second: Plan): Plan {

@@ -10,6 +10,7 @@ import {
 } from '../../core/health/settings.ts';
 import { getPrimitiveId, indexResources, listPrimitiveIds } from '../../core/health/ties.ts';
 import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
+import { withoutDatabaseRecords } from '../../core/rehearsal/agent-attributes.ts';
 import { nameCasualty } from '../../core/rehearsal/casualties.ts';
 import { describeLosses, estimateRehearsal, listJudgedNodes } from '../../core/rehearsal/loss-findings.ts';
 import { getActiveNodes, isActive } from '../../core/report/status/resource-properties.ts';
@@ -84,7 +85,7 @@ function selectNodes({ objects }: Comparison, { changed, effort }: Outlook): rea
 
 /** Compares by service and not by node: a service without a spare node that only moves has lost nothing. */
 export function listLostFailovers(comparison: Comparison, outlook: Outlook): readonly Flaw[] {
-  const { changed } = outlook;
+  const changed = withoutDatabaseRecords(outlook.changed);
   const harmful = selectNodes(comparison, outlook)
     .map(node => rehearseLoss(changed, [node]))
     .filter(({ exposed }) => exposed.length > 0);
