@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
 import { test } from 'node:test';
-import { FakeDatabase } from '../../test/support/hosts/fake-postgresql.ts';
+import { FakeDatabase, startStandby } from '../../test/support/hosts/fake-postgresql.ts';
 import { replaceInFs } from '../../test/support/hosts/service-host.ts';
 import { runAction } from './agent.ts';
+import { listLostOptions } from './host-facts.ts';
 import { performSetup } from './setup.ts';
+import { listUnloggedTables } from './unlogged-tables.ts';
 
 const getParameters = ({ context: { instance } }: FakeDatabase) => ({
   pgdata: instance.data,
@@ -39,32 +40,50 @@ for (const change of [
     assert.match(String(result), /^6,.* must be/);
   });
 
-test('the set-up refuses data that are a mount point, which a repair cannot rename', async context => {
-  const [db, { statSync }] = [new FakeDatabase(context), fs];
-  replaceInFs(context, 'statSync', (path: string, options: undefined) =>
-    path === db.locate('data') ? { dev: -1 } : statSync(path, options),
-  );
-  await assert.rejects(performSetup(getParameters(db)), /cannot rename the mount point/);
+test('the survey refuses a folder that the server would not use', async context => {
+  const db = new FakeDatabase(context);
+  db.write('data/postgresql.conf', 'data_directory = /srv/moved');
+  assert.match((await performSetup(getParameters(db))).problems.join(), /is \/srv\/moved, but pgdata is/);
+});
+
+test('the survey finds the address from which the host reaches a name', async context => {
+  const { sources } = await performSetup({
+    ...getParameters(new FakeDatabase(context)),
+    routesTo: ['localhost'],
+  });
+  assert.ok(sources?.includes('127.0.0.1'));
+});
+
+test('a line of pg_hba.conf that is commented out admits no peer', async context => {
+  const db = new FakeDatabase(context);
+  const line = 'host replication,postgres pacemaker_replication ::1/128 scram-sha-256';
+  db.write('data/pg_hba.conf', `#${line}\n`);
+  await performSetup({ ...getParameters(db), access: { password: 'x', address: '::1', peers: ['::1'] } });
+  assert.equal(db.read('data/pg_hba.conf'), `${line}\n#${line}`);
+});
+
+test('the survey shows the refusal of the primary, and the unlogged tables of a stopped server', async context => {
+  const db = new FakeDatabase(context);
+  db.setProgram('psql', 'echo "psql: error: no pg_hba.conf entry" >&2; exit 2');
+  const { refusal } = await performSetup({
+    ...getParameters(db),
+    connectsTo: { host: '127.0.0.1', port: 1 },
+  });
+  assert.equal(refusal, 'no pg_hba.conf entry');
+  for (const file of ['base/1/9', 'base/5/9_init', 'pg_tblspc/8/PG_15_1/6/9_init'])
+    db.write(`data/${file}`, '');
+  assert.match(listUnloggedTables(db.context.instance).join(), /^\D*OID 5\D*OID 6$/);
+});
+
+test('a server with an option on its command line is refused unless its files have the same', async context => {
+  const db = await startStandby(context);
+  db.write('data/postgresql.conf', 'port = 5433');
+  db.setProgram('psql', 'echo "port|5433"; echo "archive_command|gzip | ship"');
+  assert.match(listLostOptions(db.context.instance).join('\n'), /^the server has archive_command from .*$/);
 });
 
 test('the set-up does not choose between two databases of a host', async context => {
   replaceInFs(context, 'readdirSync', (path: string) => (path === '/var/lib/pgsql' ? ['15', '16'] : []));
   replaceInFs(context, 'existsSync', (path: string) => /\d\/data\/PG_VERSION$/.test(path));
   await assert.rejects(performSetup({ user: 'no-such-account' }), /found: \S+15\/data, \S+16\/data$/);
-});
-
-test('the set-up takes only the unit of its own database from systemd', async context => {
-  const [db, { PATH }] = [new FakeDatabase(context), process.env];
-  db.setProgram(
-    'systemctl',
-    `case $* in
-    list*) echo own.service; echo other.service ;;
-    show*own.service) echo PGDATA=$PWD/data ;;
-    show*) echo PGDATA=$PWD/other ;;
-    *) echo "$*" >>events ;; esac`,
-  );
-  process.env.PATH = `${db.locate('bin')}:${PATH}`;
-  context.after(() => Object.assign(process.env, { PATH }));
-  await performSetup({ ...getParameters(db), stopsServer: true });
-  assert.deepEqual(db.events, ['disable --now own.service']);
 });

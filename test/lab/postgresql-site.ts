@@ -34,6 +34,10 @@ export class DatabaseSite {
     return stdout;
   }
 
+  async query(host: string, sql: string): Promise<string> {
+    return (await this.run(host, `${AS_POSTGRES} psql -XAtq -c "${sql}"`)).trim();
+  }
+
   /** The status would lack a failure that has healed. */
   async expectNoFailure(): Promise<void> {
     for (const node of this.nodes)

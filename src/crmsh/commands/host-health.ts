@@ -11,6 +11,7 @@ import { findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { type Observation, observeHosts, probeLines, probeNumber, probeText } from '../hosts/observe.ts';
 import { selectProbes } from '../hosts/probes.ts';
 import { getWatchdog } from '../hosts/settings-file.ts';
+import { auditDatabases } from '../postgresql/audits.ts';
 import { checkAllServices } from '../requirements/check-services.ts';
 import {
   CHECK_FOLDERS,
@@ -61,12 +62,11 @@ export async function checkHosts(
   if (checks.some(({ facts }) => facts.votes?.members.size !== nodes.length))
     for (const { kind, text } of await findSeparationCauses(session, nodes, hosts))
       if (!REPORTED_CAUSES.includes(kind)) session.warn(text);
-  if (status !== undefined)
-    await checkAllServices(
-      session,
-      status,
-      checks.map(({ host }) => host),
-    );
+  if (status !== undefined) {
+    const reachable = checks.map(({ host }) => host);
+    await checkAllServices(session, status, reachable);
+    await auditDatabases(session, status, reachable);
+  }
   const outputs = checks.map(({ host, facts }) => ({
     host: host.name,
     lines: facts.fencing,

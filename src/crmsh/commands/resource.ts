@@ -33,6 +33,9 @@ interface MetaAttribute {
   readonly promotable?: true;
 }
 
+const confirmUnloggedTables = async (session: Session, ids: readonly string[]): Promise<boolean> =>
+  (await import('../postgresql/audits.ts')).confirmUnloggedTables(session, ids);
+
 /** Creates a command that sets a meta attribute of resources. */
 const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Command => ({
   usage: 'RSC …',
@@ -42,6 +45,8 @@ const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Comma
   run: async (session, { words }) => {
     const [command, ...ids] = words;
     if (ids.length === 0) return session.error(`usage: ${command} RSC …`);
+    const endsPrimary = ['Stopped', 'Unpromoted'].includes(metaAttribute.value);
+    if (endsPrimary && !(await confirmUnloggedTables(session, ids))) return false;
     return changeMetaAttribute(session, ids, metaAttribute);
   },
   complete: listResources,
@@ -289,6 +294,7 @@ export const RESOURCE_LEVEL: Level = {
       run: async (session, { words }) => {
         const [, ...ids] = words;
         if (ids.length === 0) return session.error('usage: restart RSC …');
+        if (!(await confirmUnloggedTables(session, ids))) return false;
         for (const id of ids) {
           if (!(await confirmCommand(session, { verb: 'restart', subject: id }))) return false;
           if (!(await runTool(session, 'crm_resource', ['--restart', '--resource', id]))) return false;

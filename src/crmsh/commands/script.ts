@@ -1,7 +1,7 @@
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
-import { SETUP, TAKEOVER } from '../postgresql/templates.ts';
+import { RESTORE, SETUP, TAKEOVER } from '../postgresql/templates.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { commitDraft, reportProblems } from './configure/commit.ts';
@@ -9,7 +9,11 @@ import { loadStatements } from './configure/load.ts';
 
 const RUN_USAGE = 'SCRIPT [PARAMETER=VALUE …]';
 
-const DATABASE_SCRIPTS = { postgresql: SETUP, 'postgresql-takeover': TAKEOVER };
+const DATABASE_SCRIPTS = {
+  postgresql: SETUP,
+  'postgresql-takeover': TAKEOVER,
+  'postgresql-restore': RESTORE,
+};
 const SCRIPTS: typeof TEMPLATES = { ...TEMPLATES, ...DATABASE_SCRIPTS };
 
 const isDatabaseScript = (name = ''): boolean => Object.hasOwn(DATABASE_SCRIPTS, name);

@@ -1,10 +1,10 @@
 /** The database that a script is about: in the CIB, and on the hosts. */
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
-import { findNodeByName } from '../../core/model/names.ts';
+import { parseBoolean } from '../../core/model/boolean.ts';
+import { findNodeByName, nodeName } from '../../core/model/names.ts';
 import { AGENT, nameAttributes } from '../../core/postgresql/attributes.ts';
 import { createRecordWrite, type DatabaseRecord, readRecord } from '../../core/postgresql/record.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -15,6 +15,7 @@ import { hostTime } from '../../system/clock.ts';
 import { findProjectFolder } from '../../system/project-folder.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import type { GLANCE } from '../hosts/observe.ts';
 import { findHostFailure, runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -39,6 +40,8 @@ export interface Database {
   /** The nodes of `primary=` and `replace=`. */
   readonly primary: string | undefined;
   readonly replaced: readonly string[];
+  /** Otherwise the replaced data are deleted before their copy. */
+  readonly keepsOld: boolean;
 }
 
 export const readPairs = (primitive: XmlElement): Values =>
@@ -49,6 +52,15 @@ export const readPairs = (primitive: XmlElement): Values =>
   );
 
 const getProperties = ({ cib }: ClusterStatus): XmlElement => sectionOf(cib, 'crm_config') ?? cib;
+
+export const findRecord = (status: ClusterStatus, server: string): DatabaseRecord | undefined =>
+  readRecord(getProperties(status), server);
+
+export const listOnlineHosts = ({ hosts, status }: Database): readonly Host[] =>
+  hosts.filter(({ name }) => status.nodeByName.get(name)?.online);
+
+/** A host of 0.5.0 ignores the newer fields of a job. */
+export const isCurrent = ({ format = 1 }: HostFacts): boolean => format >= 2;
 
 export async function readDatabase(session: Session, values: Values): Promise<Database | Failure> {
   if (session.usesCibFile)
@@ -69,6 +81,9 @@ export async function readDatabase(session: Session, values: Values): Promise<Da
   }));
   const { id = 'postgresql', primary, replace = '' } = values;
   const replaced = replace.match(/[^,\s]+/g) ?? [];
+  const keepsOld = parseBoolean(values.keep ?? 'true');
+  if (keepsOld === undefined) return failWith('keep must be true or false');
+  if (!keepsOld && replaced.length === 0) return failWith('keep=false needs the nodes of replace=');
   const resolve = (name: string | undefined) =>
     name === undefined ? undefined : findNodeByName(hosts, name)?.name;
   const unknown = [primary, ...replaced].find(name => name !== undefined && resolve(name) === undefined);
@@ -83,27 +98,34 @@ export async function readDatabase(session: Session, values: Values): Promise<Da
     server,
     parameters: primitive && readPairs(primitive),
     status,
-    record: readRecord(getProperties(status), server),
+    record: findRecord(status, server),
     hosts,
     primary: resolve(primary),
     replaced: replaced.flatMap(name => resolve(name) ?? []),
+    keepsOld,
   };
 }
 
 /** The job is the input of the command, because it can have the password. */
-export async function runSetup(
+export async function runSetup<Target extends ClusterHost>(
   session: Session,
-  hosts: readonly Host[],
-  createJob: (host: Host) => SetupJob,
-): Promise<readonly Copy[] | Failure> {
+  hosts: readonly Target[],
+  createJob: (host: Target) => SetupJob,
+  { purpose = 'set up PostgreSQL', ...limits }: { readonly purpose?: string } & Partial<typeof GLANCE> = {},
+): Promise<readonly (Target & HostFacts)[] | Failure> {
   const script = `${quoteForShell(join(findProjectFolder(), 'bin/launch'))} postgresql-agent setup`;
   const results = await Promise.all(
     hosts.map(host =>
-      runOnHost(session, host, { script, input: JSON.stringify(createJob(host)), timeoutSeconds: 600 }),
+      runOnHost(session, host, {
+        script,
+        input: JSON.stringify(createJob(host)),
+        timeoutSeconds: 600,
+        ...limits,
+      }),
     ),
   );
   return (
-    findHostFailure(hosts, results, 'set up PostgreSQL') ??
+    findHostFailure(hosts, results, purpose) ??
     results.map(({ output }, i) => ({ ...hosts[i], ...JSON.parse(output) }))
   );
 }
@@ -130,38 +152,34 @@ export async function recordPrimary(
   );
 }
 
-export const describeReplacement = ({ name, pgdata }: Copy): string =>
-  `${name}: replace ${pgdata} by a copy of the primary; the old folder is kept in ${pgdata}.cluster`;
+export const describeReplacement = (
+  { name, pgdata, side = `${pgdata}.cluster` }: Copy,
+  { keepsOld = true } = {},
+): string =>
+  keepsOld
+    ? `${name}: replace ${pgdata} by a copy of the primary; the old folder is kept in ${side}`
+    : `${name}: delete ${pgdata} with its tablespaces and WAL, and then copy the primary`;
 
-const WATCH_SECONDS = 180;
-
-/** Prints the states of the copies until all are ready. A long copy continues after the command. */
-export async function watchCopies(session: Session, { server, status }: Database): Promise<true | Failure> {
-  const serving = status.nodes.filter(
-    ({ kind, online, standby }) => kind === 'cluster' && online && !standby,
-  );
-  const states = new Map<string, string>(serving.map(({ name }) => [name, 'stopped']));
-  const areAll = (pattern: RegExp): boolean =>
-    [...states.values()].every(state => pattern.test(state)) &&
-    [...states.values()].some(state => state.startsWith('primary'));
-  for (let second = 0; second < WATCH_SECONDS; second += 1) {
+/** The agent replaces them when there is a primary. */
+export async function giveUpCopies(
+  session: Session,
+  { parameters, server }: Database,
+  copies: readonly Copy[],
+): Promise<true | Failure> {
+  const changed = await runSetup(session, copies, () => ({ ...parameters, givesUp: 'data' }));
+  if (isExpectedFailure(changed)) return changed;
+  // A node in standby runs no monitor, so the mark in its last report would prevent each promotion.
+  for (const { name: node } of copies.filter(({ role }) => role === 'stopped')) {
+    const name = nameAttributes(server).report;
     const reply = await session.request({
       kind: 'attribute',
-      operation: 'query',
-      name: nameAttributes(server).state,
-      node: 'all',
+      operation: 'delete',
+      name,
+      node: nodeName(node),
+      private: true,
     });
-    for (const entry of (reply.ok && reply.output?.children) || []) {
-      const [node = '', state = 'stopped'] = [attribute(entry, 'host'), attribute(entry, 'value')];
-      if ((states.get(node) ?? state) === state) continue;
-      states.set(node, state);
-      session.writeLine(`${node}: ${state}`);
-    }
-    if (areAll(states.size === 1 ? /^primary/ : /^(?:primary|(?:synchronous )?standby)$/)) return true;
-    await (session.io.clock?.sleep ?? wait)(1000);
+    if (!reply.ok)
+      return failWith(`cannot delete the report of ${node}; repeat the command (${reply.message})`);
   }
-  if (!areAll(/^(?!stopped|hindered|conflict|.*not connected)/))
-    return failWith('not all copies are ready; "crm cluster health" has the reasons');
-  session.writeLine('The standbys continue to catch up: see "crm cluster health".');
   return true;
 }

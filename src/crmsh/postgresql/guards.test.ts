@@ -69,6 +69,7 @@ async function run({ text = POWER, facts = {}, given, failingStep, isTakeover, .
     hosts: HOSTS,
     primary: 'a',
     replaced: [],
+    keepsOld: true,
     ...changes,
   } as Database;
   const values = database.parameters ?? { ip: '192.0.2.9', primary: 'a' };

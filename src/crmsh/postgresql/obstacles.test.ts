@@ -18,7 +18,13 @@ const A: Copy = {
   password: undefined,
   problems: [],
 };
-const FIRST_RUN = { record: undefined, replaced: [], parameters: undefined };
+const FIRST_RUN = {
+  id: 'postgresql',
+  keepsOld: true,
+  record: undefined,
+  replaced: [],
+  parameters: undefined,
+};
 
 for (const [title, other, request, expected] of [
   ['accepts a standby', {}, {}, /^$/],

@@ -1,9 +1,11 @@
 /** The reasons for which the scripts refuse to change the hosts. */
 import { holds, withoutEnd } from '../../core/postgresql/position.ts';
 import { listRecordedNodes } from '../../core/postgresql/record.ts';
-import type { Copy, Database } from './database.ts';
+import { formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
+import { describeStarter } from './audits.ts';
+import { type Copy, type Database, isCurrent } from './database.ts';
 
-type Request = Pick<Database, 'record' | 'replaced' | 'parameters'>;
+type Request = Pick<Database, 'id' | 'keepsOld' | 'record' | 'replaced' | 'parameters'>;
 
 const OLDEST_VERSION = 15;
 
@@ -30,7 +32,11 @@ export function listSetupObstacles(
   return copies.flatMap(copy => {
     if (copy.version !== version)
       return `${copy.name} has PostgreSQL ${copy.version}, and ${name} has ${version}`;
-    if (replaced.includes(copy.name)) return [];
+    const ofHost = listHostObstacles(request, source, copy).map(problem => `${copy.name}: ${problem}`);
+    if (replaced.includes(copy.name)) return ofHost;
+    // The agent would replay past the target of that recovery.
+    if (parameters === undefined && copy.needsRecovery)
+      return `${copy.name} is in the recovery of a restore: start PostgreSQL there, and promote it`;
     const remedy = `replace=${copy.name} lets a copy of ${name} replace its data`;
     if ((copy.position ?? position).system !== position.system)
       return `${copy.name} has another database in ${copy.pgdata}, perhaps the empty one of the installation; ${remedy}`;
@@ -38,12 +44,46 @@ export function listSetupObstacles(
     const isAhead = copy.role === 'primary' || !holds(held, copy.position);
     if (parameters === undefined && copy !== source && isAhead)
       return `${copy.name} can have commits that ${name} lacks: check which was the primary last; ${remedy}`;
-    return copy.problems.map(problem => `${copy.name}: ${problem}`);
+    return [...copy.problems.map(problem => `${copy.name}: ${problem}`), ...ofHost];
   });
 }
 
+/** The set-up takes the server of this copy from systemd. */
+export const isUnprepared = ({ parameters }: Request, { password }: Copy): boolean =>
+  parameters === undefined || password === undefined;
+
+/** These also count for a copy whose data are replaced. */
+function listHostObstacles(request: Request, source: Copy, copy: Copy): readonly string[] {
+  if (source.hasSeparateSettings && copy.hasSeparateSettings === false && isUnprepared(request, copy))
+    return [
+      `no postgresql.conf in /etc/postgresql has data_directory = '${copy.pgdata}', as that of ${source.name} does`,
+    ];
+  if (!request.keepsOld && request.replaced.includes(copy.name) && !isCurrent(copy))
+    return ['its release has no keep=false: upgrade it first'];
+  // Later, the health reports them: a unit must not prevent a repair.
+  const starters = isUnprepared(request, copy) ? (copy.audit?.starters ?? []) : [];
+  return starters.flatMap(starter =>
+    describeStarter({ ...starter, isEnabled: starter.isEnabled && !starter.isOwn }),
+  );
+}
+
+/** Without a primary, only a person's work is given up, and only if another node has all commits. */
+export function listConflictObstacles(
+  { id, record, replaced }: Request,
+  copies: readonly Copy[],
+): readonly string[] {
+  const isConflict = (node: string): boolean =>
+    copies.some(({ name, isManual }) => name === node && isManual);
+  if (!replaced.every(isConflict)) return [`${id} exists, and has no primary now: see "crm cluster health"`];
+  const recorded = record === undefined ? [] : listRecordedNodes(record);
+  if (copies.some(({ name, hasData, isManual }) => recorded.includes(name) && hasData && !isManual))
+    return [];
+  const takeover = formatScript('postgresql-takeover', id, `primary=NODE replace=${replaced.join()}`);
+  return [`no other online node is known to have all commits; "${takeover}" promotes one anyway`];
+}
+
 export function listTakeoverObstacles(
-  { replaced }: Request,
+  { id, replaced }: Request,
   target: Copy,
   copies: readonly Copy[],
 ): readonly string[] {
@@ -53,10 +93,15 @@ export function listTakeoverObstacles(
     return [`${primary.name} runs as the primary; "crm resource switchover" moves it without a loss`];
   if (replaced.includes(name)) return [`the data of ${name} cannot be promoted and replaced`];
   if (position === undefined) return [`${name} has no usable data`, ...target.problems];
+  if (target.needsRecovery)
+    return [`${name} has not ended the recovery of its restore; "${formatFinish(id, name)}" does that`];
   return copies
-    .filter(copy => copy !== target && !replaced.includes(copy.name) && !holds(position, copy.mark))
-    .map(
-      copy =>
-        `${copy.name} has confirmed commits that ${name} lacks: promote ${copy.name}, or give them up with replace=${copy.name}`,
-    );
+    .filter(copy => copy !== target && !replaced.includes(copy.name))
+    .flatMap(copy => {
+      const remedy = `promote ${copy.name}, or give them up with replace=${copy.name}`;
+      if (copy.isManual) return `${copy.name} has data that were restored or promoted by hand: ${remedy}`;
+      return holds(position, copy.mark)
+        ? []
+        : `${copy.name} has confirmed commits that ${name} lacks: ${remedy}`;
+    });
 }

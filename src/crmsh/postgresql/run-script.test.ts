@@ -31,7 +31,10 @@ async function runScript(
   line: string,
   { text = DATABASE, b = {}, force = false, isLost = false, provisional = '' },
 ) {
-  let { cib } = startOnPaper(text, instant(0));
+  let { cib } = startOnPaper(
+    b === PRIMARY.b ? text.replace(': b', ': b attributes master-db=1') : text,
+    instant(Date.UTC(2026, 0, 1)),
+  );
   if (isLost) {
     const input = element('node_state', { id: 2, in_ccm: false, crmd: 'offline', expected: 'member' });
     const outcome = performCall(
@@ -43,11 +46,13 @@ async function runScript(
     cib = outcome.cib;
   }
   let output = '';
+  let isWatched = false;
   const changes: string[] = [];
   const request = async (call: ClientRequest): Promise<ClientReply> => {
     const states = Object.entries({ a: 'primary', b: 'standby' }).map(([host, value]) =>
       element('attribute', { host, value }),
     );
+    isWatched ||= call.kind === 'attribute';
     if (call.kind !== 'cib') return { ok: true, output: element('attributes', {}, states) };
     const outcome = performCall(cib, call, { validate: () => [] });
     if (outcome.ok) cib = outcome.cib;
@@ -59,7 +64,11 @@ async function runScript(
       return { status: 0, errors: '', output: operation?.kind === 'read-file' ? COROSYNC : 'a\na\nb\n' };
     const { givesUp, stopsServer } = JSON.parse(String(input));
     if (givesUp || stopsServer) changes.push(`${host} ${givesUp ?? 'stops'}`);
-    return { status: 0, errors: '', output: JSON.stringify({ ...FACTS, ...(host === 'b' && b) }) };
+    return {
+      status: 0,
+      errors: '',
+      output: JSON.stringify({ ...FACTS, ...(host === 'b' ? b : isWatched && { role: 'primary' }) }),
+    };
   };
   const write = (part: string) => {
     output += part;

@@ -10,19 +10,21 @@ import type { SetupJob } from '../../postgresql/setup.ts';
 import { commitDraft, reportProblems, verifyDraft } from '../commands/configure/commit.ts';
 import { loadStatements } from '../commands/configure/load.ts';
 import type { Session } from '../shell/session.ts';
+import { compareSettings, confirmOnTerminal, describeUnloggedTables } from './audits.ts';
 import {
   type Copy,
   type Database,
   describeReplacement,
   type Host,
+  isCurrent,
   readPairs,
   recordPrimary,
   runSetup,
   type Values,
-  watchCopies,
 } from './database.ts';
-import { listSetupObstacles } from './obstacles.ts';
+import { isUnprepared, listSetupObstacles } from './obstacles.ts';
 import { SETUP } from './templates.ts';
+import { watchCopies } from './watch-copies.ts';
 
 function findRequestProblem(
   { id, parameters, primary, status, hosts }: Database,
@@ -53,7 +55,8 @@ function findRequestProblem(
 function listRivals({ status, parameters }: Database, { pgdata }: Copy, { ip }: Values): readonly string[] {
   if (parameters !== undefined) return [];
   return [...walk(sectionOf(status.cib, 'resources') ?? status.cib)].flatMap(primitive => {
-    const [pairs, type = ''] = [readPairs(primitive), attribute(primitive, 'type')];
+    const pairs = readPairs(primitive);
+    const type = attribute(primitive, 'type') ?? '';
     const folder = pairs.datadir ?? pairs.pgdata ?? pgdata;
     const hasServer =
       /^(?:pgsql|postgresql)/i.test(type) &&
@@ -65,17 +68,21 @@ function listRivals({ status, parameters }: Database, { pgdata }: Copy, { ip }: 
   });
 }
 
-async function survey(
-  session: Session,
-  database: Database,
-  values: Values,
-): Promise<{ source: Copy; copies: readonly Copy[] } | Failure> {
+async function survey(session: Session, database: Database, values: Values): Promise<Survey | Failure> {
   const { id, hosts, parameters, record, primary } = database;
   const problem = findRequestProblem(database, values);
   if (problem !== undefined) return failWith(problem);
   const isSource = ({ name }: Host): boolean =>
     name === (parameters === undefined ? primary : record?.primary);
-  const first = await runSetup(session, hosts.filter(isSource), () => parameters ?? values);
+  const ask = (host: Host): SetupJob => ({
+    audits: true,
+    checksOptions: parameters === undefined,
+    routesTo: hosts.filter(peer => peer !== host).map(({ address }) => address),
+  });
+  const first = await runSetup(session, hosts.filter(isSource), host => ({
+    ...(parameters ?? values),
+    ...ask(host),
+  }));
   if (isExpectedFailure(first)) return first;
   const [source] = first;
   if (source === undefined || (parameters !== undefined && source.role !== 'primary'))
@@ -83,7 +90,7 @@ async function survey(
   const others = await runSetup(
     session,
     hosts.filter(host => !isSource(host)),
-    () => ({ ...parameters, pgdata: source.pgdata, bindir: source.bindir }),
+    host => ({ ...parameters, pgdata: source.pgdata, bindir: source.bindir, ...ask(host) }),
   );
   if (isExpectedFailure(others)) return others;
   const copies = [source, ...others];
@@ -126,6 +133,57 @@ async function configure(
   return ok;
 }
 
+interface Survey {
+  readonly source: Copy;
+  readonly copies: readonly Copy[];
+}
+
+function describePreparation({ name, role, audit, side }: Copy): readonly string[] {
+  const units = (audit?.starters ?? []).filter(({ isOwn, isEnabled }) => isOwn && isEnabled);
+  const variables = audit?.unsavedVariables ?? [];
+  return [
+    `${name}: ${role === 'stopped' ? '' : 'stop PostgreSQL, and '}leave the start of PostgreSQL to the cluster`,
+    ...units.map(unit => `${name}: disable ${unit.name}`),
+    ...(variables.length > 0
+      ? [`${name}: save the variables ${variables.join(', ')} in ${side}/environment`]
+      : []),
+  ];
+}
+
+/** A host of 0.5.0 does not report its routes, so its name is all that is known. */
+const listAddresses = (copy: Copy): readonly string[] => [
+  ...(isIP(copy.address) !== 0 || !isCurrent(copy) ? [copy.address] : []),
+  ...(copy.sources ?? []),
+];
+
+/** No server stops before all hosts admit their peers. */
+async function prepareHosts(
+  session: Session,
+  database: Database,
+  { source, copies }: Survey,
+): Promise<true | Failure> {
+  const isNew = database.parameters === undefined;
+  const places = { ...database.parameters, pgdata: source.pgdata, bindir: source.bindir };
+  const password = source.password ?? randomBytes(24).toString('hex');
+  const peers = [...new Set(copies.flatMap(listAddresses))];
+  const admitted = await runSetup(session, copies, ({ address }) => ({
+    ...places,
+    access: { password, address, peers },
+  }));
+  if (isExpectedFailure(admitted)) return admitted;
+  const replaced = selectReplaced(database, source, copies);
+  const stopped = await runSetup(session, copies, copy => ({
+    ...places,
+    stopsServer: isUnprepared(database, copy) && (isNew || copy !== source),
+    seeksFreeTimeline: isNew && copy === source,
+    givesUp: replaced.includes(copy) ? 'data' : undefined,
+    deletesOld: !database.keepsOld,
+    // Later, a timeline that the agent has not begun is a person's work.
+    accepts: isNew && copy.hasData && !replaced.includes(copy),
+  }));
+  return isExpectedFailure(stopped) ? stopped : true;
+}
+
 /** Checks everything before it stops a server. */
 export async function setUpDatabase(
   session: Session,
@@ -133,7 +191,7 @@ export async function setUpDatabase(
   values: Values,
   isPlan: boolean,
 ): Promise<boolean | Failure> {
-  const { hosts, parameters, record, primary } = request;
+  const { parameters, record, primary } = request;
   const isNew = parameters === undefined;
   // Since the first run, the primary can have moved to a node of `replace=`.
   const database = {
@@ -148,35 +206,21 @@ export async function setUpDatabase(
   if (!filled.ok) return filled;
   if (isNew && !(await configure(session, filled.text, { commits: false }))) return false;
   const replaced = selectReplaced(database, source, copies);
-  const unprepared = copies.filter(({ password }) => isNew || password === undefined);
   session.writeLine('all nodes: store a password for the replication, and admit the nodes in pg_hba.conf');
-  for (const { name, role } of unprepared)
-    session.writeLine(
-      `${name}: ${role === 'stopped' ? '' : 'stop PostgreSQL, and '}leave the start of PostgreSQL to the cluster`,
-    );
-  for (const copy of replaced) session.writeLine(describeReplacement(copy));
+  for (const line of copies.filter(copy => isUnprepared(database, copy)).flatMap(describePreparation))
+    session.writeLine(line);
+  for (const copy of replaced) session.writeLine(describeReplacement(copy, database));
   if (isNew) session.write(`${source.name} becomes the primary, with this configuration:\n${filled.text}`);
+  const unlogged = isNew ? describeUnloggedTables(source) : [];
+  // Settings in the data folder arrive with the copy.
+  const configured = copies.filter(copy => copy.hasSeparateSettings || !replaced.includes(copy));
+  for (const text of [...compareSettings(configured), ...unlogged]) session.warn(text);
   if (isPlan) return true;
-  const password = source.password ?? randomBytes(24).toString('hex');
-  const runEverywhere = async (createJob: (host: Host) => SetupJob): Promise<boolean> =>
-    session.accept(
-      await runSetup(session, hosts, host => ({ ...parameters, pgdata, bindir, ...createJob(host) })),
-    ) !== undefined;
-  const peers = hosts.map(({ address }) => address);
-  const isPrepared =
-    (await runEverywhere(({ address }) => ({ access: { password, address, peers } }))) &&
-    (await runEverywhere(({ name }) => ({
-      stopsServer: unprepared.some(copy => copy.name === name && (isNew || copy !== source)),
-      givesUp: replaced.some(copy => copy.name === name) ? 'data' : undefined,
-    })));
-  if (!isPrepared) return false;
-  if (
-    isNew &&
-    !(
-      session.accept(await recordPrimary(session, database, source)) &&
-      (await configure(session, filled.text, { commits: true }))
-    )
-  )
-    return false;
-  return watchCopies(session, database);
+  if (unlogged.length > 0 && !(await confirmOnTerminal(session))) return false;
+  if (!session.accept(await prepareHosts(session, database, surveyed))) return false;
+  if (isNew) {
+    if (!session.accept(await recordPrimary(session, database, source))) return false;
+    if (!(await configure(session, filled.text, { commits: true }))) return false;
+  }
+  return watchCopies(session, { ...database, parameters: { ...parameters, pgdata, bindir } });
 }

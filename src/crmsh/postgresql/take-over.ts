@@ -2,9 +2,19 @@
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { holds } from '../../core/postgresql/position.ts';
 import { listRecordedNodes } from '../../core/postgresql/record.ts';
+import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
 import type { Session } from '../shell/session.ts';
-import { type Database, describeReplacement, recordPrimary, runSetup, watchCopies } from './database.ts';
+import { warnOfArchive } from './audits.ts';
+import {
+  type Database,
+  describeReplacement,
+  giveUpCopies,
+  listOnlineHosts,
+  recordPrimary,
+  runSetup,
+} from './database.ts';
 import { listTakeoverObstacles } from './obstacles.ts';
+import { watchCopies } from './watch-copies.ts';
 
 export async function takeOver(
   session: Session,
@@ -13,14 +23,15 @@ export async function takeOver(
 ): Promise<boolean | Failure> {
   const { id, parameters, status, record, primary = '', replaced } = database;
   if (parameters === undefined) return failWith(`there is no database ${id}; name its clone with id=`);
+  if (findRestoredNode(status.cib, id) !== undefined)
+    return failWith(`a restore of ${id} is unfinished: see "crm cluster health"`);
   const lost = status.nodes.find(({ unclean }) => unclean);
   if (lost !== undefined) return failWith(`${lost.name} is not fenced yet, and can still be the primary`);
   const isOnline = (name: string): boolean => status.nodeByName.get(name)?.online === true;
-  const copies = await runSetup(
-    session,
-    database.hosts.filter(({ name }) => isOnline(name)),
-    () => parameters,
-  );
+  const copies = await runSetup(session, listOnlineHosts(database), ({ name }) => ({
+    ...parameters,
+    audits: name === primary,
+  }));
   if (isExpectedFailure(copies)) return copies;
   const target = copies.find(({ name }) => name === primary);
   const offline = [primary, ...replaced].find(name => !isOnline(name));
@@ -37,14 +48,20 @@ export async function takeOver(
   if (lacksOwnMark) session.writeLine(`${primary} has held newer commits than its present data have.`);
   const givenUp = copies.filter(({ name }) => replaced.includes(name));
   for (const copy of givenUp) session.writeLine(describeReplacement(copy));
+  warnOfArchive(session, target);
   if (isPlan) return true;
   if (!(await session.confirm('Accept that loss')))
     return failWith('nothing was changed; "crm --force" accepts the loss');
-  // The record is first: that write fails if a node has been promoted meanwhile.
+  // The promotion can follow the record at once.
+  const prepared = await runSetup(session, [target], () => ({ ...parameters, seeksFreeTimeline: true }));
+  if (isExpectedFailure(prepared)) return prepared;
+  // The record precedes each loss: that write fails if a node has been promoted meanwhile.
   if (!session.accept(await recordPrimary(session, database, target))) return false;
-  const changed = await runSetup(session, [...givenUp, ...(lacksOwnMark ? [target] : [])], host => ({
+  if (!session.accept(await giveUpCopies(session, database, givenUp))) return false;
+  const accepted = await runSetup(session, [target], () => ({
     ...parameters,
-    givesUp: host === target ? 'mark' : 'data',
+    givesUp: lacksOwnMark ? 'mark' : undefined,
+    accepts: true,
   }));
-  return isExpectedFailure(changed) ? changed : watchCopies(session, database);
+  return isExpectedFailure(accepted) ? accepted : watchCopies(session, database);
 }

@@ -13,6 +13,7 @@ export const SETUP: Template = {
     ip: { help: 'IP address for the clients; required at the first run', isOptional: true },
     primary: { help: 'node that has the data; required at the first run', isOptional: true },
     replace: REPLACE,
+    keep: { help: 'false: delete the replaced data first, where two copies do not fit', isOptional: true },
     cidr_netmask: { help: 'length of the network part, such as 24', isOptional: true },
     strict: { help: 'true: commits wait while there is no standby', isOptional: true },
     pgdata: { help: 'data folder, if the installation has several or an unusual one', isOptional: true },
@@ -26,6 +27,16 @@ primitive {id}-address ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_n
   op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
 colocation {id}-address-with-primary inf: {id}-address {id}:Promoted
 order {id}-address-after-promotion Mandatory: {id}:promote {id}-address:start`,
+};
+
+export const RESTORE: Template = {
+  category: 'Database',
+  summary: 'take PostgreSQL back to a point in time, with your backup tool',
+  parameters: {
+    primary: { help: 'node that you restore' },
+    step: { help: 'begin: stop all copies; finish: promote the restored one, and copy it', default: 'begin' },
+  },
+  text: '',
 };
 
 export const TAKEOVER: Template = {

@@ -1,0 +1,137 @@
+/** Warnings that need a look at the hosts of a database: for the health, and before a restart. */
+import { isExpectedFailure } from '../../core/base/failure.ts';
+import { formatList } from '../../core/base/text.ts';
+import { listDatabases } from '../../core/health/postgresql.ts';
+import { AGENT } from '../../core/postgresql/attributes.ts';
+import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import type { HostFacts } from '../../postgresql/setup.ts';
+import type { Starter } from '../../postgresql/units.ts';
+import { hostTime } from '../../system/clock.ts';
+import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
+import { GLANCE } from '../hosts/observe.ts';
+import type { Session } from '../shell/session.ts';
+import { readPairs, runSetup } from './database.ts';
+
+type Audited = Pick<ClusterHost, 'name'> & Pick<HostFacts, 'audit'>;
+
+const MAX_TABLES = 20;
+
+export function describeUnloggedTables({ audit }: Audited): readonly string[] {
+  const tables = audit?.unloggedTables ?? [];
+  if (tables.length === 0) return [];
+  const rest = tables.length > MAX_TABLES ? [`${tables.length - MAX_TABLES} more`] : [];
+  const names = [...tables.slice(0, MAX_TABLES), ...rest].join(', ');
+  return [
+    `each start by the cluster empties the unlogged tables: ${names}; ALTER TABLE … SET LOGGED keeps their rows`,
+  ];
+}
+
+export function warnOfArchive(session: Session, { name, audit }: Audited): void {
+  if (audit?.cannotReadArchive)
+    session.warn(
+      `${name} has no restore_command, so a takeover can begin a timeline that the archive has already, which ends the archiving: set one in postgresql.conf`,
+    );
+}
+
+export function describeStarter({ name, isEnabled, dependents }: Starter): readonly string[] {
+  const danger = 'at boot, where it can become a second primary';
+  return [
+    ...(isEnabled ? [`${name} starts PostgreSQL ${danger}; "systemctl disable ${name}" ends that`] : []),
+    ...dependents.map(other => `${other} starts ${name} ${danger}; delete that dependency`),
+  ];
+}
+
+/** A login and a unit set these in their own ways. */
+const OF_ACCOUNT = ['HOME', 'PATH', 'USER', 'LOGNAME'];
+
+export function compareSettings(copies: readonly Audited[]): readonly string[] {
+  const audits = copies.flatMap(({ name, audit }) =>
+    audit === undefined || Object.keys(audit.settings).length === 0 ? [] : { name, ...audit },
+  );
+  const listNames = (group: typeof audits): string => group.map(({ name }) => name).join(', ');
+  const settings = Object.keys(audits[0]?.settings ?? {}).flatMap(setting => {
+    const groups = [...Map.groupBy(audits, audit => audit.settings[setting]).values()];
+    if (groups.length === 1) return [];
+    return `${setting} differs between ${groups.map(listNames).join(' and ')}, so a failover changes it; set it on each node`;
+  });
+  const allVariables = new Set(audits.flatMap(({ variables }) => variables));
+  const variables = audits.flatMap(({ name, variables }) => {
+    const missing = [...allVariables].filter(other => ![...variables, ...OF_ACCOUNT].includes(other));
+    if (missing.length === 0) return [];
+    return `${name} lacks variables of another node, which archive_command may need: ${formatList(missing)}`;
+  });
+  return [...settings, ...variables];
+}
+
+const auditCopy = (session: Session, host: ClusterHost, { xml }: ResourceStatus) =>
+  runSetup(session, [host], () => ({ ...readPairs(xml), audits: true }), {
+    ...GLANCE,
+    purpose: 'check PostgreSQL',
+  });
+
+const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => [
+  ...problems,
+  ...(audit?.starters ?? []).flatMap(describeStarter),
+  ...(audit?.pendingSettings ?? []).map(name => `the new value of ${name} does not apply before a restart`),
+];
+
+/** For the health. */
+export async function auditDatabases(
+  session: Session,
+  status: ClusterStatus,
+  hosts: readonly ClusterHost[],
+): Promise<void> {
+  for (const { id, primitive, instances } of listDatabases(status)) {
+    const active = instances.flatMap(({ activeOn }) => activeOn.map(({ name }) => name));
+    const results = await Promise.all(
+      hosts.map(async host => {
+        const result = await auditCopy(session, host, primitive);
+        // A node that only votes has no PostgreSQL.
+        return isExpectedFailure(result) && !active.includes(host.name) ? [] : result;
+      }),
+    );
+    for (const result of results) if (isExpectedFailure(result)) session.warn(result.message);
+    // Only the hosts that the set-up has prepared have the password.
+    const copies = results
+      .flatMap(result => (isExpectedFailure(result) ? [] : result))
+      .filter(({ name, password }) => password !== undefined || active.includes(name));
+    for (const copy of copies)
+      for (const text of listHostWarnings(copy)) session.warn(`${id} on ${copy.name}: ${text}`);
+    for (const text of compareSettings(copies)) session.warn(`${id}: ${text}`);
+  }
+}
+
+/** Before a command that stops the primary of these resources. Only a terminal gets a question. Returns whether the command may go on. */
+export async function confirmUnloggedTables(session: Session, ids: readonly string[]): Promise<boolean> {
+  if (session.usesCibFile) return true;
+  // The command itself reports a missing cluster. The whole CIB can be large.
+  const xpath = `/cib/configuration/resources/clone/primitive[@type='${AGENT.type}']`;
+  if (!(await session.request({ kind: 'cib', operation: 'query', xpath })).ok) return true;
+  const reply = await session.request({ kind: 'cib', operation: 'query' });
+  if (!reply.ok || reply.output === undefined) return true;
+  const warnings: string[] = [];
+  for (const { id, server, instances } of listDatabases(
+    readClusterStatus({ cib: reply.output, ...hostTime() }),
+  )) {
+    const primary = instances.find(({ role }) => role === 'Promoted');
+    if (primary === undefined || !(ids.includes(id) || ids.includes(server))) continue;
+    const hosts = await selectHosts(
+      session,
+      primary.activeOn.map(({ name }) => name),
+    );
+    for (const host of isExpectedFailure(hosts) ? [] : hosts) {
+      const copies = await auditCopy(session, host, primary);
+      if (isExpectedFailure(copies))
+        session.warn(`any unlogged table of ${id} will be emptied (${copies.message})`);
+      else warnings.push(...copies.flatMap(describeUnloggedTables));
+    }
+  }
+  for (const text of warnings) session.warn(text);
+  return warnings.length === 0 || confirmOnTerminal(session);
+}
+
+export async function confirmOnTerminal(session: Session): Promise<boolean> {
+  if (!session.io.isTerminal || session.promptUser === undefined) return true;
+  return (await session.confirm('Empty these tables')) || session.error('nothing was changed');
+}

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { inject, load } from '../../../test/support/clusters/paper-cluster.ts';
+import {
+  BEGIN,
+  beginRestore,
+  DatabaseHosts,
+  FINISH,
+  NOW,
+  RESTORED,
+} from '../../../test/support/hosts/database-hosts.ts';
+
+test('a restore archives the last WAL, and stops all copies until it is finished', async () => {
+  const hosts = new DatabaseHosts();
+  hosts.copies.a.unarchivedFiles = 2;
+  assert.match((await hosts.crm(BEGIN)).output, /data stay on b\.\na has not archived 2 .*step=finish/s);
+  await hosts.crm('resource start postgresql');
+  hosts.settle();
+  assert.deepEqual(
+    Object.values(hosts.copies).map(({ role }) => role),
+    ['stopped', 'stopped', 'stopped'],
+  );
+  assert.match((await hosts.crm('script run postgresql-takeover primary=b')).errors, /is unfinished/);
+  assert.match((await hosts.crm(FINISH.replace('=a', '=b'))).errors, /restore of a is unfinished/);
+  assert.deepEqual(hosts.changes, ['a: archive']);
+});
+
+test('the plan says if only the restored node has the present data', async () => {
+  const hosts = new DatabaseHosts();
+  hosts.copies.b.hasData = false;
+  assert.match((await hosts.crm(`${BEGIN} --plan`)).output, /copy the data of a before/);
+  assert.match((await hosts.crm(BEGIN, { force: false })).errors, /nothing was changed/);
+  assert.deepEqual(hosts.changes, []);
+});
+
+test('the restored copy is recovered first, and accepted last; a repetition changes nothing', async () => {
+  const hosts = await beginRestore();
+  for (let run = 0; run < 2; run += 1) assert.equal((await hosts.crm(FINISH)).errors, '');
+  assert.equal(
+    hosts.changes.join(', '),
+    'a: recover, a: stop, record, b: give up data, b: delete report, c: give up data, c: delete report, a: seek timeline, a: give up mark, a: accept',
+  );
+});
+
+test('a copy that was restored without the procedure is accepted, and a stopped clone stays so', async () => {
+  const hosts = new DatabaseHosts();
+  await hosts.crm('resource stop postgresql');
+  hosts.settle();
+  Object.assign(hosts.copies.a, RESTORED);
+  assert.match((await hosts.crm(FINISH)).output, /stays stopped/);
+  assert.equal(hosts.changes.at(-1), 'a: accept');
+});
+
+test('a snapshot counts as restored', async () => {
+  const hosts = await beginRestore({ position: RESTORED.position, mark: RESTORED.position });
+  assert.match((await hosts.crm(FINISH)).output, /a is the primary/);
+});
+
+for (const [title, a, b, reason] of [
+  ['nothing was restored', {}, {}, /still has the present data/],
+  ['another node was restored', {}, RESTORED, /b has been restored/],
+  ['the folder is empty', { position: undefined }, {}, /no usable data/],
+  ['the settings are unsafe', { isManual: true, problems: ['fsync'] }, {}, /fsync/],
+  ['the recovery fails', { ...RESTORED, recoveryError: 'no WAL' }, {}, /has failed: no WAL/],
+  ["a person's server is in its recovery", { ...RESTORED, role: 'standby' }, {}, /still in its recovery/],
+  ['another server runs', RESTORED, { role: 'primary' }, /outside of the cluster on b/],
+  ['a host has an older release', RESTORED, { format: undefined }, /upgrade it/],
+] as const)
+  test(`no data are given up if ${title}`, async () => {
+    const hosts = await beginRestore(a);
+    Object.assign(hosts.copies.b, b);
+    assert.match((await hosts.crm(FINISH)).errors, reason);
+    assert.doesNotMatch(hosts.changes.join(), /record|give up/);
+  });
+
+for (const [command, change, reason] of [
+  [BEGIN, cib => load(cib, 'property maintenance-mode=true'), /end the maintenance/],
+  [BEGIN, cib => load(cib, 'node 1: a attributes standby=on'), /a cannot start/],
+  [
+    BEGIN,
+    cib => load(cib, 'location reports postgresql role=Promoted -inf: a'),
+    /reports keeps the primary away/,
+  ],
+  [BEGIN, cib => inject(cib, { nodesFailed: ['c'] }, NOW), /c is lost/],
+  [`${BEGIN} step=end`, cib => cib, /begin or finish/],
+  [FINISH.replace('=a', '=b'), cib => cib, /b has no restored data/],
+] as const)
+  test(`a restore is refused with "${reason.source}"`, async () => {
+    const hosts = new DatabaseHosts();
+    hosts.cib = change(hosts.cib);
+    assert.match((await hosts.crm(command)).errors, reason);
+    assert.deepEqual(hosts.changes, []);
+  });

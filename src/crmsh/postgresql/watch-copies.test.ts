@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { DatabaseHosts } from '../../../test/support/hosts/database-hosts.ts';
+
+const STUCK = /^ERROR: b does not stream/;
+
+for (const [title, describeCopy, errors] of [
+  [
+    'the primary refuses a standby',
+    () => ({ state: 'repairing', refusal: 'no entry' }),
+    /b cannot connect to a: no entry/,
+  ],
+  ['a state is outdated', () => ({ state: 'standby' }), STUCK],
+  ['a copy hangs', () => ({ state: 'repairing: 3 %' }), STUCK],
+  ['a copy fails again and again', second => ({ state: second % 40 < 20 ? 'hindered' : 'repairing' }), STUCK],
+  ['a copy grows', second => ({ state: `repairing: ${second >> 1} %` }), /^$/],
+  ['a recovery advances', second => ({ state: 'starting', progress: String(second) }), /^$/],
+  [
+    'only the first connection is refused',
+    second => ({ state: 'standby', refusal: 'no role', isStreaming: second > 30 }),
+    /^$/,
+  ],
+] as const)
+  test(`the result of the set-up if ${title}`, async () => {
+    const hosts = new DatabaseHosts();
+    let second = 0;
+    hosts.afterPause = () => Object.assign(hosts.copies.b, { isStreaming: false }, describeCopy(++second));
+    hosts.afterPause();
+    assert.match((await hosts.crm('script run postgresql')).errors, errors);
+  });
+
+test('a takeover does not wait for a database that is stopped on purpose', async () => {
+  const hosts = new DatabaseHosts();
+  await hosts.crm('resource stop postgresql');
+  hosts.settle();
+  assert.match((await hosts.crm('script run postgresql-takeover primary=b')).output, /stays stopped/);
+});

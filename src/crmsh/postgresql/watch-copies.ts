@@ -1,0 +1,147 @@
+/** The end of each script: it succeeds only if each copy streams, or makes progress. */
+
+import type { RunContext } from '../../client/procedure-runner.ts';
+import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
+import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
+import { nameAttributes, parseState } from '../../core/postgresql/attributes.ts';
+import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
+import { attribute } from '../../core/xml/element.ts';
+import { withRunContext } from '../procedures/client.ts';
+import type { Session } from '../shell/session.ts';
+import { type Copy, type Database, isCurrent, runSetup } from './database.ts';
+
+const WATCH_SECONDS = 180;
+/** A new primary creates the role for the replication within this time. */
+const CHECK_SECONDS = 20;
+/** Longer than the checkpoint with which a copy begins. */
+const PROGRESS_SECONDS = 60;
+
+/** By the name of the node. */
+type States = Map<string, string>;
+
+const findPrimary = (states: States): string | undefined =>
+  [...states].find(([, state]) => parseState(state).condition === 'primary')?.[0];
+
+async function updateStates(session: Session, { server }: Database, states: States): Promise<void> {
+  const name = nameAttributes(server).state;
+  const reply = await session.request({ kind: 'attribute', operation: 'query', name, node: 'all' });
+  for (const entry of (reply.ok && reply.output?.children) || []) {
+    const node = attribute(entry, 'host') ?? '';
+    const state = attribute(entry, 'value') ?? 'stopped';
+    if ((states.get(node) ?? state) === state) continue;
+    states.set(node, state);
+    session.writeLine(`${node}: ${state}`);
+  }
+}
+
+function lookReady(states: States): boolean {
+  const ready = states.size === 1 ? /^primary/ : /^(?:primary|(?:synchronous )?standby)$/;
+  return findPrimary(states) !== undefined && [...states.values()].every(state => ready.test(state));
+}
+
+/** A copy that does not stream yet. */
+interface Straggler {
+  readonly name: string;
+  readonly refusal: string | undefined;
+  /** Absent in a state that is no work towards streaming. */
+  readonly progress: string | undefined;
+}
+
+function readProgress(copy: Copy, state: string, primary: Copy): string | undefined {
+  const { condition } = parseState(state);
+  if (condition === 'repairing') return `${state} ${primary.progress}`;
+  return /starting|standby/.test(condition) ? copy.progress : undefined;
+}
+
+/** Asks the hosts, because a state can be from before the script has given up the data. */
+async function listStragglers(
+  session: Session,
+  { hosts, parameters }: Database,
+  states: States,
+): Promise<readonly Straggler[] | Failure> {
+  const { leading = [], following = [] } = Object.groupBy(
+    hosts.filter(({ name }) => states.has(name)),
+    ({ name }) => (name === findPrimary(states) ? 'leading' : 'following'),
+  );
+  const primaries = await runSetup(session, leading, () => ({ ...parameters }));
+  if (isExpectedFailure(primaries)) return primaries;
+  const [primary] = primaries;
+  if (primary?.role !== 'primary')
+    return failWith('there is no primary; "crm cluster health" has the reasons');
+  const connectsTo = primary.port === undefined ? undefined : { host: primary.address, port: primary.port };
+  const copies = await runSetup(session, following, () => ({ ...parameters, connectsTo }));
+  if (isExpectedFailure(copies)) return copies;
+  return copies.flatMap(copy => {
+    const state = states.get(copy.name) ?? '';
+    const streams = isCurrent(copy) ? copy.isStreaming : copy.hasData && /standby(?!: not)/.test(state);
+    if (streams && parseState(state).condition.endsWith('standby')) return [];
+    const refusal = copy.refusal && `${copy.name} cannot connect to ${primary.name}: ${copy.refusal}`;
+    return { name: copy.name, refusal, progress: readProgress(copy, state, primary) };
+  });
+}
+
+type Checks = readonly (readonly Straggler[])[];
+
+/** One refusal can be that of a primary that has just started. */
+const listLastingRefusals = (checks: Checks): readonly string[] =>
+  (checks.at(-1) ?? []).flatMap(({ name, refusal }) =>
+    refusal && checks.at(-2)?.some(earlier => earlier.name === name && earlier.refusal) ? refusal : [],
+  );
+
+/** A repair that fails and begins again changes its state, too, but is no progress. */
+function makesProgress(checks: Checks, name: string): boolean {
+  const recent = checks.slice(-1 - PROGRESS_SECONDS / CHECK_SECONDS).flat();
+  const signs = new Set(recent.filter(copy => copy.name === name).map(({ progress }) => progress));
+  return signs.size > 1 && !signs.has(undefined);
+}
+
+async function watch(session: Session, database: Database, context: RunContext): Promise<true | Failure> {
+  const serving = database.status.nodes.filter(
+    ({ kind, online, standby }) => kind === 'cluster' && online && !standby,
+  );
+  const states: States = new Map(serving.map(({ name }) => [name, 'stopped']));
+  const checks: (readonly Straggler[])[] = [];
+  for (let second = 1; second <= WATCH_SECONDS; second += 1) {
+    if (second > 1) await context.sleep(1000);
+    if (context.isInterrupted())
+      return failWith(`interrupted; the cluster continues with ${database.id}: see "crm cluster health"`);
+    await updateStates(session, database, states);
+    const isDue = second % CHECK_SECONDS === 0;
+    if (!isDue && !lookReady(states)) continue;
+    const stragglers = await listStragglers(session, database, states);
+    if (isExpectedFailure(stragglers)) {
+      if (second === WATCH_SECONDS) return stragglers;
+      continue;
+    }
+    if (stragglers.length === 0 && lookReady(states)) return true;
+    if (isDue) checks.push(stragglers);
+    const refusals = listLastingRefusals(checks);
+    if (refusals.length > 0)
+      return failWith(
+        [...refusals, 'check the firewall, listen_addresses and pg_hba.conf; the agent keeps trying'].join(
+          '\n',
+        ),
+      );
+  }
+  const failure = failWithAny(
+    (checks.at(-1) ?? [])
+      .filter(({ name }) => !makesProgress(checks, name))
+      .map(
+        ({ name }) =>
+          `${name} does not stream, and makes no progress (${states.get(name)}): see "crm cluster health"`,
+      ),
+  );
+  if (failure === undefined)
+    session.writeLine('The standbys continue to catch up: see "crm cluster health".');
+  return failure ?? true;
+}
+
+/** Prints the states of the copies until all are ready. A long copy continues after the command. */
+export async function watchCopies(session: Session, database: Database): Promise<true | Failure> {
+  const { id, status } = database;
+  const clone = status.resourceById.get(id);
+  const isStopped = (clone && isStoppedOnPurpose(clone)) || findRestoredNode(status.cib, id) !== undefined;
+  if (!isStopped) return withRunContext(session, context => watch(session, database, context));
+  session.writeLine(`${id} stays stopped, as it was. The change takes effect at its start.`);
+  return true;
+}

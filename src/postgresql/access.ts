@@ -1,0 +1,77 @@
+/** Admits the standbys to the primary. */
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import { describeError } from '../core/base/failure.ts';
+import type { Address } from '../core/postgresql/decision.ts';
+import { writeSideFile } from './data-folder.ts';
+import { readText, writeDurably } from './files.ts';
+import type { Instance } from './instance.ts';
+import { readConfigured, runProgram } from './programs.ts';
+import { PSQL } from './queries.ts';
+import { reloadServer } from './server.ts';
+import { formatSource, REPLICATION_ROLE } from './settings.ts';
+
+export interface Access {
+  readonly password: string;
+  readonly address: string;
+  readonly peers: readonly string[];
+}
+
+/** The addresses from which this host connects to a peer. A name in pg_hba.conf would need a reverse lookup that returns just that name. */
+export async function listSourceAddresses(peer: string): Promise<readonly string[]> {
+  const sources: string[] = [];
+  for (const { address, family } of await lookup(peer, { all: true })) {
+    // The kernel chooses the route, and sends nothing.
+    const socket = createSocket(family === 6 ? 'udp6' : 'udp4');
+    socket.connect(1, address);
+    const hasRoute = await once(socket, 'connect').catch(() => false);
+    if (hasRoute) sources.push(socket.address().address.replace(/%.*/, ''));
+    socket.close();
+  }
+  if (sources.length === 0) throw new Error(`there is no route to ${peer}`);
+  return sources;
+}
+
+function formatPeer(peer: string): string {
+  switch (isIP(peer)) {
+    case 4:
+      return `${peer}/32`;
+    case 6:
+      return `${peer}/128`;
+    default:
+      return peer;
+  }
+}
+
+export function grantAccess(instance: Instance, { password, address, peers }: Access): void {
+  writeSideFile(instance, 'pgpass', `*:*:*:${REPLICATION_ROLE}:${password}\n`);
+  writeSideFile(instance, 'address', `${address}\n`);
+  const hasSettings = existsSync(join(instance.configuration, 'postgresql.conf'));
+  const hasServer = hasSettings && existsSync(join(instance.data, 'PG_VERSION'));
+  const path = hasServer ? readConfigured(instance, 'hba_file') : join(instance.configuration, 'pg_hba.conf');
+  const text = readText(path, 'latin1');
+  // In the upstream layout, the file arrives with the copy.
+  if (text === undefined) return;
+  const lines = peers
+    .map(peer => `host replication,postgres ${REPLICATION_ROLE} ${formatPeer(peer)} scram-sha-256\n`)
+    .filter(line => !`\n${text}`.includes(`\n${line}`));
+  if (lines.length === 0) return;
+  // The first matching line counts.
+  writeDurably(realpathSync(path), Buffer.from(lines.join('') + text, 'latin1'), statSync(path).mode & 0o777);
+  reloadServer(instance);
+}
+
+/** Connects as a standby does. Returns the server's refusal, or the error of the network. */
+export function findRefusal(instance: Instance, primary: Address): string | undefined {
+  const connection = `${formatSource(instance, primary, 'pacemaker check')} replication=true connect_timeout=10`;
+  try {
+    runProgram(instance, [...PSQL, connection], { input: 'IDENTIFY_SYSTEM;' });
+    return undefined;
+  } catch (error) {
+    return describeError(error).replace('psql: error: ', '');
+  }
+}

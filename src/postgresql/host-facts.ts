@@ -1,0 +1,157 @@
+/** The state of a copy, as the scripts of the shell read it over ssh. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describeError } from '../core/base/failure.ts';
+import type { Mark, Position } from '../core/postgresql/position.ts';
+import { readProcessFile } from '../system/process-table.ts';
+import { checkDataFolder } from './data-directory.ts';
+import { hasUsableData, readControl, readMark, readPassword } from './data-folder.ts';
+import { listFolder } from './files.ts';
+import { type Instance, resolveLinks } from './instance.ts';
+import { findManualWork } from './manual-work.ts';
+import { readConfigured, runProgram } from './programs.ts';
+import { query, readServerFacts } from './queries.ts';
+import { countUnarchived, needsRecovery, readRecoveryError } from './restored-copy.ts';
+import { findPostmaster, hasStandbySignal, listServerProcesses } from './server.ts';
+import { unlessUnreadable } from './settings-file.ts';
+
+/** A host of 0.5.0 sends none of the optional fields. */
+export interface CopyFacts {
+  /** Rises when a job gets a field that an older host would ignore. */
+  readonly format?: number;
+  readonly pgdata: string;
+  readonly bindir: string;
+  readonly version: number;
+  readonly hasData: boolean;
+  readonly role: 'stopped' | 'standby' | 'primary';
+  readonly position: Position | undefined;
+  readonly mark: Mark | undefined;
+  /** The time of the last commit that a standby has applied since its start, or an empty text. */
+  readonly lastCommit: string;
+  readonly password: string | undefined;
+  /** They do not count for data that are replaced. */
+  readonly problems: readonly string[];
+  /** The folder beside the data. */
+  readonly side?: string;
+  /** Otherwise postgresql.conf is in the data folder. */
+  readonly hasSeparateSettings?: boolean;
+  /** Of a server that accepts connections. */
+  readonly port?: number | undefined;
+  readonly isStreaming?: boolean;
+  /** Changes while a standby applies or receives WAL, and while a primary sends a copy or serves a rewind. */
+  readonly progress?: string;
+  /** A person has restored or promoted the copy. */
+  readonly isManual?: boolean;
+  readonly needsRecovery?: boolean;
+  readonly recoveryError?: string;
+  readonly unarchivedFiles?: number;
+}
+
+const UNSAFE_SETTINGS = {
+  fsync: ['off'],
+  full_page_writes: ['off'],
+  wal_level: ['minimal'],
+  synchronous_commit: ['off', 'local', 'remote_write'],
+  max_wal_senders: ['0', '1', '2', '3', '4'],
+};
+
+const listUnsafeSettings = (instance: Instance): readonly string[] =>
+  Object.entries(UNSAFE_SETTINGS).flatMap(([name, values]) => {
+    const value = readConfigured(instance, name);
+    return values.includes(value) ? `${name} = ${value} allows no safe failover: delete that setting` : [];
+  });
+
+/** The server gives the paths of its files the source `override`, wherever they are set. */
+const LIST_OPTIONS = `SELECT name, setting FROM pg_settings
+  WHERE source = 'command line' OR name IN ('config_file', 'hba_file', 'ident_file')`;
+
+/** The cluster starts the server from postgresql.conf alone. An option of its present command, such as `archive_command`, would be lost. */
+export function listLostOptions(instance: Instance): readonly string[] {
+  if (!findPostmaster(instance)?.isReady) return [];
+  const normalize = (value: string): string =>
+    (value.startsWith('/') && unlessUnreadable(() => resolveLinks(value))) || value;
+  return [...query(instance, LIST_OPTIONS).matchAll(/^([\w.]+)\|(.*)/gm)]
+    .filter(([, name = '', value = '']) => {
+      const configured = unlessUnreadable(() => readConfigured(instance, name));
+      return configured === undefined || normalize(configured) !== normalize(value);
+    })
+    .map(
+      ([, name]) =>
+        `the server has ${name} from its command line, but the cluster reads only ${instance.configuration}/postgresql.conf: move the settings there, and restart it`,
+    );
+}
+
+const READ_REPAIRS = `SELECT max(query_start), sum(backup_streamed) FROM pg_stat_activity
+  LEFT JOIN pg_stat_progress_basebackup USING (pid) WHERE application_name = 'pacemaker repair'`;
+
+/** The titles of the processes name the WAL that they apply and receive. */
+const readWalPlaces = (instance: Instance): string =>
+  listServerProcesses(instance)
+    .flatMap(({ pid }) => readProcessFile(pid, 'cmdline')?.match(/\b[\dA-F]{24}\b|streaming \w+\/\w+/) ?? [])
+    .join();
+
+function observeData(instance: Instance): Partial<CopyFacts> {
+  if (!findPostmaster(instance)?.isReady)
+    return { position: readControl(instance).position, progress: readWalPlaces(instance) };
+  const { position, isStreaming, isStandby, port } = readServerFacts(instance);
+  return {
+    position,
+    isStreaming,
+    port,
+    progress: isStandby ? String(position.lsn) : query(instance, READ_REPAIRS),
+    lastCommit: query(instance, 'SELECT pg_last_xact_replay_timestamp()').trim(),
+  };
+}
+
+function findRole(instance: Instance): CopyFacts['role'] {
+  if (findPostmaster(instance) === undefined) return 'stopped';
+  return hasStandbySignal(instance) || needsRecovery(instance) ? 'standby' : 'primary';
+}
+
+export function inspectCopy(instance: Instance, pgdata: string): CopyFacts {
+  const problems: string[] = [];
+  const attempt = <Result>(read: () => Result): Result | undefined => {
+    try {
+      return read();
+    } catch (error) {
+      problems.push(describeError(error));
+      return undefined;
+    }
+  };
+  const isManual = attempt(() => findManualWork(instance)) !== undefined;
+  // A restore can have replaced data that were waiting for a copy.
+  const hasData = hasUsableData(instance) || isManual;
+  // The role is first: a recovery that ends meanwhile must not look like one that has failed.
+  const role = findRole(instance);
+  const observed = hasData ? attempt(() => observeData(instance)) : undefined;
+  if (hasData)
+    attempt(() => {
+      checkDataFolder(instance);
+      problems.push(...listUnsafeSettings(instance));
+    });
+  const lostAndFound = join(instance.data, 'lost+found');
+  if (existsSync(lostAndFound) && unlessUnreadable(() => listFolder(lostAndFound)) === undefined)
+    problems.push(
+      `no copy can be made while ${instance.account.name} cannot read ${lostAndFound}: delete that folder`,
+    );
+  return {
+    format: 2,
+    pgdata,
+    bindir: instance.programs,
+    version: Number(/\d+/.exec(runProgram(instance, ['postgres', '--version']))?.[0]),
+    hasData,
+    role,
+    position: undefined,
+    lastCommit: '',
+    ...observed,
+    mark: readMark(instance),
+    password: readPassword(instance),
+    side: instance.side,
+    hasSeparateSettings: instance.configuration !== instance.data,
+    isManual,
+    needsRecovery: needsRecovery(instance),
+    ...(role === 'stopped' && needsRecovery(instance) && { recoveryError: readRecoveryError(instance) }),
+    unarchivedFiles: countUnarchived(instance),
+    problems: [...new Set(problems)],
+  };
+}

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FakeDatabase } from '../../test/support/hosts/fake-postgresql.ts';
+import { inspectCopy } from './host-facts.ts';
+import { beginRecovery, needsRecovery } from './restored-copy.ts';
+
+test('a standby needs a recovery only if it has a target', context => {
+  const db = new FakeDatabase(context);
+  db.write('data/standby.signal', '');
+  db.write('data/postgresql.auto.conf', "recovery_target_timeline = 'latest'\nrecovery_target = ''");
+  assert.equal(needsRecovery(db.context.instance), false);
+  db.write('data/postgresql.auto.conf', "recovery_target_time = '14:04'");
+  assert.equal(needsRecovery(db.context.instance), true);
+});
+
+test('a recovery runs without clients and not as a standby, and its error reaches the shell', async context => {
+  const db = new FakeDatabase(context);
+  const { instance } = db.context;
+  for (const file of ['data/standby.signal', 'data/recovery.signal', 'side/replace']) db.write(file, '');
+  db.setProgram('postgres', '[ $1 = -D ] || exit 0; echo "$*" data/*.signal >>events; echo "FATAL:  no WAL"');
+  await beginRecovery(instance);
+  assert.match(db.events.join(), /action=promote --listen_addresses= .*stderr data\/recovery.signal$/);
+  const { hasData, recoveryError } = inspectCopy(instance, instance.data);
+  assert.equal(hasData, true);
+  assert.match(recoveryError, /^no WAL/);
+});

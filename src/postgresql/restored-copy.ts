@@ -1,0 +1,61 @@
+/** The steps of a restore to a point in time on a host. The cluster runs no copy meanwhile. */
+import { closeSync, existsSync, openSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkDataFolder } from './data-directory.ts';
+import { deleteDurably, listFolder, readText } from './files.ts';
+import type { Instance } from './instance.ts';
+import { getLastLines, spawnAsServer, waitUntil } from './programs.ts';
+import { query } from './queries.ts';
+import { findPostmaster } from './server.ts';
+
+export const countUnarchived = ({ data }: Instance): number =>
+  listFolder(join(data, 'pg_wal/archive_status')).filter(name => name.endsWith('.ready')).length;
+
+const ARCHIVE_PATIENCE_MS = 30_000;
+
+/** The moment of the accident is usually in the present WAL file, and a stop does not wait for the archive. */
+export async function archivePresentWal(instance: Instance): Promise<void> {
+  query(instance, 'SELECT pg_switch_wal()');
+  await waitUntil(() => countUnarchived(instance) === 0, ARCHIVE_PATIENCE_MS);
+}
+
+/** A restore as a standby has its target in the settings that the agent would override. */
+export function needsRecovery({ data }: Instance): boolean {
+  const has = (name: string): boolean => existsSync(join(data, name));
+  const hasTarget = /^\s*recovery_target(?:_lsn|_name|_time|_xid)?\s*=\s*'[^']/m.test(
+    readText(join(data, 'postgresql.auto.conf')) ?? '',
+  );
+  return has('recovery.signal') || (has('standby.signal') && hasTarget);
+}
+
+const getLogPath = ({ side }: Instance): string => join(side, 'recovery.log');
+
+/** With the administrator's settings, and without clients. The server continues after the return, and promotes itself at its target. */
+export async function beginRecovery(instance: Instance): Promise<void> {
+  checkDataFolder(instance);
+  // Left by the agent, it would win over recovery.signal, and the server would wait for more WAL for ever.
+  if (existsSync(join(instance.data, 'recovery.signal')))
+    deleteDurably(join(instance.data, 'standby.signal'));
+  const settings = [
+    '--recovery_target_action=promote',
+    '--listen_addresses=',
+    `--unix_socket_directories=${instance.side}`,
+    // A hot standby refuses to run with a lower max_connections than its WAL has.
+    '--hot_standby=off',
+    '--logging_collector=off',
+    '--log_destination=stderr',
+  ];
+  const log = openSync(getLogPath(instance), 'w', 0o600);
+  const child = spawnAsServer(instance, ['postgres', '-D', instance.configuration, ...settings], {
+    detached: true,
+    stdio: ['ignore', log, log],
+  });
+  child.unref();
+  closeSync(log);
+  await waitUntil(() => child.exitCode !== null || findPostmaster(instance) !== undefined, 60_000);
+}
+
+export function readRecoveryError(instance: Instance): string {
+  const text = readText(getLogPath(instance)) ?? '';
+  return `${/(?:FATAL|PANIC): +(.*)/.exec(text)?.[1] ?? getLastLines(text)} (see ${getLogPath(instance)})`;
+}

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FakeDatabase, startStandby } from '../../test/support/hosts/fake-postgresql.ts';
+import { findPostmaster } from './server.ts';
+import { disableOwnUnits, findVariables, listStarters } from './units.ts';
+
+/** Each unit has the lines of `systemctl show`, in which `@@` is the folder of the test. */
+function installUnits(context, db: FakeDatabase, units: Record<string, string>): void {
+  const { PATH } = process.env;
+  const texts = Object.entries(units).map(
+    ([name, text]) =>
+      `Id=${name}.service\nUnitFileState=enabled\n${text}${text.includes('MainPID') ? '' : '\nMainPID=0'}`,
+  );
+  db.write('shown', texts.join('\n\n').replaceAll('@@', db.folder));
+  db.write('sysconfig', `# KEY=old\nFOLDER="${db.folder}/data/"\nKEY = 'a b'\r\n`);
+  db.write('script', `#!/bin/sh\nsu postgres -c 'pg_ctl -D ${db.folder}/data start'`);
+  db.setProgram(
+    'systemctl',
+    'case $1 in list*) sed -n s/^Id=//p shown ;; show) cat shown ;; *) echo "$*" >>events ;; esac',
+  );
+  process.env.PATH = `${db.locate('bin')}:${PATH}`;
+  context.after(() => Object.assign(process.env, { PATH }));
+}
+
+const SYSCONFIG = 'EnvironmentFiles=@@/sysconfig (ignore_errors=yes)';
+
+for (const [title, name, text, expected] of [
+  ['of RHEL', 'postgresql-15', 'Environment=PGDATA=@@/data', 'disabled'],
+  ['of SUSE', 'postgresql', SYSCONFIG, 'disabled'],
+  ['of another database', 'postgresql', 'Environment=PGDATA=@@/data2', 'ignored'],
+  ['that runs another process', 'postgresql', `${SYSCONFIG}\nMainPID=1`, 'reported'],
+  ['with the data in its command', 'db', 'ExecStart={ argv[]=/opt/bin/postgres -D@@/data ; }', 'reported'],
+  ['with a script', 'local', 'ExecStart={ path=@@/script ; }', 'reported'],
+  [
+    'of a backup',
+    'postgresql-backup',
+    'ExecStart={ argv[]=/bin/su postgres -c backup @@/data ; }',
+    'ignored',
+  ],
+  ['of an exporter', 'exporter', `ExecStart={ path=/bin/postgres_exporter ; }\n${SYSCONFIG}`, 'ignored'],
+])
+  test(`a unit ${title} is ${expected}`, context => {
+    const db = new FakeDatabase(context);
+    installUnits(context, db, { [name]: text });
+    const starters = listStarters(db.context.instance);
+    disableOwnUnits(db.context.instance, starters);
+    assert.equal(starters.length, expected === 'ignored' ? 0 : 1);
+    assert.deepEqual(db.events, expected === 'disabled' ? [`disable --now ${name}.service`] : []);
+  });
+
+test('the unit whose main process is the server is disabled, and is still known later', async context => {
+  const db = await startStandby(context);
+  const { instance } = db.context;
+  installUnits(context, db, {
+    db: `MainPID=${findPostmaster(instance)?.pid}`,
+    ssh: 'MainPID=1',
+    shop: 'Wants=a db.service',
+  });
+  disableOwnUnits(instance, listStarters(instance));
+  assert.equal(db.events.at(-1), 'disable --now db.service');
+  db.write('shown', db.read('shown').replace(/MainPID=\d+/, 'MainPID=0'));
+  assert.deepEqual(listStarters(instance), [
+    { name: 'db.service', isOwn: false, isEnabled: true, dependents: ['shop.service'] },
+  ]);
+});
+
+test('a stopped server has the variables of its unit, and a unit that stays enabled is an error', context => {
+  const db = new FakeDatabase(context);
+  const { instance } = db.context;
+  installUnits(context, db, { postgresql: `Environment=KEY=1 "TEXT=say \\"x=y\\""\n${SYSCONFIG}` });
+  const starters = listStarters(instance);
+  assert.deepEqual(findVariables(instance, starters), {
+    KEY: 'a b',
+    TEXT: 'say "x=y"',
+    FOLDER: `${db.folder}/data/`,
+  });
+  db.setProgram('systemctl', 'echo read-only >&2; exit 1');
+  assert.throws(() => disableOwnUnits(instance, starters), /cannot disable postgresql.service: read-only/);
+});

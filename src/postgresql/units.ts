@@ -1,0 +1,174 @@
+/** The units of systemd that start a copy. With one of them, a fenced primary would boot writable beside its successor. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { readProcessFile } from '../system/process-table.ts';
+import { runAsRoot } from './account.ts';
+import type { Variables } from './environment.ts';
+import { listFolder, readText, writeDurably } from './files.ts';
+import { type Instance, resolveLinks } from './instance.ts';
+import { getLastLines } from './programs.ts';
+import { findPostmaster } from './server.ts';
+import { unlessUnreadable } from './settings-file.ts';
+
+export interface Starter {
+  readonly name: string;
+  /** It runs nothing but this server, so the set-up may disable it. */
+  readonly isOwn: boolean;
+  readonly isEnabled: boolean;
+  /** Enabled services that start it, also while it is disabled. */
+  readonly dependents: readonly string[];
+}
+
+/** Returns a property. Several values have a line each. */
+type Unit = (property: string) => string;
+
+const PROPERTIES =
+  'Id,MainPID,User,UnitFileState,ExecStart,Environment,EnvironmentFiles,Wants,Requires,BindsTo';
+const OF_DISTRIBUTION = /^postgresql(?:-?\d+)?(?:@.+)?\.service$/;
+const STARTS_SERVER =
+  /bin\/post(?:gres|master)(?![\w./-])(?! +-[CV])|\bpost(?:gres|master) +-D|\bpg_ctl(?:cluster)?\b.*\b(?:re)?start\b/;
+const MAX_SCRIPT_BYTES = 65_536;
+
+const runSystemctl = (...words: readonly string[]) =>
+  runAsRoot(() => spawnSync('systemctl', words, { encoding: 'utf8', timeout: 300_000, maxBuffer: 2 ** 26 }));
+
+function showUnits(names: readonly string[]): readonly Unit[] {
+  if (names.length === 0) return [];
+  const { stdout } = runSystemctl('show', '-p', PROPERTIES, '--', ...new Set(names));
+  return (stdout ?? '')
+    .split('\n\n')
+    .map(text => property => text.match(new RegExp(`(?<=^${property}=).*`, 'gm'))?.join('\n') ?? '');
+}
+
+/** Each enabled service is loaded. Of the others, only those of PostgreSQL and of the administrator count: all would take seconds. */
+function listServices(): readonly string[] {
+  // A host without systemd has no units.
+  const list = (...words: readonly string[]): string =>
+    runSystemctl(...words, '--plain', '--no-legend').stdout ?? '';
+  const lines = [
+    list('list-units', '--all'),
+    list('list-unit-files', 'postgresql*'),
+    ...listFolder('/etc/systemd/system'),
+  ];
+  return lines.join('\n').match(/^\S*[^@\s]\.service(?!\S)/gm) ?? [];
+}
+
+function readSmallFile(path: string): string {
+  const read = (): string => {
+    const entry = statSync(path);
+    return entry.isFile() && entry.size <= MAX_SCRIPT_BYTES ? readFileSync(path, 'utf8') : '';
+  };
+  return runAsRoot(() => unlessUnreadable(read)) ?? '';
+}
+
+function unquote(text: string): string {
+  if (/^'.*'$/s.test(text)) return text.slice(1, -1);
+  return text.replace(/^"(.*)"$/s, '$1').replace(/\\(["\\$`])/g, '$1');
+}
+
+const parseAssignments = (words: readonly string[]): Variables =>
+  Object.fromEntries(words.filter(word => word.includes('=')).map(word => word.split(/=(.*)/s)));
+
+function readUnitVariables(unit: Unit): Variables {
+  const words = unit('Environment').match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? [];
+  const files = unit('EnvironmentFiles').match(/^.+(?= \(ignore_errors)/gm) ?? [];
+  const lines = files.flatMap(path => [
+    ...readSmallFile(path).matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*("(?:[^"\\]|\\.)*"|'[^']*'|.*)/gm),
+  ]);
+  const user = unit('User');
+  return parseAssignments([
+    ...(user === '' ? [] : [`USER=${user}`, `HOME=${expandHome(`~${user}`)}`]),
+    ...words.map(unquote),
+    ...lines.map(([, name, value = '']) => `${name}=${unquote(value.trim())}`),
+  ]);
+}
+
+/** With the text of the scripts that it names. */
+function readCommand(unit: Unit): string {
+  const scripts = [...new Set(unit('ExecStart').match(/\/[^\s;]+/g))].map(readSmallFile);
+  return [unit('ExecStart'), ...scripts.filter(text => text.startsWith('#!'))]
+    .join('\n')
+    .replace(/^\s*#.*/gm, '');
+}
+
+/** SUSE names the data as `~postgres/data`. */
+const expandHome = (path: string): string =>
+  path.replace(/^~([\w-]+)/, (word, name) => {
+    const { stdout } = spawnSync('getent', ['passwd', '--', name], { encoding: 'utf8' });
+    return stdout?.split(':')[5] ?? word;
+  });
+
+/** A backup or an exporter names the data, too. So the unit must also start a server. */
+function startsData({ data, configuration, debianName }: Instance, unit: Unit): boolean {
+  const command = readCommand(unit);
+  if (!OF_DISTRIBUTION.test(unit('Id')) && !STARTS_SERVER.test(command)) return false;
+  const clusters = [...command.matchAll(/pg_ctlcluster\b.*? (\d+)[ /-]([\w.-]+)/g)];
+  if (clusters.some(([, version, name]) => `${version}-${name}` === debianName)) return true;
+  const values = Object.values(readUnitVariables(unit));
+  const paths = [command, ...values].join(' ').match(/[~/][^\s;'"}]+/g) ?? [];
+  const places = [data, configuration, join(configuration, 'postgresql.conf')];
+  return [...values, ...paths]
+    .map(expandHome)
+    .filter(path => path.startsWith('/'))
+    .some(path => places.includes(runAsRoot(() => unlessUnreadable(() => resolveLinks(path))) ?? ''));
+}
+
+/** The units that the set-up has disabled. Nothing but its main process may have shown what one of them starts. */
+const getNotePath = ({ side }: Instance): string => join(side, 'units');
+const readDisabled = (instance: Instance): readonly string[] =>
+  readText(getNotePath(instance))?.match(/\S+/g) ?? [];
+
+/** A generator enables rc.local at each boot. Debian's does so for the servers with `auto` in start.conf, which has its own check. */
+const isEnabled = (unit: Unit): boolean =>
+  unit('UnitFileState') === 'enabled' ||
+  (unit('UnitFileState') === 'enabled-runtime' && !unit('Id').startsWith('postgresql@'));
+
+export function listStarters(instance: Instance): readonly Starter[] {
+  const debianUnits = instance.debianName === undefined ? [] : [`postgresql@${instance.debianName}.service`];
+  const units = showUnits([...listServices(), ...debianUnits]);
+  const postmaster = findPostmaster(instance);
+  const disabled = readDisabled(instance);
+  // Debian's postgresql.service follows start.conf.
+  const enabled = units.filter(unit => isEnabled(unit) && unit('Id') !== 'postgresql.service');
+  const starters = units.flatMap(unit => {
+    const name = unit('Id');
+    if (unit('UnitFileState') === 'masked' && unit('MainPID') === '0') return [];
+    // The control group of the server proves nothing: it can be that of ssh or cron.
+    const isMain = Number(unit('MainPID')) === postmaster?.pid;
+    const isKnown = isMain || startsData(instance, unit);
+    if (!isKnown && !disabled.includes(name)) return [];
+    const dependents = enabled
+      .filter(other => ['Wants', 'Requires', 'BindsTo'].some(key => other(key).split(' ').includes(name)))
+      .map(other => other('Id'));
+    const isIdleServer = isKnown && OF_DISTRIBUTION.test(name) && unit('MainPID') === '0';
+    return { name, isOwn: isMain || isIdleServer, isEnabled: isEnabled(unit), dependents };
+  });
+  // An alias shows its unit once more.
+  return [...new Map(starters.map(starter => [starter.name, starter])).values()];
+}
+
+/** The variables of the running server, or those that its unit would give it. */
+export function findVariables(instance: Instance, starters: readonly Starter[]): Variables {
+  const postmaster = findPostmaster(instance);
+  const text = postmaster && runAsRoot(() => readProcessFile(postmaster.pid, 'environ'));
+  if (text) return parseAssignments(text.split('\0'));
+  const units = showUnits(starters.map(({ name }) => name)).filter(unit => startsData(instance, unit));
+  return Object.assign({}, ...units.map(readUnitVariables));
+}
+
+/** Also stops them. */
+export function disableOwnUnits(instance: Instance, starters: readonly Starter[]): void {
+  const names = starters.filter(({ isOwn }) => isOwn).map(({ name }) => name);
+  if (instance.debianName !== undefined)
+    writeDurably(
+      join(instance.configuration, 'start.conf'),
+      '# The cluster starts this server.\nmanual\n',
+      0o644,
+    );
+  if (names.length === 0) return;
+  writeDurably(getNotePath(instance), `${[...new Set([...readDisabled(instance), ...names])].join('\n')}\n`);
+  const { status, stderr, error } = runSystemctl('disable', '--now', ...names);
+  if (status !== 0)
+    throw new Error(`cannot disable ${names.join(', ')}: ${error?.message ?? getLastLines(stderr)}`);
+}

@@ -1,0 +1,89 @@
+/** `crm script run postgresql` on hosts that differ from the guide's. */
+import assert from 'node:assert/strict';
+import { testOnHosts } from './lab-test.ts';
+import { CREATE_RUN_FOLDER, DATA } from './postgresql.ts';
+import { AS_POSTGRES, createSite, type DatabaseSite } from './postgresql-site.ts';
+
+const SET_UP = 'crm script run postgresql ip=10.77.0.100 primary=node1 replace=node2';
+const ARCHIVING = `archive_mode = on\narchive_command = 'test -n "$ARCHIVE" && cp %p "$ARCHIVE/%f"'\n`;
+
+async function expectArchiving(site: DatabaseSite, node: string): Promise<void> {
+  await site.query(node, 'SELECT txid_current()');
+  const file = await site.query(node, 'SELECT pg_walfile_name(pg_switch_wal())');
+  await site.run(node, `timeout 60 sh -c 'until [ -e /var/tmp/${file} ]; do sleep 1; done'`);
+}
+
+testOnHosts(
+  "the set-up finds Debian's moved data, variables and unlogged tables, and reports a closed port",
+  3,
+  async hosts => {
+    const site = await createSite(hosts);
+    await hosts.writeFile(
+      '/etc/postgresql/15/main/conf.d/site.conf',
+      `data_directory = '/srv/data'\n${ARCHIVING}`,
+    );
+    await hosts.writeFile('/etc/postgresql/15/main/environment', "ARCHIVE = '/var/tmp'\n");
+    await hosts.writeFile(
+      '/etc/hosts',
+      '127.0.0.1 localhost\n10.77.0.1 node1.example.test node1\n10.77.0.2 node2.example.test node2\n',
+    );
+    for (const node of site.nodes)
+      await site.run(
+        node,
+        `mkdir -p /srv; cp -a ${DATA} /srv/data; sed -i 's/addr: 10.77.0./addr: node/' /etc/corosync/corosync.conf`,
+      );
+    await site.run('node1', 'pg_ctlcluster -o --archive_timeout=60 15 main start');
+    assert.match(await site.run('node1', SET_UP, 1), /archive_timeout from its command line/);
+    await site.run(
+      'node1',
+      `set -e; pg_ctlcluster 15 main stop; systemctl start postgresql@15-main
+      ${AS_POSTGRES} createdb "Ann's shop"; ${AS_POSTGRES} psql "Ann's shop" -c 'CREATE UNLOGGED TABLE baskets (id int)'
+      nft 'add table inet site; add chain inet site input { type filter hook input priority 0; }; add rule inet site input tcp dport 5432 drop'`,
+    );
+    assert.match(await site.run('node1', `${SET_UP} pgdata=${DATA}`, 1), /is \/srv\/data, but pgdata is/);
+    assert.match(
+      await site.run('node1', SET_UP, 1),
+      /unlogged tables: "Ann's shop".public.baskets.*node2 cannot connect to node1: .*port 5432/s,
+    );
+    await site.run('node1', `nft delete table inet site && ${SET_UP}`);
+    await expectArchiving(site, 'node1');
+    assert.doesNotMatch(await site.run('node1', 'crm cluster health || true'), /WARNING: postgresql/);
+  },
+  [DATA],
+);
+
+testOnHosts(
+  'the set-up takes the server and its variables from a unit, and the health watches that unit',
+  3,
+  async hosts => {
+    const site = await createSite(hosts);
+    const data = '/var/lib/pgsql/data';
+    const unit = `[Service]\nUser=postgres\nEnvironmentFile=/etc/sysconfig/postgresql\nKillSignal=SIGINT\nKillMode=mixed
+ExecStart=/usr/lib/postgresql/15/bin/postgres -D $FOLDER\n[Install]\nWantedBy=multi-user.target\n`;
+    await hosts.writeFile('/etc/sysconfig/postgresql', `FOLDER="${data}"\nARCHIVE="/var/tmp"\n`);
+    await hosts.writeFile('/root/archiving', ARCHIVING);
+    for (const name of ['postgresql', 'spare'])
+      await hosts.writeFile(`/etc/systemd/system/${name}.service`, unit);
+    for (const node of site.nodes)
+      await site.run(
+        node,
+        `${CREATE_RUN_FOLDER}; rm -r /etc/postgresql/15; install -d -o postgres /var/lib/pgsql; systemctl daemon-reload`,
+      );
+    await site.run(
+      'node1',
+      `set -e; ${AS_POSTGRES} initdb -N ${data} >/dev/null; cat /root/archiving >>${data}/postgresql.conf
+      systemctl enable --now postgresql; systemctl enable spare; until pg_isready; do sleep 1; done`,
+    );
+    assert.match(await site.run('node1', SET_UP, 1), /"systemctl disable spare.service"/);
+    await site.run('node1', `systemctl disable spare && ${SET_UP}`);
+    assert.match(await site.run('node1', 'systemctl is-enabled postgresql', 1), /disabled/);
+    await expectArchiving(site, 'node1');
+    await site.run('node1', 'crm resource switchover postgresql node2');
+    await expectArchiving(site, 'node2');
+    assert.match(
+      await site.run('node1', 'systemctl enable postgresql; crm cluster health || true'),
+      /on node1: postgresql.service starts PostgreSQL at boot/,
+    );
+  },
+  [DATA],
+);
