@@ -1,0 +1,66 @@
+/** Each leaves a primary with standbys that have these settings, and admit passwords from the lab's network. */
+import { CREATE_RUN_FOLDER, DATA } from '../postgresql.ts';
+import { createSite } from '../postgresql-site.ts';
+import type { Servers } from './servers.ts';
+
+type Settings = Readonly<Record<string, string>>;
+
+const getAddress = (node: string): string => node.replace('node', '10.77.0.');
+
+async function startAgent({ hosts, nodes }: Servers, settings: Settings): Promise<void> {
+  const site = await createSite(hosts);
+  const lines = Object.entries(settings).map(([name, value]) => `${name} = '${value}'\n`);
+  await hosts.writeFile('/etc/postgresql/15/main/conf.d/judge.conf', lines.join(''));
+  // Of two nodes, one must win the race to fence the other.
+  if (nodes.length === 2) await site.run('node1', 'crm_resource -r power -p pcmk_delay_base -v node1:5s');
+  await site.follow('operating/replicated-database.md', 'crm_mon');
+}
+
+const configurePatroni = (nodes: readonly string[], name: string, settings: Settings) => ({
+  scope: 'shop',
+  name,
+  restapi: { listen: `${getAddress(name)}:8008`, connect_address: `${getAddress(name)}:8008` },
+  etcd3: { hosts: nodes.map(node => `${getAddress(node)}:2379`) },
+  watchdog: { mode: 'off' },
+  bootstrap: {
+    dcs: {
+      synchronous_mode: true,
+      postgresql: { use_pg_rewind: true, parameters: { wal_keep_size: '128MB', ...settings } },
+    },
+    pg_hba: ['replication', 'all'].map(database => `host ${database} all 10.77.0.0/24 scram-sha-256`),
+  },
+  postgresql: {
+    listen: '0.0.0.0:5432',
+    connect_address: `${getAddress(name)}:5432`,
+    data_dir: DATA,
+    bin_dir: '/usr/lib/postgresql/15/bin',
+    basebackup: { checkpoint: 'fast' },
+    authentication: {
+      replication: { username: 'replicator', password: 'secret' },
+      superuser: { username: 'postgres', password: 'secret' },
+    },
+  },
+});
+
+/** The reference, with its default times. */
+async function startPatroni(servers: Servers, settings: Settings): Promise<void> {
+  const { hosts, nodes } = servers;
+  await hosts.writeFile(
+    '/etc/systemd/system/patroni.service.d/lab.conf',
+    `[Service]\nExecStartPre=+sh -c '${CREATE_RUN_FOLDER}'\n`,
+  );
+  await servers.executeOnNodes(
+    node => `echo '${JSON.stringify(configurePatroni(nodes, node, settings))}' >/etc/patroni/config.yml
+    url=http://${getAddress(node)}
+    printf 'ETCD_%s\\n' NAME=${node} DATA_DIR=/var/lib/etcd/shop LISTEN_PEER_URLS=$url:2380 INITIAL_ADVERTISE_PEER_URLS=$url:2380 \\
+      LISTEN_CLIENT_URLS=$url:2379 ADVERTISE_CLIENT_URLS=$url:2379 \\
+      INITIAL_CLUSTER=${nodes.map(peer => `${peer}=http://${getAddress(peer)}:2380`)} >/etc/default/etcd
+    rm -r ${DATA}; systemctl -q --no-block enable --now etcd patroni`,
+  );
+  await servers.query((await servers.waitForRoles()).primary, "CREATE ROLE shop LOGIN PASSWORD 'secret'");
+}
+
+export const MANAGERS = {
+  agent: { start: startAgent, files: [DATA] },
+  patroni: { start: startPatroni, files: [DATA, '/usr/bin/patroni', '/usr/bin/etcd'] },
+};

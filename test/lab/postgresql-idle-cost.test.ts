@@ -1,0 +1,41 @@
+/** The processor time of three hosts whose database has no client. Each figure has all processes of a host. */
+import assert from 'node:assert/strict';
+import { setTimeout as wait } from 'node:timers/promises';
+import { MANAGERS } from './database-judge/managers.ts';
+import { Servers } from './database-judge/servers.ts';
+import { testOnHosts } from './lab-test.ts';
+
+const SECONDS = Number(process.env.IDLE_SECONDS ?? 120);
+/** In milliseconds, with the time of the children that have ended. */
+const READ_TIME = `cat /proc/[0-9]*/stat | sed 's/.*) //' | awk '{ sum += $12 + $13 + $14 + $15 } END { print 10 * sum }'`;
+
+/** Milliseconds for each second and host. */
+async function measure(servers: Servers, manager: keyof typeof MANAGERS): Promise<number> {
+  const { hosts, nodes } = servers;
+  const readTotal = async (): Promise<number> =>
+    (await hosts.selectFirst(nodes.length).executeOnAll(READ_TIME)).reduce(
+      (sum, text) => sum + Number(text),
+      0,
+    );
+  await MANAGERS[manager].start(servers, {});
+  const { primary } = await servers.waitForRoles();
+  await wait(45_000);
+  const before = await readTotal();
+  await wait(1000 * SECONDS);
+  const cost = ((await readTotal()) - before) / SECONDS / nodes.length;
+  assert.equal((await servers.waitForRoles()).primary, primary);
+  console.log(`${manager}: ${cost.toFixed(1)} ms of processor time per second`);
+  return cost;
+}
+
+testOnHosts(
+  "an idle host costs at most three times Patroni's processor time",
+  4,
+  async hosts => {
+    const servers = new Servers(hosts);
+    const cost = await measure(servers, 'agent');
+    await hosts.execute('node1', 'crm cluster stop --all');
+    assert.ok(cost <= 3 * (await measure(servers, 'patroni')));
+  },
+  MANAGERS.patroni.files,
+);
