@@ -15,7 +15,18 @@ const SHARED_SERVICES = [
   { names: ['shop'], pages: ['systemd-services', 'requirements', 'capacities-and-times'] },
   { names: ['database'], pages: ['postgresql', 'resources'] },
   // A database keeps its address when it changes from pgsqlms to the other agent.
-  { names: ['10.77.0.100'], pages: ['postgresql', 'replicated-database'] },
+  { names: ['10.77.0.100'], pages: ['postgresql', 'replicated-database', 'postgresql-changes'] },
+  // A major upgrade sets the database up again.
+  {
+    names: [
+      'postgresql',
+      'postgresql-server',
+      'postgresql-address',
+      'postgresql-address-with-primary',
+      'postgresql-address-after-promotion',
+    ],
+    pages: ['replicated-database', 'postgresql-changes'],
+  },
 ];
 
 const ID =

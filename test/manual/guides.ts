@@ -8,7 +8,7 @@ import { readFile } from './pages.ts';
 export const RECIPES = { ...TEMPLATES, postgresql: SETUP };
 
 const CHANGE =
-  /^crm (?:script run (.*)(?<!--plan)|configure (?:load update - <<END\n([\s\S]*?)^END|load update \S+\/(docs\/\S+)|((?:primitive|group|clone|location|colocation|order|property|fencing_topology) .*)))$/gm;
+  /^crm (?:script run (?!postgresql-restore)(.*)(?<!--plan)|configure (?:load update - <<END\n([\s\S]*?)^END|load update \S+\/(docs\/\S+)|((?:primitive|group|clone|location|colocation|order|property|fencing_topology) .*)))$/gm;
 
 function fillRecipe(words: string): string {
   const text = createStatements(words.split(' '), RECIPES);

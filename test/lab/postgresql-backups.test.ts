@@ -1,0 +1,138 @@
+/** Runs `docs/operating/postgresql-backups.md` and `postgresql-changes.md`, and restores by hand. */
+import assert from 'node:assert/strict';
+import { chmodSync } from 'node:fs';
+import { setTimeout as wait } from 'node:timers/promises';
+import { waitUntil } from './hosts.ts';
+import { testOnHosts } from './lab-test.ts';
+import { readParts } from './manual.ts';
+import { DATA, SLOW_MS } from './postgresql.ts';
+import { AS_POSTGRES, createSite, type DatabaseSite } from './postgresql-site.ts';
+
+const { POSTGRESQL_BINDIR = '/usr/lib/postgresql/17/bin' } = process.env;
+const BACKREST = `${AS_POSTGRES} pgbackrest --stanza=shop`;
+
+/** Each call of the result types the next parts of the page, up to the one with these words. */
+function openPage(site: DatabaseSite, page: string) {
+  const parts = readParts(page, site.nodes);
+  return async (words: string, edit = (script: string) => script): Promise<string> => {
+    const count = parts.findIndex(({ commands }) => commands.join().includes(words)) + 1;
+    assert.ok(count > 0, `${page} has no further "${words}"`);
+    let output = '';
+    for (const { hosts, commands } of parts.splice(0, count)) {
+      const script = edit(['set -e', ...commands].join('\n').replaceAll('crm script', 'crm --force script'));
+      for (const host of hosts) output += await site.run(host, script);
+    }
+    return output;
+  };
+}
+
+const waitForHealth = (site: DatabaseSite, pattern: RegExp): Promise<void> =>
+  waitUntil(
+    `the health has ${pattern}`,
+    async () => pattern.test(await site.run('node1', 'crm cluster health || true')) || wait(10_000, false),
+    SLOW_MS,
+  );
+
+testOnHosts(
+  'a database with backups returns to a point in time',
+  4,
+  async (hosts, context) => {
+    const site = await createSite(hosts);
+    chmodSync(hosts.sharedFolder, 0o755);
+    await hosts.executeOnAll(
+      `install -d -o postgres ${hosts.sharedFolder}/backup; mkdir -p /mnt; ln -s ${hosts.sharedFolder}/backup /mnt`,
+    );
+    await site.follow('operating/replicated-database.md', 'crm_mon');
+    const follow = openPage(site, 'operating/postgresql-backups.md');
+    await site.query('node1', 'CREATE UNLOGGED TABLE baskets (id int)');
+    assert.match(await follow('cron.d'), /unlogged tables: postgres.public.baskets/);
+    const expectRows = async (primary: string, count: number): Promise<void> => {
+      for (const node of site.nodes)
+        assert.equal(await site.query(node, 'SELECT count(*) FROM sales'), `${count}`);
+      await site.run(primary, `${BACKREST} check`);
+      assert.equal(
+        await site.query(
+          primary,
+          "SELECT name FROM pg_ls_archive_statusdir() WHERE name LIKE '%.history.ready'",
+        ),
+        '',
+      );
+    };
+
+    await context.test('the restore of the guide, with a node in standby', async () => {
+      await site.query('node1', 'CREATE TABLE sales AS SELECT generate_series(1, 100) id');
+      await site.run('node1', 'crm resource switchover postgresql node2');
+      const time = await site.query('node2', 'SELECT now()');
+      await site.query('node2', 'DROP TABLE sales');
+      await site.run('node1', 'sleep 8; crm -w node standby node3');
+      assert.match(await follow('postgresql-restore'), /present data stay on node2/);
+      assert.match(await site.run('node2', 'crm cluster health', 1), /stopped for a restore of node1/);
+      assert.match(
+        await site.run('node2', 'crm -F script run postgresql-restore primary=node1 step=finish', 1),
+        /restore it first/,
+      );
+      await follow('step=finish', script => script.replace(/\d{4}-[^']+/, time));
+      await site.run('node1', 'crm node online node3 && crm script run postgresql');
+      await expectRows('node1', 100);
+      await site.run('node2', `ls -d ${DATA}.cluster/kept-*-replaced | sed -n 2p | grep .`);
+      await site.run('node2', 'su postgres -c "$(cut -d\' \' -f7- /etc/cron.d/shop-backup)"');
+    });
+    await context.test('a restore by hand waits for a decision, and can be given up', async () => {
+      await site.query('node1', 'INSERT INTO sales VALUES (101)');
+      await site.run(
+        'node1',
+        `set -e; crm -w resource stop postgresql; ${BACKREST} --delta --type=immediate --target-action=promote restore
+        pg_ctlcluster 15 main start; while [ -e ${DATA}/recovery.signal ]; do sleep 1; done; sleep 2
+        pg_ctlcluster 15 main stop; crm resource start postgresql`,
+      );
+      await waitForHealth(site, /step=finish.*replace=node1/);
+      await site.run('node2', 'crm script run postgresql replace=node1');
+      const states = await site.waitForStates(() => true);
+      await expectRows(
+        site.nodes.find(node => states[node] === 'primary'),
+        101,
+      );
+    });
+    await context.test('a standby that was promoted by hand can be kept', async () => {
+      await site.run(
+        'node1',
+        `crm maintenance on && sleep 5 && ${AS_POSTGRES} psql -c 'SELECT pg_promote()'`,
+      );
+      await site.query('node1', 'INSERT INTO sales VALUES (102)');
+      await site.run('node1', 'crm maintenance off');
+      await site.waitForStates(({ node1 }) => /^conflict/.test(node1));
+      await site.run('node2', 'crm -F script run postgresql-restore primary=node1 step=finish');
+      await expectRows('node1', 102);
+    });
+    await context.test('a reload, a node for reports, and a broken archive', async () => {
+      await openPage(site, 'operating/postgresql-changes.md')('reports.conf');
+      await site.waitForStates(({ node2 }) => node2 === 'synchronous standby');
+      assert.equal(await site.query('node2', 'SHOW work_mem'), '16MB');
+      await site.query('node1', "ALTER SYSTEM SET archive_command = 'false'");
+      await site.query('node1', 'SELECT pg_reload_conf(), pg_sleep(1), txid_current()');
+      await site.query('node1', 'SELECT pg_switch_wal()');
+      await waitForHealth(site, /^(?=.*does not archive its WAL)(?=.*archive_command differs)/s);
+    });
+    assert.deepEqual(hosts.readFencedHosts(), []);
+  },
+  [DATA, '/usr/bin/pgbackrest'],
+);
+
+testOnHosts(
+  'a major upgrade keeps all rows',
+  4,
+  async hosts => {
+    const site = await createSite(hosts);
+    await site.follow('operating/replicated-database.md', 'crm_mon');
+    await site.client.start();
+    await hosts.executeOnAll(
+      `echo 'StrictHostKeyChecking accept-new' >>/root/.ssh/config; cd /usr/lib/postgresql; [ -e 17 ] || { mkdir 17; ln -s ${POSTGRESQL_BINDIR} 17/bin; }`,
+    );
+    const follow = openPage(site, 'operating/postgresql-changes.md');
+    await follow('reports.conf', () => 'true');
+    await follow('pgdata=');
+    await site.expectWhole();
+    assert.match(await site.client.query('SHOW server_version'), /^17/);
+  },
+  [DATA, POSTGRESQL_BINDIR],
+);
