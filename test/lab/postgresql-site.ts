@@ -96,11 +96,14 @@ export class DatabaseSite {
 }
 
 /** A cluster with fencing, and without a database. */
-export async function createSite(hosts: Hosts): Promise<DatabaseSite> {
+export async function createSite(
+  hosts: Hosts,
+  packageFile = buildPresentPackage(hosts),
+): Promise<DatabaseSite> {
   const site = new DatabaseSite(hosts);
   const servers = hosts.selectFirst(site.nodes.length);
   await servers.allowSsh();
-  await servers.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
+  await servers.executeOnAll(`dpkg -i ${packageFile}`);
   // An overlay cannot rename a folder of the machine.
   await servers.executeOnAll(`cp -a ${DATA} ${DATA}.new && rm -r ${DATA} && mv ${DATA}.new ${DATA}`);
   await site.run('node1', `crm cluster init -y -N ${site.nodes.join(' -N ')}`);

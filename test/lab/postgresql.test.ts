@@ -1,10 +1,12 @@
 /** Runs `docs/operating/replicated-database.md` while a client writes. docs/internals/postgresql.md lists the variables. */
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
-import { testOnHosts } from './lab-test.ts';
-import { AGENT, CREATE_RUN_FOLDER, DATA } from './postgresql.ts';
+import { waitUntil } from './hosts.ts';
+import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
+import { AGENT, CREATE_RUN_FOLDER, DATA, SLOW_MS } from './postgresql.ts';
 import { listSteps, PowerCuts } from './postgresql-power-cuts.ts';
 import { AS_POSTGRES, createSite } from './postgresql-site.ts';
+import { buildReleasedPackage } from './releases.ts';
 
 const {
   SWITCHOVERS = 20,
@@ -239,6 +241,45 @@ testOnHosts(
     });
     await cuts.failOver({ repair: [needsCopy, ...listSteps('copy')] });
     await cuts.expectConsistentCopies();
+  },
+  [DATA],
+);
+
+testOnHosts(
+  'a database of 0.5.0 is upgraded host by host, and heals from power cuts while its archive hangs',
+  3,
+  async hosts => {
+    const site = await createSite(hosts, sharePackage(hosts, buildReleasedPackage('0.5.0')));
+    const cuts = new PowerCuts(site, host => hosts.control('kill', host));
+    const servers = hosts.selectFirst(2);
+    await cuts.installLibrary();
+    await servers.executeOnAll(
+      `printf '%s\\n' 'archive_mode = on' "archive_command = 'while test -e /srv/hangs; do sleep 1; done'" "restore_command = 'sleep 3600'" >/etc/postgresql/15/main/conf.d/archive.conf`,
+    );
+    await site.follow('operating/replicated-database.md', 'crm_mon');
+    await cuts.startLoad({ scale: 1, rate: 5 });
+    const present = buildPresentPackage(hosts);
+    const upgrade = (host: string) => site.run(host, `dpkg -i ${present} && sleep 20 && crm_resource --wait`);
+    await upgrade('node2');
+    // Each release follows a promotion by the other. The power cut leaves a timeline of 0.5.0 without its stamp.
+    await cuts.failOver({});
+    await cuts.failOver({ promotion: ['0.5.0: the timeline has no stamp yet'] });
+    await upgrade('node1');
+    await servers.executeOnAll('touch /srv/hangs');
+    const [primary] = await site.expectWhole();
+    await site.run(primary, `${AS_POSTGRES} psql -c 'SELECT pg_switch_wal()'`);
+    await cuts.failOver({
+      promotion: listSteps('promotion'),
+      repair: ['rewind: the files are half changed', ...listSteps('copy')],
+    });
+    await cuts.expectConsistentCopies();
+    assert.match(await site.run('node1', 'crm_mon -1A'), /wal-archive\s+: pending/);
+    await servers.executeOnAll('rm /srv/hangs');
+    await waitUntil(
+      'the archive is whole',
+      () => hosts.succeeds('node1', 'sleep 2; crm_mon -1A >/tmp/status && ! grep wal-archive /tmp/status'),
+      SLOW_MS,
+    );
   },
   [DATA],
 );
