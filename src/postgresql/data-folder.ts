@@ -24,7 +24,9 @@ type SideFile =
   | 'bypassed'
   /** A person has decided the next promotion. It has the command that reads the archive. */
   | 'free-timeline'
-  /** The timelines whose history files that promotion has taken from the archive. */
+  /** The history files of timelines that a person has begun on any node. */
+  | 'taken-timelines'
+  /** The foreign timelines whose history files a pending promotion has put into pg_wal. */
   | 'borrowed'
   /** The files that this copy owes to the archive. */
   | 'unarchived'

@@ -67,3 +67,13 @@ test('a command of the archive has the variables of the server, and a time limit
   );
   assert.equal(db.read('data/seen'), "it's $x b %");
 });
+
+test('a failover skips the timeline of a conflict that has been replaced since', async context => {
+  const db = await startBesideArchive(context);
+  const manualWork = { reason: 'by hand', isBypassed: true, history: { timeline: 2, text: '1 0/20' } };
+  db.peers = [{ node: 'c', state: 'standby', manualWork }];
+  await ACTIONS.monitor(db.context);
+  db.peers = [];
+  await ACTIONS.promote(db.context);
+  assert.equal(db.read('data/pg_wal/00000002.history'), '1 0/20');
+});

@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
+import type { HistoryFile, Report } from '../core/postgresql/decision.ts';
 import { findRestoreCommand, runArchiveCommand } from './archive-commands.ts';
 import type { Context } from './context.ts';
 import {
@@ -21,10 +22,12 @@ import {
 } from './data-folder.ts';
 import { deleteDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
-import { log } from './log.ts';
+import { attempt, log } from './log.ts';
+import { readConfigured } from './programs.ts';
 import { startServer, stopServer } from './server.ts';
 
 const SEARCH_MS = 20_000;
+const RESTART_PATIENCE_MS = 20_000;
 
 /** Stores the command, because a start deletes it from postgresql.auto.conf. */
 export function requestFreeTimeline(instance: Instance): void {
@@ -35,6 +38,31 @@ export function requestFreeTimeline(instance: Instance): void {
     else writeSideFile(instance, 'free-timeline', command);
   } catch (error) {
     log(instance, `the promotion will not look for a free timeline: ${describeError(error)}`);
+  }
+}
+
+const listTaken = (instance: Instance) =>
+  readSideJson<readonly HistoryFile[]>(instance, 'taken-timelines') ?? [];
+
+/** A copy that a person has promoted has archived its timeline. A later failover must skip that number without reading the archive. */
+export function rememberTaken(instance: Instance, reports: readonly Report[]): void {
+  for (const history of reports.flatMap(({ manualWork }) => manualWork?.history ?? [])) {
+    const taken = listTaken(instance);
+    if (!taken.some(({ timeline }) => timeline === history.timeline))
+      writeSideFile(instance, 'taken-timelines', JSON.stringify([...taken, history]));
+  }
+}
+
+/** Adds the remembered timelines that PostgreSQL would choose next. */
+function addTaken(instance: Instance, histories: Map<number, string>, own: number): void {
+  for (const { timeline, text } of listTaken(instance).toSorted(
+    (left, right) => left.timeline - right.timeline,
+  )) {
+    if (timeline !== Math.max(own, ...histories.keys()) + 1) continue;
+    // Without an archive, a number that is used twice does no harm, and is not worth a restart.
+    if (readConfigured(instance, 'archive_mode') === 'off') return;
+    log(instance, `the promotion skips timeline ${timeline}: a person has begun it`);
+    histories.set(timeline, text);
   }
 }
 
@@ -69,21 +97,24 @@ async function fetchHistories(
   return histories;
 }
 
-/** Directly before a promotion. Does nothing unless a person has decided it: no failover waits for the archive. */
+/** Directly before a promotion. It reads the archive only if a person has decided it: no failover waits for the archive. */
 export async function borrowTimelines(context: Context): Promise<void> {
   const { instance } = context;
   const command = readSideFile(instance, 'free-timeline');
-  if (command === undefined) return;
+  if (command === undefined && !hasSideFile(instance, 'taken-timelines')) return;
   const { timeline, ancestors } = readControl(instance).position;
   let own = timeline.id;
   while (hasHistory(instance, own + 1)) own += 1;
   // A standby also requests the files of the numbers that a restore has skipped.
   const first = (ancestors.at(-1)?.id ?? own) + 1;
-  const histories = await fetchHistories(instance, command, { first, own });
+  const histories = new Map(
+    command === undefined ? [] : await fetchHistories(instance, command, { first, own }),
+  );
+  await attempt(() => addTaken(instance, histories, own));
   const later = [...histories.keys()].filter(id => id > own);
   // The running server would follow the latest timeline, and only a restart changes that.
   if (later.length > 0) {
-    await stopServer(instance, context.timeoutMs / 3);
+    await stopServer(instance, RESTART_PATIENCE_MS);
     writeSideFile(instance, 'borrowed', JSON.stringify(later));
   }
   for (const [id, text] of histories) {
@@ -98,7 +129,7 @@ export async function borrowTimelines(context: Context): Promise<void> {
 export function endBorrowing(instance: Instance): void {
   // Another timeline can have left the old one in the same segment. The archive would then refuse this rest of it for ever, and the
   // archiver would send no later file. No recovery reads it.
-  if (hasSideFile(instance, 'free-timeline'))
+  if (hasSideFile(instance, 'free-timeline') || hasSideFile(instance, 'borrowed'))
     for (const name of listReady(instance)) if (name.endsWith('.partial')) markDone(instance, name);
   deleteSideFiles(instance, 'free-timeline', 'borrowed');
 }

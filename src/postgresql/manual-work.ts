@@ -1,6 +1,7 @@
 /** Recognizes data that a person has restored, promoted or copied, and stores the person's decision about them (rule 7). */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { HistoryFile } from '../core/postgresql/decision.ts';
 import {
   holds,
   isManualTimeline,
@@ -27,6 +28,7 @@ export interface ManualWork {
   readonly reason: string;
   /** One line that differs for each restore, so that a decision about one does not count for the next. */
   readonly sign: string;
+  readonly history?: HistoryFile;
 }
 
 const hasControlFile = ({ data }: Instance): boolean => existsSync(join(data, 'global/pg_control'));
@@ -76,6 +78,7 @@ function detectWork(instance: Instance, position: Position | undefined): ManualW
   const { id, begin } = position.timeline;
   return {
     kind: 'timeline',
+    history: { timeline: id, text: readText(getHistoryPath(instance, id)) ?? '' },
     reason: `it was restored or promoted by hand, to timeline ${id}`,
     sign: `timeline ${id} ${begin} ${statSync(getHistoryPath(instance, id)).mtimeMs}`,
   };

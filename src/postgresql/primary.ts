@@ -9,6 +9,7 @@ import type { Reading } from './cluster.ts';
 import type { Context, Occasion } from './context.ts';
 import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from './data-folder.ts';
 import { measureDisk, readText } from './files.ts';
+import { rememberTaken } from './free-timeline.ts';
 import { findNewestKept } from './kept-folders.ts';
 import { attempt, log, logDecision } from './log.ts';
 import { waitUntil } from './programs.ts';
@@ -177,6 +178,7 @@ export async function tendPrimary(
       state: formatState('primary', reading.record?.standby === undefined ? alone : undefined),
     });
     if (mayRepair) await attempt(() => tendBacklog(context, facts.position, { isFinal: true }));
+    await attempt(() => rememberTaken(instance, reading.peers));
     await publishConsumers(context, reading.peers, facts);
     return steps.length === 0;
   }

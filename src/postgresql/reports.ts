@@ -52,7 +52,14 @@ export function withManualWork({ instance }: Context, view: View): Report {
   if (primary !== undefined) addAccepted(instance, listTimelines(primary.position));
   const work = findManualWork(instance, position);
   if (work === undefined) return view.local;
-  return { ...local, manualWork: { reason: work.reason, isBypassed: checkBypassed(instance, work, view) } };
+  return {
+    ...local,
+    manualWork: {
+      reason: work.reason,
+      history: work.history,
+      isBypassed: checkBypassed(instance, work, view),
+    },
+  };
 }
 
 /** The mark of a stopped copy still counts, and so does a person's work. */

@@ -18,6 +18,7 @@ import type { Reading } from './cluster.ts';
 import type { Context, Occasion } from './context.ts';
 import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
 import { MEGABYTE } from './files.ts';
+import { rememberTaken } from './free-timeline.ts';
 import { findNewestKept } from './kept-folders.ts';
 import { attempt, logDecision } from './log.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
@@ -123,6 +124,7 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   const view = { ...reading, local: received };
   const report = { ...local, mark: received.mark, backlog: reportBacklog(instance) };
   if (primary !== undefined) rememberArchiver(context, primary);
+  await attempt(() => rememberTaken(instance, [local, ...reading.peers]));
   await publishConsumers(context, reading.peers);
   if (course.kind === 'rewind' || course.kind === 'copy') {
     await cluster.publish({ report, score: SCORES.never });

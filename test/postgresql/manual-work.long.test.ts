@@ -112,5 +112,8 @@ test('a standby that a person has promoted is kept', REQUIRES_POSTGRESQL, async 
     await site.monitorUntil(() => site.recorded === 'b a');
     assert.match(c.state, /^conflict: .* by hand, to timeline 5/);
     assert.equal(readRows(c), '1 99');
+    const segment = fillSegment(b, 2);
+    assert.match(segment, /^00000006/);
+    await awaitArchived(site, segment);
   });
 });

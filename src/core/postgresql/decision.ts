@@ -36,8 +36,13 @@ export interface Report {
   readonly hasRoom?: boolean;
   /** Up to here, the node has held confirmed commits. */
   readonly mark?: Mark | undefined;
-  /** A person has restored or promoted the copy. `isBypassed`: a primary has run beside it since then. */
-  readonly manualWork?: { readonly reason: string; readonly isBypassed: boolean };
+  /** A person has restored or promoted the copy. */
+  readonly manualWork?: {
+    readonly reason: string;
+    /** A primary has run beside it since then. */
+    readonly isBypassed: boolean;
+    readonly history?: HistoryFile | undefined;
+  };
   /** Of a primary: the first byte of WAL that it still has. */
   readonly oldestLsn?: number;
   /** Of a primary that archives: it has no complete segment before this byte that waits for its archiver. */
@@ -48,6 +53,11 @@ export interface Report {
   readonly logicalSlots?: readonly string[];
   /** Of a primary: where its standbys connect. */
   readonly address?: Address;
+}
+
+export interface HistoryFile {
+  readonly timeline: number;
+  readonly text: string;
 }
 
 export interface Address {
