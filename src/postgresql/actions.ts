@@ -6,6 +6,7 @@ import { formatState, SCORES } from '../core/postgresql/attributes.ts';
 import { chooseCourse } from '../core/postgresql/decision.ts';
 import { endArchiving, endRepair, isArchiving, isRepairing } from './background.ts';
 import { setAsideUnarchived } from './backlog.ts';
+import type { Reading } from './cluster.ts';
 import type { Context, Occasion } from './context.ts';
 import { getSidePath, hasData, hasSideFile, hasUsableData, isDiskFull, readControl } from './data-folder.ts';
 import { moveDurably } from './files.ts';
@@ -34,6 +35,9 @@ import { observeStandby, setSource, tendStandby } from './standby.ts';
 const HANG_SECONDS = 60;
 /** An announced stop that has not happened by then was cancelled. */
 const LEAVING_SECONDS = 60;
+
+const hasSuccessor = ({ peers, record }: Reading): boolean =>
+  peers.some(({ node, hasRoom }) => node === record?.standby && hasRoom);
 
 const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
 
@@ -97,8 +101,14 @@ async function launch(context: Context): Promise<void> {
   returnTimelines(instance);
   await attempt(() => rememberWalFolder(instance));
   run.update({ expectsServer: true, hasCrashed: !control.isShutDown });
+  // The standby of a crashed primary takes over. If the recovery fails, a monitor reports that.
+  const delaysFailover =
+    control.wasPrimary &&
+    !control.isShutDown &&
+    reading.record?.primary === context.node &&
+    hasSuccessor(reading);
   try {
-    await startServer(context, control);
+    await startServer(context, control, { delaysFailover });
   } catch (error) {
     if (isManual) throw error;
     if (
@@ -210,10 +220,7 @@ async function findFailure(context: Context, isPrimary: boolean): Promise<string
   if (!isPrimary || !isDiskFull(instance)) return undefined;
   // Without a successor, a primary that can still read is better than none.
   const reading = await cluster.read().catch(() => undefined);
-  const hasSuccessor = reading?.peers.some(
-    ({ node, hasRoom }) => node === reading.record?.standby && hasRoom,
-  );
-  return hasSuccessor ? `the disk of ${instance.data} is full` : undefined;
+  return reading !== undefined && hasSuccessor(reading) ? `the disk of ${instance.data} is full` : undefined;
 }
 
 async function notify(context: Context): Promise<number> {

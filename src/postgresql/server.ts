@@ -81,11 +81,18 @@ function createSocketFolder({ debianName, account }: Instance): void {
   });
 }
 
+interface StartOptions {
+  /** The server follows no later one. */
+  readonly timeline?: number;
+  /** Another node waits for the end of this start to be promoted. */
+  readonly delaysFailover?: boolean;
+}
+
 /** Starts a standby that follows no primary. A long recovery continues after the return, because promotions wait for all starts. */
 export async function startServer(
   context: Context,
   { limits, isShutDown }: Control,
-  { timeline }: { readonly timeline?: number } = {},
+  { timeline, delaysFailover }: StartOptions = {},
 ): Promise<void> {
   const { instance, run } = context;
   writeStandbySignal(instance);
@@ -116,10 +123,11 @@ export async function startServer(
     child.unref();
     const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
     await waitUntil(() => hasEnded() || findPostmaster(instance) !== undefined, context.timeoutMs);
-    await waitUntil(
-      () => hasEnded() || findPostmaster(instance)?.isReady === true,
-      isShutDown ? 15_000 : 3000,
-    );
+    if (!delaysFailover)
+      await waitUntil(
+        () => hasEnded() || findPostmaster(instance)?.isReady === true,
+        isShutDown ? 15_000 : 3000,
+      );
     if (findPostmaster(instance) === undefined)
       throw new Error(`PostgreSQL has not started: ${readFatalError(output, size)}`);
   } finally {
