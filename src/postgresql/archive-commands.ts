@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { basename } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Instance } from './instance.ts';
-import { getLastLines, readConfigured, spawnAsServer } from './programs.ts';
+import { readConfigured, spawnAsServer } from './programs.ts';
 
 /** Empty if there is none. */
 export function findRestoreCommand(instance: Instance): string {
@@ -47,7 +47,7 @@ export async function runArchiveCommand(
   );
   let output = '';
   child.stderr?.on('data', chunk => {
-    output = `${output}${chunk}`.slice(-400);
+    output = `${output}${chunk}`.slice(0, 600);
   });
   const closed = new Promise(resolve => child.on('close', resolve));
   const [status] = await once(child, 'exit');
@@ -56,5 +56,5 @@ export async function runArchiveCommand(
   child.stderr?.destroy();
   if (status === 0) return undefined;
   if (status === null) return `no result within ${seconds} s`;
-  return getLastLines(output) || `exit status ${status}`;
+  return output.trim().replace(/\s+/g, ' ') || `exit status ${status}`;
 }

@@ -1,5 +1,5 @@
 /** Sends the backlog of a former primary to the archive, in the background. */
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
 import { belongsInArchive, type UnarchivedFile } from '../core/postgresql/archive.ts';
@@ -18,6 +18,7 @@ export interface ArchivingJob {
   readonly runFolder: string;
 }
 
+const OUTBOX = 'pg_wal/pacemaker-outbox';
 const COMMAND_MS = 120_000;
 /** One refused file must not hold up the others. But an archive that is away refuses all. */
 const MAX_FAILURES = 5;
@@ -61,10 +62,13 @@ async function send(instance: Instance, path: string): Promise<string | undefine
     return (await isArchived(instance, path))
       ? undefined
       : `no archive_command is in use, so archive ${dirname(path)} by hand`;
-  // In its asynchronous mode, pgBackRest sends the files that are ready beside the named one.
-  const problem = await withEmptyFolder(join(dirname(path), 'archive_status'), folder => {
-    writeFileSync(join(folder, `${basename(path)}.ready`), '');
-    return runArchiveCommand(instance, { command, path, timeoutMs: COMMAND_MS });
+  // Commands expect a path in the data folder. The asynchronous mode of pgBackRest sends the files that are ready beside it.
+  const problem = await withEmptyFolder(join(instance.data, OUTBOX), folder => {
+    const name = basename(path);
+    copyFileSync(path, join(folder, name));
+    mkdirSync(join(folder, 'archive_status'));
+    writeFileSync(join(folder, 'archive_status', `${name}.ready`), '');
+    return runArchiveCommand(instance, { command, path: join(OUTBOX, name), timeoutMs: COMMAND_MS });
   });
   if (problem === undefined || (await isArchived(instance, path))) return undefined;
   log(instance, `archive_command has failed for ${path}: ${problem}`);

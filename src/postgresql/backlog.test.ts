@@ -24,7 +24,7 @@ const formatSegment = (lsn: bigint) => new Uint8Array(new BigUint64Array(16).wit
 
 function crashPrimary(
   context: TestContext,
-  settings = 'archive_command = cp %p ../archive/%f',
+  settings = 'archive_command = cp $PWD/%p ../archive/%f',
 ): FakeDatabase {
   const db = createCopy(context);
   db.write('control', `${formatControl('7')}Database cluster state: in production`);

@@ -159,7 +159,8 @@ export function setAsideUnarchived(instance: Instance): void {
   writeSideFile(instance, 'unarchived', JSON.stringify(backlog));
   // With archive_mode=always, or after a later promotion, the server would also send the files that have diverged.
   for (const name of waiting) markDone(instance, name);
-  if (names.size > 0) log(instance, `set aside for the archive: ${names.size} files from ${waiting[0]} on`);
+  if (names.size > 0)
+    log(instance, `set aside for the archive: ${names.size} files from ${[...names][0]} on`);
 }
 
 function isLinked(instance: Instance, name: string): boolean {

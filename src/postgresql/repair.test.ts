@@ -19,6 +19,7 @@ function assertRepaired(db: FakeDatabase): void {
 test('before a rewind, the WAL from the fork on is kept, and the data are marked as unusable', async context => {
   const db = new FakeDatabase(context);
   const nameSegment = (i: number) => `00000001000000000000000${i}`;
+  db.write('data/pg_wal/archive_status/other.done', '');
   // The last file is a recycled one.
   for (const [i, address] of [0n, 128n, 256n, 0n].entries())
     db.write(`data/pg_wal/${nameSegment(i)}`, new Uint8Array(BigUint64Array.of(0n, address).buffer));
@@ -26,6 +27,7 @@ test('before a rewind, the WAL from the fork on is kept, and the data are marked
   assert.deepEqual(db.events, ['rewind beside kept-00001-wal own-files unusable']);
   assert.deepEqual(list(db, 'side/kept-00001-wal'), [1, 2].map(nameSegment));
   assert.deepEqual(list(db, 'side'), ['kept-00001-wal', 'rewound']);
+  assert.equal(db.read(`data/pg_wal/archive_status/${nameSegment(1)}.done`), '');
   assertRepaired(db);
 });
 

@@ -4,7 +4,7 @@ import { describeError } from '../core/base/failure.ts';
 import { formatState } from '../core/postgresql/attributes.ts';
 import { shieldUnarchived } from './backlog.ts';
 import { checkUntouched, copyPrimary } from './copy.ts';
-import { getSidePath, listReady, markDone } from './data-folder.ts';
+import { getSidePath, listReady, listSegments, markDone, readControl } from './data-folder.ts';
 import { continueExchange } from './exchange.ts';
 import { moveDurably } from './files.ts';
 import { keepWal } from './kept-folders.ts';
@@ -60,6 +60,17 @@ function preparePrimary(job: RepairJob): void {
     runProgram(instance, [...PSQL, getSource(job)], { input: 'CHECKPOINT', timeoutMs: 0 });
 }
 
+/**
+ * pg_rewind brings the statuses of the primary, which archives those files itself. It also leaves the segment with the fork, without a
+ * status. The server would archive that one, with WAL that has diverged.
+ */
+function settleStatuses({ instance, repair }: RepairJob): void {
+  const older = listSegments(instance, readControl(instance).segmentBytes)
+    .filter(({ timeline }) => timeline < repair.primary.position.timeline.id)
+    .map(({ name }) => name);
+  for (const name of [...listReady(instance), ...older]) markDone(instance, name);
+}
+
 /** Returns false if only a copy can help. */
 async function rewind(job: RepairJob): Promise<boolean> {
   const { instance } = job;
@@ -81,8 +92,7 @@ async function rewind(job: RepairJob): Promise<boolean> {
     return false;
   }
   restoreOwnFiles(instance, instance.data);
-  // The statuses have come from the primary, which archives these files itself.
-  for (const name of listReady(instance)) markDone(instance, name);
+  settleStatuses(job);
   writeStandbySignal(instance);
   moveDurably(getSidePath(instance, 'unusable'), getSidePath(instance, 'rewound'));
   return true;
