@@ -77,7 +77,7 @@ export function parseLsn(text: string): number {
  */
 export const NEXT_STAMP_PREFIX = '# next promotion ';
 /** 0.5.0 has put the stamp after that line. */
-export const STAMP_PREFIX = '# promotion ';
+const STAMP_PREFIX = '# promotion ';
 
 /** Reads the history file of the timeline `id`. Each line has an ancestor, and the byte at which that has ended. */
 export function parseHistory(id: number, text: string): Pick<Position, 'ancestors' | 'timeline'> {
