@@ -133,7 +133,7 @@ export class Clients {
       case 'standby':
         return setStandby(node, random.chance(0.5));
       case 'move':
-        return createObject('constraints', locationElement(resource, node));
+        return moveResource(resource, node);
       case 'clear':
         return deleteObject('constraints', element('rsc_location', { id: `cli-prefer-${resource}` }));
       case 'target-role':
@@ -202,7 +202,7 @@ function setProperty(set: string, name: string, value: string | number | boolean
   return modify('crm_config', element('crm_config', {}, [properties]));
 }
 
-const setTicket = (granted: boolean): CibRequest =>
+export const setTicket = (granted: boolean): CibRequest =>
   modify(
     'status',
     element('status', {}, [element('tickets', {}, [element('ticket_state', { id: TICKET, granted })])]),
@@ -211,20 +211,23 @@ const setTicket = (granted: boolean): CibRequest =>
 const setMaintenance = (on: boolean): CibRequest =>
   setProperty('cib-bootstrap-options', 'maintenance-mode', on);
 
-function setStandby(node: number, on: boolean): CibRequest {
+export function setStandby(node: number, on: boolean): CibRequest {
   const set = `nodes-${node}`;
   const attributes = element('instance_attributes', { id: set }, [nvpair(set, 'standby', on ? 'on' : 'off')]);
   return modify('nodes', element('nodes', {}, [element('node', { id: node }, [attributes])]));
 }
 
-const locationElement = (resource: string, node: number): XmlElement =>
-  element('rsc_location', {
-    id: `cli-prefer-${resource}`,
-    rsc: resource,
-    role: 'Started',
-    node: `n${node}`,
-    score: 'INFINITY',
-  });
+export const moveResource = (resource: string, node: number): CibRequest =>
+  createObject(
+    'constraints',
+    element('rsc_location', {
+      id: `cli-prefer-${resource}`,
+      rsc: resource,
+      role: 'Started',
+      node: `n${node}`,
+      score: 'INFINITY',
+    }),
+  );
 
 function setMeta({ resources, features }: Settings, id: string, role: string): CibRequest {
   const spec = resources.find(resource => resource.id === id);

@@ -5,6 +5,7 @@ import { INITIAL_COUNTERS } from './counters.ts';
 import { LONG_TIMEOUT } from './long-actions.ts';
 import { createRemoteConstraints, createRemoteResources, listNamedNodes } from './remote/configuration.ts';
 import { GUEST_BUNDLE } from './remote/settings.ts';
+import { configureHealing } from './self-heal/configuration.ts';
 import type { ConstraintSpec, Features, PrimitiveSpec, ResourceSpec, Settings } from './settings.ts';
 import type { CopyLimit } from './world/ground-truth.ts';
 
@@ -15,7 +16,7 @@ export const replacementOf = (name: string): string => `${name}b`;
 
 export function buildCib(settings: Settings): XmlElement {
   const nodes = [...Array(settings.nodes).keys()].map(index => index + 1);
-  return element('cib', { 'validate-with': 'pacemaker-3.9', admin_epoch: 0, epoch: 1, num_updates: 0 }, [
+  const cib = element('cib', { 'validate-with': 'pacemaker-3.9', admin_epoch: 0, epoch: 1, num_updates: 0 }, [
     element('configuration', {}, [
       element('crm_config', {}, [propertySet(settings), INITIAL_COUNTERS]),
       element(
@@ -43,6 +44,7 @@ export function buildCib(settings: Settings): XmlElement {
     ]),
     element('status'),
   ]);
+  return settings.selfHeal ? configureHealing(cib, settings.selfHeal) : cib;
 }
 
 export const nvpair = (set: string, name: string, value: string | number | boolean): XmlElement =>
@@ -139,7 +141,7 @@ function resourceDefaults({
   const set = 'defaults';
   const pairs = [
     ...(failureTimeout === 0 ? [] : [nvpair(set, 'failure-timeout', `${failureTimeout}s`)]),
-    ...(selfHeal ? [nvpair(set, 'self-heal', true)] : []),
+    ...(selfHeal && !selfHeal.isOff ? [nvpair(set, 'self-heal', true)] : []),
     ...Object.entries(executorOptions?.defaults ?? {}).map(([name, value]) => nvpair(set, name, value)),
   ];
   return pairs.length === 0

@@ -33,6 +33,7 @@ import { RemoteScenario } from './remote/scenario.ts';
 import { addRemotes } from './remote/settings.ts';
 import { HealingJudge } from './self-heal/healing-judge.ts';
 import { causeLastAccident, drawQuietTime, injectPassingFaults } from './self-heal/random-accidents.ts';
+import { compareRuns } from './self-heal/random-comparison.ts';
 import { addSelfHeal } from './self-heal/settings.ts';
 import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
@@ -101,6 +102,7 @@ export function run({
     ...(print === undefined ? {} : { print }),
   });
   try {
+    if (settings.selfHeal && !hasRemotes) compareRuns(world, new Random(seed ^ 0xc03a));
     new Simulation(world, settings).run();
   } catch (error) {
     if (!(error instanceof CheckFailure)) throw error;

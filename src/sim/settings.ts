@@ -9,6 +9,7 @@ import type { QuorumSettings } from './corosync/quorum.ts';
 import type { ExecutorOptionSettings } from './executor-options.ts';
 import { type Drill, drawLongActions, type LongAction } from './long-actions.ts';
 import type { RemoteSettings } from './remote/settings.ts';
+import type { SelfHealSettings } from './self-heal/configuration.ts';
 import type { AgentBehaviour } from './world/agents.ts';
 import type { FencingBehaviour } from './world/fence-devices.ts';
 
@@ -203,7 +204,7 @@ export interface Settings {
   /** Only with `--executor-options`. */
   readonly executorOptions?: ExecutorOptionSettings;
   /** Only with `--self-heal`. */
-  readonly selfHeal?: true;
+  readonly selfHeal?: SelfHealSettings;
 }
 
 export function drawSettings(seed: number, nodes?: number): Settings {

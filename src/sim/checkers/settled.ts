@@ -114,7 +114,11 @@ function findRunningActions(world: World): readonly string[] {
 }
 
 /** Compares the active resources in the CIB with the services that are actually active. */
-export function compareWithGroundTruth(world: World, status: ClusterStatus): readonly string[] {
+export function compareWithGroundTruth(
+  world: World,
+  status: ClusterStatus,
+  isCompared: (service: string) => boolean = () => true,
+): readonly string[] {
   const reportedServices = new Map<string, Map<string, string>>();
   const addResource = (resource: ResourceStatus): void => {
     for (const child of resource.children) addResource(child);
@@ -134,7 +138,7 @@ export function compareWithGroundTruth(world: World, status: ClusterStatus): rea
       .sort()
       .join(', ');
   const services = new Set([...reportedServices.keys(), ...world.truth.services()]);
-  return [...services].flatMap(service => {
+  return [...services].filter(isCompared).flatMap(service => {
     const reported = formatNodes(reportedServices.get(service) ?? new Map());
     const actual = formatNodes(world.truth.activeOn(service));
     return reported === actual

@@ -61,6 +61,8 @@ export class UnjustifiedStopChecker extends Checker {
   #connectionMoveEnd = -1;
   /** The end of the cause `misplaced-copy`, by `SERVICE NODE`. */
   readonly #misplaced = new Map<string, number>();
+  /** By `SERVICE NODE`. After an attempt, such a stop is repeated with long pauses. */
+  readonly #failedStops = new Set<string>();
   readonly #failedCalls = new Set<string>();
   readonly #failedFamilies = new Set<Family>();
   /** Nodes that a failure may keep in standby. */
@@ -97,6 +99,7 @@ export class UnjustifiedStopChecker extends Checker {
   #findCause(run: AgentRun): Cause | undefined {
     const { node, service } = run;
     if (this.#world.truth.roleOn(service, node) === undefined) return 'inactive-service';
+    if (this.#failedStops.has(`${service} ${node}`)) return 'failed-operation';
     const misplacedUntil = this.#misplaced.get(`${service} ${node}`) ?? -1;
     this.#misplaced.delete(`${service} ${node}`);
     if (misplacedUntil >= this.#idleTime) return 'misplaced-copy';
@@ -233,6 +236,12 @@ export class UnjustifiedStopChecker extends Checker {
   override resultReported(node: NodeName, result: ExecutorResult): void {
     const { resource, operation, call } = result.action;
     const key = `${resource} ${node} ${call}`;
+    const place = `${this.#world.serviceOf(resource)} ${node}`;
+    if (operation === 'stop' && isFailedResult(result)) this.#failedStops.add(place);
+    // The stops that have waited for this one follow now.
+    else if (operation === 'stop' && this.#failedStops.delete(place))
+      this.#add(this.#families.of(resource), 'failed-operation');
+    else if (['start', 'migrate_from'].includes(operation)) this.#failedStops.delete(place);
     // The next success of a monitor ends a block, and only then the fail count takes effect.
     if (isFailedResult(result)) this.#failedCalls.add(key);
     else if (!this.#failedCalls.delete(key)) return;

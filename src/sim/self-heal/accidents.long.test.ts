@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { run } from '../run.ts';
-import { HEALING_OPERATIONS, toStage } from '../sweep/healing-operations.ts';
+import { HEALING_OPERATIONS, realService, removeDevice, toStage } from '../sweep/healing-operations.ts';
 import { type Operation, service } from '../sweep/operations.ts';
 import { runTrial } from '../sweep/trial.ts';
-import { startByHand } from './accidents.ts';
+import { keepCrashing, startByHand } from './accidents.ts';
 
 for (const [name, operation] of Object.entries(HEALING_OPERATIONS)) {
-  test(`${name}: all services return, and only the brake needs a person`, () => {
+  test(`${name}: all services return, and only repeated or needed fencings engage the brake`, () => {
     const { violation, allowances, steps } = runTrial({ ...operation, selfHeal: true }, []);
     assert.equal(violation, undefined);
     assert.ok(
@@ -17,10 +17,60 @@ for (const [name, operation] of Object.entries(HEALING_OPERATIONS)) {
     assert.ok(!allowances.includes('interrupting-retry'));
     assert.equal(
       allowances.includes('engaged-brake') || allowances.includes('final-failure'),
-      name.startsWith('brake'),
+      name.startsWith('brake') || ['hanging-stop', 'revoked-ticket'].includes(name),
     );
   });
 }
+
+function listSteps(operation: Operation, pattern: RegExp): readonly string[] {
+  const { violation, steps } = runTrial({ ...operation, selfHeal: true }, []);
+  assert.equal(violation, undefined);
+  return steps.filter(step => pattern.test(step));
+}
+
+test('a route that lacks its device for a day gets only its own node fenced, and then starts without a command', () => {
+  const operation = { ...removeDevice(24 * 3_600_000), selfHeal: true };
+  const { violation, steps, allowances } = runTrial(operation, []);
+  assert.equal(violation, undefined);
+  assert.ok(steps.filter(step => step.startsWith('begin start route')).length > 250, 'the attempts continue');
+  assert.deepEqual(
+    steps.filter(step => step.startsWith('fence')),
+    ['fence n2'],
+  );
+  assert.ok(!allowances.includes('engaged-brake'));
+});
+
+test('a stop that fails in an attempt is repeated until it succeeds, and fences no node if nothing needs it', () => {
+  const operation: Operation = {
+    ...HEALING_OPERATIONS['hanging-stop'],
+    attempt: {
+      victim: 'web',
+      start: 'fails',
+      stop: 'fails',
+      need: { kind: 'none', service: 'address' },
+      delayMs: 0,
+    },
+  };
+  const steps = listSteps(operation, /^(fence|begin st)/);
+  assert.deepEqual(new Set(steps.slice(1, -1)), new Set(['begin stop web n2']));
+  assert.ok(steps.length > 4, steps.join(', '));
+  assert.equal(steps.at(-1), 'begin start web n2');
+});
+
+test('a service that keeps dying moves with its address, but not with a database', () => {
+  const operation = HEALING_OPERATIONS['dying-service'];
+  const listNodes = (changes: Partial<Operation>): readonly string[] =>
+    listSteps({ ...operation, ...changes }, /^begin start web/)
+      .map(step => step.slice(-2))
+      .filter((node, i, nodes) => node !== nodes[i - 1]);
+  assert.equal(listNodes({}).length, 2);
+  const configuration = `${realService('sql', 'mysql')}${realService('web', 'nginx')}group site sql web\n`;
+  assert.deepEqual(listNodes({ configuration }), ['n2']);
+  const turns = listNodes({
+    begin: scene => keepCrashing(toStage(scene), { service: 'web', durationMs: 200_000 }),
+  });
+  assert.deepEqual(turns.toSorted(), ['n1', 'n2', 'n3']);
+});
 
 test('with one action at a time, the probes of a retry end although the first one finds the service', () => {
   const operation: Operation = {

@@ -1,8 +1,10 @@
 /** Faults that end by themselves, and the people who meet them. For the seeds and for the sweep. */
-import { nodeName, stripInstanceNumber } from '../../core/model/names.ts';
+import type { ClientRequest } from '../../core/messages/client.ts';
+import { type NodeName, nodeName, stripInstanceNumber } from '../../core/model/names.ts';
 import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
 import { element } from '../../core/xml/element.ts';
 import { sendToNode } from '../clients.ts';
+import { findDc } from '../remote/faults.ts';
 import type { RemoteHost } from '../remote/host.ts';
 import type { Defect } from '../world/defects.ts';
 import type { World } from '../world/world.ts';
@@ -20,9 +22,34 @@ interface Breakage extends Omit<Defect, 'until'> {
 /** A person acts within this time, if the service is down by then. */
 const RESPONSE_MS = 120_000;
 const REPAIR_MS = 90_000;
+const LIFETIME_MS = 3000;
+
+export function requestUntilAccepted(world: World, request: ClientRequest): void {
+  sendToNode(findDc(world) ?? world.node(0), request, reply => {
+    if (reply === 'lost' || !reply.ok) world.queue.schedule(1000, () => requestUntilAccepted(world, request));
+  });
+}
+
+export function crashCopy(world: World, service: string, node: NodeName): void {
+  world.note(`${service} crashes on ${node}`);
+  world.notifyCheckers(checker => checker.faultInjected('end-service'));
+  world.truth.set(service, node, undefined);
+  world.notifyCheckers(checker => checker.serviceChanged(service));
+  world.findNode(node)?.executor?.watches.handleEnd(service);
+}
+
+/** As after a bad release, the service ends within seconds of each start: on one node, or on all. */
+export function keepCrashing({ world, healing }: Stage, { service, node, durationMs }: Breakage): void {
+  healing.busyUntil = Math.max(healing.busyUntil, world.now + durationMs);
+  for (let delayMs = 0; delayMs < durationMs; delayMs += LIFETIME_MS)
+    world.queue.schedule(delayMs, () => {
+      for (const host of [...world.truth.activeOn(service).keys()])
+        if (host === (node ?? host)) crashCopy(world, service, host);
+    });
+}
 
 /** The service ends where it has the defect; for a defect of the promotion, only its promoted copy. */
-export function breakService({ world }: Stage, { durationMs, ...breakage }: Breakage): Defect {
+export function breakService({ world }: Pick<Stage, 'world'>, { durationMs, ...breakage }: Breakage): Defect {
   const defect = { ...breakage, until: world.now + durationMs };
   world.note(`defect ${JSON.stringify(defect)}`);
   world.defects.push(defect);
@@ -31,9 +58,7 @@ export function breakService({ world }: Stage, { durationMs, ...breakage }: Brea
     for (const [node, role] of [...world.truth.activeOn(service)]) {
       if (node !== (defect.node ?? node) || (defect.actions?.includes('promote') && role !== 'promoted'))
         continue;
-      world.truth.set(service, node, undefined);
-      world.notifyCheckers(checker => checker.serviceChanged(service));
-      world.findNode(node)?.executor?.watches.handleEnd(service);
+      crashCopy(world, service, node);
     }
   }
   return defect;
@@ -71,15 +96,24 @@ export function stopForRepair(stage: Stage, service: string): void {
     world.note(`a person sets target-role=${role} for ${service}`);
     const meta = createAttributeSet('meta_attributes', `${service}-meta`, [['target-role', role]]);
     const input = element('primitive', { id: service }, [meta]);
-    sendToNode(world.node(0), { kind: 'cib', operation: 'modify', section: 'resources', input }, reply => {
-      if (reply === 'lost' || !reply.ok) world.queue.schedule(1000, () => setRole(role));
-    });
+    requestUntilAccepted(world, { kind: 'cib', operation: 'modify', section: 'resources', input });
   };
   actWhenDown(stage, defect, () => {
     setRole('Stopped');
     defect.until = world.now + REPAIR_MS;
     world.queue.schedule(REPAIR_MS, () => setRole('Started'));
   });
+}
+
+/** The data of a service are damaged. If the configuration promises that it stays down, a person works on them without any command. */
+export function repairByHand(stage: Stage, service: string, durationMs = RESPONSE_MS): void {
+  const { world, healing } = stage;
+  const defect = breakService(stage, { service, actions: ['start'], durationMs });
+  const look = (): void => {
+    if (healing.staysDown(service)) healing.repairs.begin(service);
+    else if (world.now < defect.until) world.queue.schedule(1000, look);
+  };
+  look();
 }
 
 /** Only during a pause before a retry: nothing but its probes can notice a start by hand. */

@@ -1,85 +1,117 @@
+import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import { type NodeName, stripInstanceNumber } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
+import { attribute, idOf, walk } from '../../core/xml/element.ts';
 import { isFailedResult } from '../checkers/operations.ts';
 import { primitivesOf } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
-import { Checker } from '../world/checker.ts';
+import { Checker, type ComputedPlan } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
 
 const MAX_FENCINGS = 2;
 
 /** A failed stop, or a failure with `on-fail=fence`. */
 interface FatalFailure {
-  readonly resource: string;
+  readonly service: string;
   readonly node: NodeName;
   /** Identifies the boot of the node. */
   readonly powerLosses: number;
-  /** `uncertain`: a fault may have lost the record of it, a person may have cleared it, or a start has followed. */
-  state: 'failed' | 'fenced' | 'uncertain';
-  hasRunElsewhere: boolean;
+  /** The transition key of a stop that an agent has failed. */
+  readonly stop: string | undefined;
+  /** It follows a second probe in one boot, as each attempt has. */
+  readonly isOfAttempt: boolean;
+  /** The processes `pacemakerd` whose status has this failure. The status is in their memory only. */
+  readonly witnesses: Set<object>;
+  isFenced: boolean;
 }
 
-/** `fencing-loop`: a service that has caused two fencings, without a good start in between, is not started again. */
+/**
+ * `fencing-loop`: a service is not started on a node that was fenced twice for its failed stop. The count outlasts other faults.
+ * It begins again after a cleanup or a change of the resource, and with the loss of the whole status.
+ */
 export class BrakeChecker extends Checker {
   readonly #world: World;
   #failures: readonly FatalFailure[] = [];
-  /** `RESOURCE NODE`, if the last start has failed. */
-  readonly #failedStarts = new Set<string>();
+  /** By `SERVICE NODE BOOT`. */
+  readonly #probeCounts = new Map<string, number>();
+  readonly #hasMissedFirstProbes: boolean;
 
   constructor(world: World) {
     super();
     this.#world = world;
+    this.#hasMissedFirstProbes = world.isComplete;
   }
 
-  /** The resources that may wait for a person, on all nodes or on one. */
+  /** The resources that may wait for a person: after two fencings of one node, or the fencing that has ended an attempt. */
   listBraked(): readonly string[] {
-    const isPair = (left: FatalFailure, right: FatalFailure): boolean =>
-      left !== right && (left.node === right.node || !(left.hasRunElsewhere || right.hasRunElsewhere));
-    const paired = this.#failures.filter(failure =>
-      this.#listOf(failure.resource).some(other => isPair(failure, other)),
+    const { truth } = this.#world;
+    const braked = this.#failures.filter(
+      ({ service, node, isOfAttempt, isFenced, powerLosses }) =>
+        this.#listAt(service, node).length >= MAX_FENCINGS ||
+        (isOfAttempt && (isFenced || truth.countPowerLosses(node) > powerLosses)),
     );
-    return [...new Set(paired.map(({ resource }) => resource))];
+    return [...new Set(braked.map(({ service }) => stripInstanceNumber(service)))];
   }
 
   release(resource: string): void {
-    this.#failures = this.#failures.filter(failure => failure.resource !== resource);
+    this.#failures = this.#failures.filter(({ service }) => stripInstanceNumber(service) !== resource);
   }
 
-  #listOf(resource: string): readonly FatalFailure[] {
-    return this.#failures.filter(failure => failure.resource === resource);
+  #listAt(service: string, node: NodeName): readonly FatalFailure[] {
+    return this.#failures.filter(failure => failure.service === service && failure.node === node);
   }
 
   override resultReported(node: NodeName, result: ExecutorResult): void {
-    const { operation, interval, parameters } = result.action;
-    const id = stripInstanceNumber(result.action.resource);
-    if (isFailedResult(result)) {
-      const spec = this.#world.settings.resources.flatMap(primitivesOf).find(other => other.id === id);
-      if (operation === 'start') this.#failedStarts.add(`${id} ${node}`);
-      // Each instance of a clone has its own good start.
-      const isStartedInstance = 'CRM_meta_clone' in parameters && !this.#failedStarts.has(`${id} ${node}`);
-      // A node without its connection is fenced for that.
-      const isLost = result.status === EXECUTION.notConnected;
-      if (operation === 'stop' || (/^(?:monitor|demote)$/.test(operation) && spec?.onFail === 'fence'))
-        this.#addFailure(id, node, { isCertain: operation === 'stop' && !isLost && !isStartedInstance });
-    } else if (operation === 'start') {
-      this.#failedStarts.delete(`${id} ${node}`);
-      for (const failure of this.#listOf(id)) failure.state = 'uncertain';
-    } else if (interval > 0 && result.status === EXECUTION.done) {
-      this.#failures = this.#failures.filter(failure => failure.resource !== id || failure.node !== node);
-      for (const failure of this.#listOf(id)) failure.hasRunElsewhere = true;
+    const { operation, interval, resource, userData } = result.action;
+    const service = this.#world.serviceOf(resource);
+    const powerLosses = this.#world.truth.countPowerLosses(node);
+    const key = `${service} ${node} ${powerLosses}`;
+    const probes = this.#probeCounts.get(key) ?? Number(this.#hasMissedFirstProbes && powerLosses === 0);
+    if (operation === 'monitor' && interval === 0) this.#probeCounts.set(key, probes + 1);
+    if (!isFailedResult(result) || !this.#isFatal(result)) return;
+    if (this.#listAt(service, node).some(failure => failure.powerLosses === powerLosses)) return;
+    // A node without its connection is fenced for that.
+    const stop = operation === 'stop' && result.status !== EXECUTION.notConnected ? userData : undefined;
+    this.#failures = [
+      ...this.#failures,
+      { service, node, powerLosses, stop, isOfAttempt: probes > 1, witnesses: new Set(), isFenced: false },
+    ];
+  }
+
+  #isFatal({ action: { operation, resource } }: ExecutorResult): boolean {
+    const specs = this.#world.settings.resources.flatMap(primitivesOf);
+    const onFail = specs.find(({ id }) => id === stripInstanceNumber(resource))?.onFail;
+    return operation === 'stop' || (['monitor', 'demote'].includes(operation) && onFail === 'fence');
+  }
+
+  /** A fencing counts if the DC had the failed stop of a member. The DC passes its status on to its peers. */
+  override transitionComputed({ cib, membership, graph }: ComputedPlan): void {
+    const world = this.#world;
+    const peers = this.#listProcesses(membership.peers);
+    for (const { node, stop, witnesses, isFenced } of this.#failures) {
+      const isCause = (): boolean =>
+        graph.synapses.some(({ actions }) =>
+          actions.some(action => action.operation === 'stonith' && action.node?.name === node),
+        ) &&
+        (membership.peers.includes(node) || world.findRemoteHost(node)?.isDisturbed === false) &&
+        [...walk(cib)].some(
+          xml => attribute(xml, 'transition-key') === stop && idOf(xml)?.endsWith('_last_failure_0'),
+        );
+      const isKnown = isFenced ? peers.some(peer => witnesses.has(peer)) : stop !== undefined && isCause();
+      if (isKnown) for (const peer of peers) witnesses.add(peer);
     }
   }
 
-  #addFailure(resource: string, node: NodeName, { isCertain }: { readonly isCertain: boolean }): void {
-    const { truth, isComplete, isRepaired } = this.#world;
-    const powerLosses = truth.countPowerLosses(node);
-    if (this.#listOf(resource).some(other => other.node === node && other.powerLosses === powerLosses))
-      return;
-    const runsElsewhere = [...truth.activeOn(resource).keys()].some(other => other !== node);
-    const state = isCertain && !runsElsewhere && (isComplete || isRepaired) ? 'failed' : 'uncertain';
-    this.#failures = [...this.#failures, { resource, node, powerLosses, state, hasRunElsewhere: false }];
+  /** Nodes that have all restarted can have the quorum among themselves. Their empty status then replaces that of the others. */
+  override membershipReported({ quorate, peers }: EventOf<'membership'>): void {
+    for (const { witnesses } of this.#failures)
+      if (quorate && !this.#listProcesses(peers).some(peer => witnesses.has(peer))) witnesses.clear();
+  }
+
+  #listProcesses(peers: readonly NodeName[]): readonly object[] {
+    return peers.flatMap(name => this.#world.findNode(name)?.supervisor ?? []);
   }
 
   /** A guest is fenced by the stop of its machine or container. */
@@ -89,33 +121,26 @@ export class BrakeChecker extends Checker {
   }
 
   override powerSwitchedOff(target: NodeName): void {
-    for (const failure of this.#failures)
-      if (failure.node === target && failure.state === 'failed') failure.state = 'fenced';
+    for (const failure of this.#failures) if (failure.node === target) failure.isFenced = true;
   }
 
   override actionStarted({ service, node, action }: AgentRun): void {
-    const failures = action === 'start' ? this.#listOf(service) : [];
-    if (failures.length === 0) return;
-    const fenced = failures.filter(({ state }) => state === 'fenced').map(failure => failure.node);
-    if (fenced.length >= MAX_FENCINGS)
-      this.#world.fail(
-        'fencing-loop',
-        `${service} is started on ${node}, although it has had ${fenced.join(' and ')} fenced`,
-      );
-    this.#world.verdicts.judge('fencing-loop');
+    if (action !== 'start') return;
+    const world = this.#world;
+    const member = world.findNode(world.findRemoteHost(node)?.daemon?.newestClient?.name ?? node);
+    const fencings = this.#listAt(service, node).filter(
+      ({ isFenced, witnesses }) => isFenced && witnesses.has(member?.supervisor ?? {}),
+    );
+    if (fencings.length >= MAX_FENCINGS)
+      world.fail('fencing-loop', `${service} is started on ${node}, which was fenced twice for it`);
+    if (fencings.length > 0) world.verdicts.judge('fencing-loop');
   }
 
   override clientRequested(request: ClientRequest): void {
     const isCleanup = request.kind === 'controller' && request.operation === 'refresh';
-    if (isCleanup) this.#failedStarts.clear();
-    if (isCleanup || (request.kind === 'cib' && request.section === 'resources')) this.faultInjected();
-  }
-
-  override remoteFaultInjected(): void {
-    this.faultInjected();
-  }
-
-  override faultInjected(): void {
-    for (const failure of this.#failures) failure.state = 'uncertain';
+    const changed =
+      request.kind === 'cib' && request.input !== undefined ? [...walk(request.input)].map(idOf) : [];
+    for (const { service, witnesses } of this.#failures)
+      if (isCleanup || changed.includes(stripInstanceNumber(service))) witnesses.clear();
   }
 }

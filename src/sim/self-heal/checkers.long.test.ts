@@ -6,13 +6,14 @@ import type { ComputedTransition } from '../../core/daemons/contract.ts';
 import { describeTransition } from '../../core/healing/compute-transition.ts';
 import { heal } from '../../core/healing/heal.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
-import { attribute, type XmlElement } from '../../core/xml/element.ts';
+import { attribute, element, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import type { Bug } from '../bugs.ts';
 import { failFor, HEALING_OPERATIONS, toStage } from '../sweep/healing-operations.ts';
 import { type Operation, service } from '../sweep/operations.ts';
 import { runTrial, type TrialResult } from '../sweep/trial.ts';
-import { startByHand, stopForRepair } from './accidents.ts';
-import { removeElements } from './outlook.ts';
+import { keepCrashing, startByHand, stopForRepair } from './accidents.ts';
+import { withOwnSetting } from './configuration.ts';
+import { removeElements, removeSwitch } from './outlook.ts';
 
 function changeResult(change: (result: ComputedTransition, input: ScheduleInput) => ComputedTransition): Bug {
   let input: ScheduleInput | undefined;
@@ -36,6 +37,13 @@ const hideFromHealing = (isHidden: (xml: XmlElement) => boolean): Bug =>
     const blind = describeTransition(heal({ ...input, cib: removeElements(input.cib, isHidden) }));
     return { ...blind, graph: { ...blind.graph, synapses: graph.synapses } };
   });
+
+/** For the healing and the scheduler. The checkers still read the real configuration. */
+function changeInput(name: string, change: (xml: XmlElement) => XmlElement): Bug {
+  const edit = (xml: XmlElement): XmlElement =>
+    xml.name === name ? change(xml) : withChildren(xml, xml.children.map(edit));
+  return changeResult((_, input) => describeTransition(heal({ ...input, cib: edit(input.cib) })));
+}
 
 const changeNotes = (change: (notes: HealingNotes) => HealingNotes): Bug =>
   changeResult(({ healing, ...result }) => ({
@@ -125,17 +133,66 @@ test('a retry during a repair is detected', () => {
   assert.match(findViolation(operation, bug), /^forbidden-retry: .* which a person has stopped/);
 });
 
-test('a third start of a resource that gets its nodes fenced is detected', () => {
-  const { brake } = HEALING_OPERATIONS;
+test('a third start on a node that the resource gets fenced is detected, also between other faults', () => {
+  const operation: Operation = {
+    ...HEALING_OPERATIONS.brake,
+    begin: scene => {
+      HEALING_OPERATIONS.brake.begin(scene);
+      keepCrashing(toStage(scene), { service: 'batch', durationMs: 100_000 });
+    },
+    configuration: `${WEB}${ONLY_ON_N2}${service('batch', 'n3')}`,
+  };
   assert.deepEqual(
-    expectSuccess(brake).allowances.filter(name => name !== 'failed-action'),
-    ['failed-stop', 'failed-stop', 'engaged-brake'],
+    expectSuccess(operation).steps.filter(step => step.startsWith('fence')),
+    ['fence n2', 'fence n2'],
   );
+  const bug = changeNotes(notes => ({ ...notes, fenced: [] }));
+  assert.match(findViolation(operation, bug), /^fencing-loop: web is started on n2/);
+});
+
+test('a default that retries a file system is detected by the person who repairs it', () => {
+  const bug = changeInput('primitive', withOwnSetting);
+  assert.match(findViolation(HEALING_OPERATIONS['repair-by-hand'], bug), /^repair-by-hand: files is started/);
+});
+
+test('a failed stop of an attempt that is never fenced is detected by a neighbour, and by a ticket', () => {
+  const block = element('op', { id: 'block', name: 'stop', interval: '0', 'on-fail': 'block' });
+  const bug = changeInput('operations', xml => withChildren(xml, [...xml.children, block]));
   assert.match(
-    findViolation(
-      brake,
-      changeNotes(notes => ({ ...notes, fenced: [] })),
-    ),
-    /^fencing-loop: web/,
+    findViolation(HEALING_OPERATIONS['hanging-stop'], bug),
+    /^comparison: address is down for 1\d\d/,
+  );
+  assert.match(findViolation(HEALING_OPERATIONS['revoked-ticket'], bug), /^revoked-ticket: ledger is active/);
+});
+
+test('a failed stop of an attempt that is fenced without a need is detected', () => {
+  const operation: Operation = {
+    ...HEALING_OPERATIONS['hanging-stop'],
+    attempt: {
+      victim: 'web',
+      start: 'fails',
+      stop: 'fails',
+      need: { kind: 'none', service: 'address' },
+      delayMs: 0,
+    },
+  };
+  const bug = changeResult((result, input) =>
+    result.healing?.notes.confined.some(({ stop }) => stop)
+      ? describeTransition(heal({ ...input, cib: removeSwitch(input.cib) }))
+      : result,
+  );
+  assert.match(findViolation(operation, bug), /^healing-stop: n2 is fenced/);
+});
+
+test('an attempt that does not yield to a recovery is detected', () => {
+  const bug: Bug = {
+    name: 'rule-missing',
+    description: 'the executor cancels no start',
+    executorEvent: event =>
+      event.kind === 'request' && event.request.kind === 'interrupt-start' ? [] : [event],
+  };
+  assert.match(
+    findViolation(HEALING_OPERATIONS['hanging-start'], bug),
+    /^comparison: address is down for 3\d/,
   );
 });

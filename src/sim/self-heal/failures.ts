@@ -25,9 +25,19 @@ export function listFailures({ nodes, failures }: ClusterStatus): readonly Failu
   });
 }
 
+/** Without those whose repetition has succeeded. */
+export const listFailedStops = ({ failures }: ClusterStatus): readonly Failure[] =>
+  failures.flatMap(({ resource: id, node, record }) => {
+    const resource = stripInstanceNumber(id);
+    const isBlocked = node.activeResources.some(
+      other => other.flags.blocked && stripInstanceNumber(other.id) === resource,
+    );
+    return record.operation === 'stop' && isBlocked ? { resource, node: node.name } : [];
+  });
+
 const FINAL_REACTIONS = ['block', 'stop', 'standby', 'fence'];
 
-/** The failures that only a person may clear: a failed stop, and the failures with such an `on-fail`. */
+/** The failures that only a person may clear: those with such an `on-fail`. */
 export function listFinalFailures(status: ClusterStatus): readonly Failure[] {
   return status.failures
     .filter(({ resource, record: { operation, interval } }) => {
@@ -39,7 +49,7 @@ export function listFinalFailures(status: ClusterStatus): readonly Failure[] {
             names.includes(configured.name) && (interval === 0 || configured.interval === interval),
         )
         .map(({ xml }) => attribute(xml, 'on-fail') ?? '');
-      return operation === 'stop' || reactions.some(reaction => FINAL_REACTIONS.includes(reaction));
+      return reactions.some(reaction => FINAL_REACTIONS.includes(reaction));
     })
     .map(({ resource, node }) => ({ resource: stripInstanceNumber(resource), node: node.name }));
 }

@@ -8,8 +8,10 @@ import { findDc, readCibOfDc } from '../remote/faults.ts';
 import type { Excuse } from '../world/verdicts.ts';
 import type { World } from '../world/world.ts';
 import { BrakeChecker } from './brake-checker.ts';
-import { listFinalFailures, listPrimitives } from './failures.ts';
-import { type Gain, hasRoomForCopy, listGains } from './outlook.ts';
+import { isCovered } from './coverage.ts';
+import { listFailedStops, listFinalFailures, listPrimitives } from './failures.ts';
+import { type Gain, hasRoomForCopy, isDue, listGains } from './outlook.ts';
+import { Repairs } from './repairs.ts';
 import { Rests } from './rests.ts';
 import { RetryChecker } from './retry-checker.ts';
 
@@ -17,7 +19,8 @@ import { RetryChecker } from './retry-checker.ts';
 const PATIENCE_MS = 40_000;
 
 interface Cleanup {
-  readonly excuse: Excuse;
+  /** Absent for a resource that `self-heal` does not cover. */
+  readonly excuse?: Excuse;
   readonly resource: string;
   readonly node?: string;
 }
@@ -25,6 +28,7 @@ interface Cleanup {
 /** Adds the checkers for `self-heal=true`, and judges the end. Its administrator cleans up only the failures that the healing must leave to a person. */
 export class HealingJudge {
   readonly rests: Rests;
+  readonly repairs: Repairs;
   /** Until this virtual time, a person or a fault without a `Defect` is at work. */
   busyUntil = 0;
   readonly #world: World;
@@ -37,8 +41,9 @@ export class HealingJudge {
   constructor(world: World) {
     this.#world = world;
     this.rests = new Rests(world);
+    this.repairs = new Repairs(world);
     this.#brakes = new BrakeChecker(world);
-    for (const checker of [this.rests, this.#brakes, new RetryChecker(world, this.rests)])
+    for (const checker of [this.rests, this.repairs, this.#brakes, new RetryChecker(world, this.rests)])
       world.addChecker(checker);
   }
 
@@ -57,27 +62,46 @@ export class HealingJudge {
     if (now < this.causesEndAt) return ['a fault lasts'];
     if (cib === undefined || !this.rests.isIdle) return ['the cluster is not idle'];
     const cleanups = this.#listCleanups(cib);
-    if (cleanups.length === 0) {
-      this.#waitingSince = undefined;
-      this.#gains = this.#listGains(cib);
-      return this.#gains
-        .filter(({ interrupts }) => !interrupts)
-        .map(({ text }) => `not healed; ${text}`)
-        .slice(0, 1);
-    }
+    if (cleanups.length > 0) return this.#awaitPerson(cleanups);
+    const [stuck] = listFailedStops(this.#readStatus(cib));
+    if (stuck !== undefined)
+      return [`not healed; the stop of ${stuck.resource} on ${stuck.node} is not repeated`];
+    this.#gains = this.#listGains(cib);
+    const due = this.#gains.find(isDue);
+    const uncovered = this.#gains.find(({ interrupts }) => !interrupts);
+    if (due === undefined && uncovered !== undefined) return this.#awaitPerson(uncovered.cleared);
+    this.#waitingSince = undefined;
+    return due === undefined ? [] : [`not healed; ${due.text}`];
+  }
+
+  #awaitPerson(cleanups: readonly Cleanup[]): readonly string[] {
+    const { now } = this.#world;
     this.#waitingSince ??= now;
     if (now - this.#waitingSince >= PATIENCE_MS) {
       this.#waitingSince = undefined;
       for (const cleanup of cleanups) this.#cleanUp(cleanup);
     }
-    return cleanups.map(({ resource, excuse }) => `${resource} waits for a person (${excuse})`);
+    return cleanups.map(
+      ({ resource, excuse = 'not covered' }) => `${resource} waits for a person (${excuse})`,
+    );
   }
 
   /** Whether the cluster must try to start this service without a person. */
   expectsRetry(service: string): boolean {
     const cib = readCibOfDc(this.#world);
     if (cib === undefined || this.#listCleanups(cib).length > 0) return false;
-    return this.#listGains(cib).some(({ started, interrupts }) => !interrupts && started.includes(service));
+    return this.#listGains(cib).some(gain => isDue(gain) && gain.started.includes(service));
+  }
+
+  /** Whether the service is down, and the cluster must leave that to a person. */
+  staysDown(service: string): boolean {
+    const { last, isIdle } = this.rests;
+    return (
+      isIdle &&
+      last !== undefined &&
+      this.#world.truth.activeOn(service).size === 0 &&
+      !isCovered(last.status, service)
+    );
   }
 
   /** Whether a copy on this node would leave itself and all running services in place, by the scheduler alone. */
@@ -118,8 +142,8 @@ export class HealingJudge {
   }
 
   #cleanUp({ excuse, resource, node }: Cleanup): void {
-    this.#world.note(`a person cleans up ${resource}: ${excuse}`);
-    this.#world.verdicts.excuse(excuse);
+    this.#world.note(`a person cleans up ${resource}: ${excuse ?? 'not covered'}`);
+    if (excuse !== undefined) this.#world.verdicts.excuse(excuse);
     if (excuse === 'engaged-brake') this.#brakes.release(resource);
     const selection = { resource: resourceId(resource), ...(node !== undefined && { node: nodeName(node) }) };
     sendToNode(

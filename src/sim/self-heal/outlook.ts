@@ -7,14 +7,22 @@ import { type SettledCluster, settle } from '../../core/rehearsal/settle.ts';
 import { injectChanges } from '../../core/rehearsal/simulate.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
+import { endsUnasked, isCovered } from './coverage.ts';
 import { type Failure, listFailures, listPrimitives } from './failures.ts';
 
 export interface Gain {
   readonly text: string;
+  readonly cleared: readonly Failure[];
+  /** Or promoted. */
   readonly started: readonly string[];
+  /** It would clear or start a resource that `self-heal` does not cover. */
+  readonly needsPerson: boolean;
   /** The cleanup would also stop, move or demote a service. */
   readonly interrupts: boolean;
 }
+
+/** The cluster must achieve it by itself. */
+export const isDue = ({ interrupts, needsPerson }: Gain): boolean => !interrupts && !needsPerson;
 
 export const removeElements = (xml: XmlElement, isRemoved: (xml: XmlElement) => boolean): XmlElement =>
   withChildren(
@@ -29,7 +37,7 @@ const countCopies = (status: ClusterStatus): number =>
     0,
   );
 
-const removeSwitch = (cib: XmlElement): XmlElement =>
+export const removeSwitch = (cib: XmlElement): XmlElement =>
   removeElements(cib, xml => attribute(xml, 'name') === 'self-heal');
 
 const hasInterruption = ({ resourceById }: ClusterStatus, effects: SettledCluster['effects']): boolean =>
@@ -49,7 +57,7 @@ export function hasRoomForCopy(original: XmlElement, status: ClusterStatus, plac
   return !hasInterruption(status, settle({ cib, now }).effects);
 }
 
-/** Clears each failure on paper, then those of each node, and then all. */
+/** Clears all failures on paper, then none, each one, and those of each node. */
 export function listGains(original: XmlElement, status: ClusterStatus, now: Instant): readonly Gain[] {
   const plain = removeSwitch(original);
   const findGain = (cleared: readonly Failure[]): readonly Gain[] => {
@@ -61,20 +69,27 @@ export function listGains(original: XmlElement, status: ClusterStatus, now: Inst
     if (countCopies(after) <= countCopies(status)) return [];
     const interrupts = hasInterruption(status, effects);
     const started = effects.flatMap(({ kind, subject }) =>
-      kind === 'Start' ? stripInstanceNumber(subject) : [],
+      kind === 'Start' || kind === 'Promote' ? stripInstanceNumber(subject) : [],
     );
     const names = cleared.map(({ resource, node }) => `${resource} on ${node}`).join(', ') || 'nothing';
     return [
       {
         text: `after a cleanup of ${names}: ${effects.map(({ text }) => text).join(', ')}`,
+        cleared,
         started,
+        needsPerson:
+          cleared.length > 0 &&
+          !(
+            started.every(id => isCovered(status, id)) &&
+            cleared.every(failure => endsUnasked(status, failure))
+          ),
         interrupts,
       },
     ];
   };
   const failures = listFailures(status);
   const ofAll = findGain(failures);
-  if (ofAll.every(({ interrupts }) => !interrupts)) return ofAll;
+  if (ofAll.every(isDue)) return ofAll;
   const byNode = [...Map.groupBy(failures, ({ node }) => node).values()].filter(({ length }) => length > 1);
-  return [...ofAll, ...[...failures.map(failure => [failure]), ...byNode].flatMap(findGain)];
+  return [...ofAll, ...[[], ...failures.map(failure => [failure]), ...byNode].flatMap(findGain)];
 }

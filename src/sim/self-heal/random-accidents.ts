@@ -2,16 +2,25 @@
 import type { Random } from '../../core/base/random.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { attribute, idOf, walk } from '../../core/xml/element.ts';
-import { buildCib } from '../configuration.ts';
 import { drawDelay } from '../faults.ts';
 import { primitivesOf } from '../settings.ts';
 import type { World } from '../world/world.ts';
-import { breakService, refuseConnections, type Stage, startByHand, stopForRepair } from './accidents.ts';
+import {
+  breakService,
+  keepCrashing,
+  refuseConnections,
+  repairByHand,
+  type Stage,
+  startByHand,
+  stopForRepair,
+} from './accidents.ts';
+import { bringDown, playBadAttempt } from './bad-attempts.ts';
+import { drawBadAttempt } from './random-comparison.ts';
 
 const DURATIONS_MS = [15_000, 45_000, 100_000];
 const MEAN_INTERVAL_MS = 40_000;
-/** Long enough for a third fencing. */
-const WRONG_PARAMETER_MS = 240_000;
+/** Long enough for a third fencing of one node. */
+const WRONG_PARAMETER = { actions: ['start', 'stop'], symptom: 'refuses', durationMs: 240_000 } as const;
 /** Old failures are forgotten after an hour. */
 const QUIET_MS = 65 * 60_000;
 
@@ -24,10 +33,8 @@ const listCopies = ({ truth }: World) =>
       [...truth.activeOn(id)].map(([node, role]) => ({ service: stripInstanceNumber(id), node, role })),
     );
 
-const listDevices = ({ settings }: World): readonly string[] =>
-  [...walk(buildCib(settings))].flatMap(xml =>
-    attribute(xml, 'class') === 'stonith' ? (idOf(xml) ?? []) : [],
-  );
+const listDevices = ({ initialCib }: World): readonly string[] =>
+  [...walk(initialCib)].flatMap(xml => (attribute(xml, 'class') === 'stonith' ? (idOf(xml) ?? []) : []));
 
 /** By kind. */
 function listPassingFaults(stage: Stage, random: Random): readonly (readonly Accident[])[] {
@@ -38,6 +45,10 @@ function listPassingFaults(stage: Stage, random: Random): readonly (readonly Acc
   const remotes = world.remoteHosts.filter(({ launcher }) => launcher === undefined);
   const fail = (service: string, action: string, node?: string) => () =>
     breakService(stage, { service, actions: [action], node, durationMs });
+  const hang = (service: string, actions: readonly string[]) => () =>
+    breakService(stage, { service, actions, symptom: 'hangs', durationMs });
+  const crashOften = (service: string, node?: string) => () =>
+    keepCrashing(stage, { service, node, durationMs });
   const silenceDevices = (): void => {
     for (const service of listDevices(world)) breakService(stage, { service, durationMs });
   };
@@ -47,6 +58,13 @@ function listPassingFaults(stage: Stage, random: Random): readonly (readonly Acc
     promoted.flatMap(({ service, node }) => [fail(service, 'promote'), fail(service, 'promote', node)]),
     remotes.map(host => () => refuseConnections(stage, host, durationMs)),
     [silenceDevices],
+    copies.flatMap(({ service }) => [hang(service, ['start']), hang(service, ['start', 'stop'])]),
+    copies.flatMap(({ service, node }) => [crashOften(service), crashOften(service, node)]),
+    copies.map(
+      ({ service }) =>
+        () =>
+          breakService(stage, { service, ...WRONG_PARAMETER }),
+    ),
   ];
 }
 
@@ -65,33 +83,28 @@ export function injectPassingFaults(stage: Stage, random: Random): void {
 /** In a settled cluster, where the checkers can ascribe all that follows to this accident. */
 export function causeLastAccident(stage: Stage, random: Random): void {
   const { world, healing } = stage;
-  const copies = listCopies(world);
   const { resources } = world.settings;
   const isRunning = ({ id }: { readonly id: string }): boolean => world.truth.activeOn(id).size > 0;
   const primitives = resources.flatMap(primitivesOf).filter(isRunning);
   const { name } = random.pick(world.nodes).member;
-  const wrongParameter = { actions: ['start', 'stop'], durationMs: WRONG_PARAMETER_MS };
-  causeOne(
-    [
-      ...listPassingFaults(stage, random),
-      primitives.map(
-        ({ id }) =>
-          () =>
-            startByHand(stage, id, name),
-      ),
-      primitives.map(
-        ({ id }) =>
-          () =>
-            stopForRepair(stage, id),
-      ),
-      copies.map(
-        ({ service }) =>
-          () =>
-            breakService(stage, { service, ...wrongParameter }),
-      ),
-    ],
-    random,
-  );
+  const forEachPrimitive = (cause: (id: string) => void): readonly Accident[] =>
+    primitives.map(
+      ({ id }) =>
+        () =>
+          cause(id),
+    );
+  const attempt = drawBadAttempt(world, random, ['none', 'crash']);
+  if (attempt !== undefined && random.chance(0.15)) {
+    bringDown(world, attempt.victim);
+    playBadAttempt(world, attempt);
+  } else {
+    const people = [
+      forEachPrimitive(id => startByHand(stage, id, name)),
+      forEachPrimitive(id => stopForRepair(stage, id)),
+      forEachPrimitive(id => repairByHand(stage, id)),
+    ];
+    causeOne([...listPassingFaults(stage, random), ...people, ...people], random);
+  }
   // The slowest monitor notices the accident within this time.
   healing.busyUntil = Math.max(healing.busyUntil, world.now + 30_000);
 }

@@ -12,7 +12,7 @@ import { findDc, readCibOfDc } from '../remote/faults.ts';
 import { Checker } from '../world/checker.ts';
 import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
-import { findPrimitive, listFailures, listPrimitives } from './failures.ts';
+import { findPrimitive, listFailedStops, listFailures, listPrimitives } from './failures.ts';
 
 /** Half of the shortest pause before a retry. */
 const IDLE_MS = 5000;
@@ -38,7 +38,7 @@ const isBlocked = (status: ClusterStatus, resource: string): boolean =>
 
 /**
  * Separates the work of the healing from other work. The cluster is at rest when it has dealt with all faults and requests. Whatever it does
- * from then until the next one, it does to heal itself. A failed start of a resource that has failed before is no new fault.
+ * from then until the next one, it does to heal itself. A failed start or stop in an attempt is no new fault.
  */
 export class Rests extends Checker {
   readonly #world: World;
@@ -88,15 +88,27 @@ export class Rests extends Checker {
     const [cib, now] = [readCibOfDc(world), findDc(world)?.clock()];
     if (cib === undefined || now === undefined) return undefined;
     const status = readClusterStatus({ cib, now });
+    if (status.nodes.some(({ unclean }) => unclean)) return undefined;
     // The expiry of a failure may move services, as the configuration requires.
     const awaitsExpiry = listFailures(status).some(
       ({ resource }) => findPrimitive(status, resource)?.failureTimeout,
     );
-    if (awaitsExpiry || compareWithGroundTruth(world, status).length > 0) return undefined;
+    // After a failed stop, a service counts as active, whether it is or not. It does not count as running.
+    const stuck = listFailedStops(status);
+    const isCertain = (id: string): boolean =>
+      stuck.every(({ resource }) => resource !== stripInstanceNumber(id));
+    if (awaitsExpiry || compareWithGroundTruth(world, status, isCertain).length > 0) return undefined;
     const { truth } = world;
     const copies = truth
       .services()
-      .flatMap(id => [...truth.activeOn(id).keys()].map(node => `${id} ${node}`));
+      .flatMap(id =>
+        [...truth.activeOn(id).keys()]
+          .filter(
+            name =>
+              !stuck.some(({ resource, node }) => resource === stripInstanceNumber(id) && node === name),
+          )
+          .map(name => `${id} ${name}`),
+      );
     world.note('the cluster is at rest');
     return { since: world.now, status, copies: new Set(copies) };
   }
@@ -116,7 +128,7 @@ export class Rests extends Checker {
     // The next success of a failed monitor ends a block.
     const endsBlock = interval > 0 && status && isBlocked(status, resource);
     const isRetry =
-      operation === 'start' &&
+      (operation === 'start' || operation === 'stop') &&
       status &&
       listFailures(status).some(failure => failure.resource === stripInstanceNumber(resource));
     if (isFailedResult(result) ? !isRetry : endsBlock) this.#disturb();

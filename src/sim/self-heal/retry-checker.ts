@@ -8,6 +8,7 @@ import { GUEST_BUNDLE } from '../remote/settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
+import { isCovered } from './coverage.ts';
 import { findPrimitive, listFailures, listFinalFailures, listPrimitives } from './failures.ts';
 import type { Rest, Rests } from './rests.ts';
 
@@ -19,9 +20,10 @@ const isProbe = ({ action, parameters }: AgentRun): boolean =>
 /**
  * Judges the actions of a cluster at rest (`rests.ts`).
  *
- * 1. `healing-stop`: it stops, demotes or migrates no service that was running.
+ * 1. `healing-stop`: it stops, demotes or migrates no service that was running, and fences no node.
  * 2. `retry-probe`: it starts a failed service only after new probes on all nodes that do not run it.
- * 3. `forbidden-retry`: it does not touch a service that a person has stopped or unmanaged, and starts none whose failure is final.
+ * 3. `forbidden-retry`: it does not touch a service that a person has stopped or unmanaged, and starts none whose failure is final,
+ *    or that `self-heal` does not cover.
  */
 export class RetryChecker extends Checker {
   readonly #world: World;
@@ -39,11 +41,16 @@ export class RetryChecker extends Checker {
     if (isProbe(run)) this.#probedAt.set(`${run.service} ${run.node}`, this.#world.now);
   }
 
+  override powerSwitchedOff(target: string): void {
+    if (this.#rests.last !== undefined)
+      this.#world.fail('healing-stop', `${target} is fenced, without a fault or a request`);
+  }
+
   override actionStarted(run: AgentRun): void {
     const { service, node, action } = run;
     const rest = this.#rests.last;
     if (rest === undefined) return;
-    if (action === 'start' || isProbe(run)) this.#checkPermission(run, rest);
+    if (action === 'start' || action === 'promote' || isProbe(run)) this.#checkPermission(run, rest);
     if (action === 'start') this.#checkProbes(run, rest);
     if (!INTERRUPTIONS.includes(action)) return;
     const world = this.#world;
@@ -88,6 +95,11 @@ export class RetryChecker extends Checker {
       this.#world.fail(
         'forbidden-retry',
         `${service} is started on ${node} after a failure that only a person may clear`,
+      );
+    if (action !== 'monitor' && !isCovered(status, service))
+      this.#world.fail(
+        'forbidden-retry',
+        `${action} of ${service} on ${node}, which self-heal does not cover`,
       );
     this.#world.verdicts.judge('forbidden-retry');
   }

@@ -1,16 +1,43 @@
 import { Random } from '../../core/base/random.ts';
-import type { PrimitiveSpec, ResourceSpec, Settings } from '../settings.ts';
+import { listNamedNodes } from '../remote/configuration.ts';
+import { GUEST, GUEST_BUNDLE, residentOf } from '../remote/settings.ts';
+import { type PrimitiveSpec, primitivesOf, type ResourceSpec, type Settings } from '../settings.ts';
+import type { SelfHealSettings } from './configuration.ts';
+import { AGENTS_WITH_DATA, AGENTS_WITHOUT_DATA } from './coverage.ts';
 
 /** Most seeds have an `on-fail` or a `failure-timeout` that rules out a retry. Two of three lose these options here. */
 export function addSelfHeal(settings: Settings): Settings {
-  const healing: Settings = { ...settings, selfHeal: true, drill: undefined };
-  if (new Random(settings.seed ^ 0x4ea1).chance(1 / 3)) return healing;
-  return {
-    ...healing,
-    features: { ...settings.features, failureTimeout: 0, onFail: 'default' },
-    resources: settings.resources.map(removeOnFail),
-  };
+  const random = new Random(settings.seed ^ 0x4ea1);
+  const base = random.chance(1 / 3) ? settings : withoutFinalFailures(settings);
+  return { ...base, selfHeal: drawCoverage(settings, random), drill: undefined };
 }
+
+/** Resources of three kinds: covered by the default, covered by a setting of their own or of their parent, and not covered. */
+function drawCoverage({ resources, remotes }: Settings, random: Random): SelfHealSettings {
+  const listIds = (specs: readonly ResourceSpec[]): readonly string[] =>
+    specs.flatMap(primitivesOf).map(({ id }) => id);
+  const simple = [
+    ...listIds(resources.filter(({ kind }) => kind !== 'promotable')),
+    ...listNamedNodes(remotes).map(residentOf),
+  ];
+  const agents = Object.fromEntries(
+    simple.map(id => [id, random.pick([...AGENTS_WITHOUT_DATA, ...AGENTS_WITH_DATA])]),
+  );
+  const all = new Set([
+    ...simple,
+    ...listIds(resources),
+    ...resources.map(({ id }) => id),
+    GUEST.launcher,
+    GUEST_BUNDLE.id,
+  ]);
+  return { agents, ownSettings: [...all].filter(id => random.chance(id in agents ? 0.35 : 0.5)) };
+}
+
+export const withoutFinalFailures = (settings: Settings): Settings => ({
+  ...settings,
+  features: { ...settings.features, failureTimeout: 0, onFail: 'default' },
+  resources: settings.resources.map(removeOnFail),
+});
 
 function removeOnFail(spec: ResourceSpec): ResourceSpec {
   const change = (primitive: PrimitiveSpec): PrimitiveSpec => ({ ...primitive, onFail: 'restart' });

@@ -6,15 +6,17 @@ import { Draft } from '../../core/crm-language/draft.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { nodeId, nodeName } from '../../core/model/names.ts';
 import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
-import { element, type XmlElement } from '../../core/xml/element.ts';
+import { attribute, element, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import type { Bug } from '../bugs.ts';
 import { createObject, sendToNode } from '../clients.ts';
 import { findDc } from '../remote/faults.ts';
 import type { RemoteSettings } from '../remote/settings.ts';
+import { withOwnSetting } from '../self-heal/configuration.ts';
+import { removeSwitch } from '../self-heal/outlook.ts';
 import type { Settings } from '../settings.ts';
 import { createCalmSettings } from '../steered-cluster.ts';
 import type { AgentBehaviour, AgentRun } from '../world/agents.ts';
-import { FAILING_AGENT, failsByDefect } from '../world/defects.ts';
+import { findSymptom } from '../world/defects.ts';
 import { World } from '../world/world.ts';
 
 /** n1 is the first DC. An operation begins on n2, and has n3 as its target. */
@@ -28,6 +30,7 @@ export interface Layout {
   readonly configuration: string;
   /** The node without Corosync, if there is one: a remote node, a guest, or the first of a bundle's two nodes. */
   readonly remote?: 'r1' | 'guest' | 'cell-0';
+  /** Sets the default. Bundles and the resources of `ocf:sim:Service` get a setting of their own. */
   readonly selfHeal?: boolean;
   readonly bug?: Bug;
 }
@@ -41,8 +44,13 @@ const createCib = memoize(({ configuration, selfHeal }: Layout): XmlElement => {
   const draft = new Draft(emptyCib({ epoch: 1 }));
   const [problem] = draft.load(`${BASE}${selfHeal ? ' self-heal=true' : ''}\n${configuration}`, 'replace');
   assert(problem === undefined, `the configuration is valid: ${problem?.message}`);
-  return draft.cib;
+  return selfHeal ? addOwnSettings(draft.cib) : removeSwitch(draft.cib);
 });
+
+const addOwnSettings = (xml: XmlElement): XmlElement =>
+  xml.name === 'bundle' || attribute(xml, 'provider') === 'sim'
+    ? withOwnSetting(xml)
+    : withChildren(xml, xml.children.map(addOwnSettings));
 
 function createSettings({ remote }: Layout): Settings {
   const remotes: RemoteSettings = {
@@ -85,8 +93,9 @@ export class SweptCluster extends World {
     const isDelayed = run.action === 'stop' && this.findHost(run.node)?.orphans.isMigrating(run.service);
     const behaviour = {
       ...agents,
+      duration: this.findDuration(run),
       ...(isDelayed && { duration: STOP_DURING_MIGRATION_MS }),
-      ...(failsByDefect(this.defects, run, this.now) && FAILING_AGENT),
+      ...findSymptom(this.defects, run, this.now),
       ...this.nextRun,
     };
     this.nextRun = undefined;

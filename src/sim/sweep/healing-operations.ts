@@ -1,6 +1,16 @@
 /** The accidents from which a cluster with `self-heal=true` comes back by itself, as operations of the sweep. */
 import { expectDefined } from '../../core/base/assert.ts';
-import { breakService, refuseConnections, type Stage } from '../self-heal/accidents.ts';
+import { setTicket } from '../clients.ts';
+import { TICKET } from '../configuration.ts';
+import {
+  breakService,
+  keepCrashing,
+  refuseConnections,
+  repairByHand,
+  type Stage,
+} from '../self-heal/accidents.ts';
+import type { BadAttempt } from '../self-heal/bad-attempts.ts';
+import { TIMEOUT_MS } from '../self-heal/configuration.ts';
 import type { Scene } from './faults.ts';
 import { OPERATIONS, type Operation, service } from './operations.ts';
 
@@ -24,7 +34,33 @@ export const failFor =
 const breakStartAndStop = (id: string): Operation['begin'] =>
   failFor(id, ['start', 'stop'], { durationMs: 150_000 });
 
-const WEB = service('web', 'n2');
+/** Under the name of a real agent, and without a `self-heal` of its own. */
+export const realService = (id: string, type: string): string =>
+  service(id, 'n2').replace('sim:Service', `heartbeat:${type}`);
+
+const WEB = realService('web', 'nginx');
+const SITE = `${realService('address', 'IPaddr2')}${WEB}group site address web\n`;
+const TIMEOUTS = `op_defaults timeout=${TIMEOUT_MS}ms\n`;
+
+/** The address crashes during the attempt of the web server behind it. */
+const crashDuring = (symptoms: Pick<BadAttempt, 'start' | 'stop'>): Operation => ({
+  configuration: SITE + TIMEOUTS,
+  begin: () => {},
+  attempt: { victim: 'web', ...symptoms, need: { kind: 'crash', service: 'address' }, delayMs: 2000 },
+  stops: ['address', 'web'],
+});
+
+export const removeDevice = (durationMs: number): Operation => ({
+  configuration: realService('route', 'Route'),
+  begin: scene =>
+    void breakService(toStage(scene), {
+      service: 'route',
+      actions: ['start', 'stop'],
+      symptom: 'refuses',
+      durationMs,
+    }),
+});
+
 const DATABASE = OPERATIONS.switchover.configuration.replace('promotable=true', '$& migration-threshold=1');
 
 export const HEALING_OPERATIONS = {
@@ -71,5 +107,35 @@ ${service('app', 'r1')}location only app rule -inf: #uname ne r1\n`,
   },
   'brake-in-guest': { ...OPERATIONS['lose-guest'], begin: breakStartAndStop('app') },
   'brake-in-container': { ...OPERATIONS['lose-container'], begin: breakStartAndStop('store') },
-  brake: { configuration: WEB, begin: breakStartAndStop('web') },
+  brake: { configuration: `${WEB}location never web -inf: n3\n`, begin: breakStartAndStop('web') },
+  'missing-device': removeDevice(60_000),
+  'repair-by-hand': {
+    configuration: `${realService('files', 'Filesystem')}${WEB}location only web rule -inf: #uname ne n2\n`,
+    begin: scene => {
+      repairByHand(toStage(scene), 'files', OUTAGE_MS);
+      // Its attempts are the steps during the repair.
+      failFor('web', ['start'])(scene);
+    },
+  },
+  'dying-service': {
+    configuration: SITE,
+    begin: scene => keepCrashing(toStage(scene), { service: 'web', node: 'n2', durationMs: 60_000 }),
+    stops: ['address'],
+  },
+  'hanging-start': crashDuring({ start: 'hangs' }),
+  'hanging-stop': crashDuring({ start: 'fails', stop: 'hangs' }),
+  'revoked-ticket': {
+    configuration: `${service('ledger', 'n2')}${WEB}${TIMEOUTS}rsc_ticket at-site ${TICKET}: ledger loss-policy=stop\n`,
+    begin: ({ cluster }) => {
+      cluster.request(setTicket(true));
+      cluster.queue.runFor(5000);
+    },
+    attempt: {
+      victim: 'ledger',
+      start: 'hangs',
+      stop: 'hangs',
+      need: { kind: 'revoke-ticket', service: 'ledger' },
+      delayMs: 2000,
+    },
+  },
 } satisfies Readonly<Record<string, Operation>>;

@@ -17,6 +17,8 @@ import type { Allowance } from './allowances.ts';
 import { MEMBERS, RECONNECT_SECONDS } from './cluster.ts';
 
 const MAX_TRANSITIONS = 100;
+/** The time for that many. The attempts of a long outage are no loop. */
+const WINDOW_MS = 15 * 60_000;
 /** From the result of an action until the CIB has it. */
 const RECORDING_MS = 30;
 
@@ -66,7 +68,7 @@ export class Judge extends Checker {
   readonly #hosts = new Map<string, Set<string>>();
   /** The actions that change a service on a remote node, by their transition key. */
   readonly #actions = new Map<string | undefined, Action>();
-  #transitions = 0;
+  #transitionTimes: readonly number[] = [];
   #hadMemberAtTransition = true;
 
   constructor(world: World, { stops, migratable, disconnects }: Expectations) {
@@ -195,8 +197,9 @@ export class Judge extends Checker {
         this.#usableMembers.every(member => this.#world.now < (this.#banEnds.get(`${name} ${member}`) ?? 0))
       )
         this.#strandedRemotes.add(name);
-    this.#transitions += 1;
-    if (this.#transitions > MAX_TRANSITIONS)
+    const { now } = this.#world;
+    this.#transitionTimes = [...this.#transitionTimes.filter(time => time > now - WINDOW_MS), now];
+    if (this.#transitionTimes.length > MAX_TRANSITIONS)
       this.#world.fail('progress', `over ${MAX_TRANSITIONS} transitions`);
   }
 

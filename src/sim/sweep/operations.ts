@@ -1,10 +1,13 @@
 /** The routine operations that the sweep disturbs. */
 import { setConnectionRole } from '../remote/faults.ts';
+import type { BadAttempt } from '../self-heal/bad-attempts.ts';
 import { type Layout, RECONNECT_SECONDS } from './cluster.ts';
 import { type Fault, injectFault, type Scene } from './faults.ts';
 
 export interface Operation extends Layout {
   readonly begin: (scene: Scene) => void;
+  /** Follows `begin`. The steps begin with this attempt, and each trial is compared with a run without `self-heal`. */
+  readonly attempt?: BadAttempt;
   /** The services that the operation itself stops. */
   readonly stops?: readonly string[];
   /** A remote node whose connection the operation stops. */

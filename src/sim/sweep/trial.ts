@@ -10,6 +10,8 @@ import { isFailedResult, MonitorChecker } from '../checkers/operations.ts';
 import { SettledChecker } from '../checkers/settled.ts';
 import { findDc, readCibOfDc } from '../remote/faults.ts';
 import { Guests } from '../remote/guests.ts';
+import { type BadAttempt, bringDown, playBadAttempt, steadyDuration } from '../self-heal/bad-attempts.ts';
+import { judgeRuns } from '../self-heal/comparison.ts';
 import { HealingJudge } from '../self-heal/healing-judge.ts';
 import { Checker } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';
@@ -69,6 +71,7 @@ class Trial extends Checker {
   readonly #print: Print | undefined;
   /** Such a failure bans the resource from its node until a cleanup or a retry. */
   readonly #failedStarts: { readonly service: string; readonly member: string }[] = [];
+  readonly #injected: { readonly time: number; readonly inject: (scene: Scene) => void }[] = [];
   /** Present from the beginning of the operation. */
   #scene: Scene | undefined;
   #lastStepAt = Number.POSITIVE_INFINITY;
@@ -97,6 +100,33 @@ class Trial extends Checker {
   }
 
   run(): void {
+    const { attempt, begin } = this.#operation;
+    const scene = this.#startCluster();
+    scene.cluster.addChecker(scene.judge);
+    if (attempt === undefined) {
+      this.#scene = scene;
+      begin(scene);
+    } else this.#compareRuns(scene, attempt);
+    this.#runUntilSettled();
+    scene.healing?.conclude();
+  }
+
+  /** The run without `self-heal` lacks most steps, so it gets each fault at the same time. */
+  #compareRuns(scene: Scene, attempt: BadAttempt): void {
+    const twin = new Trial({ ...this.#operation, selfHeal: false }, [], undefined).#startCluster();
+    for (const each of [scene, twin]) {
+      each.cluster.findDuration = steadyDuration;
+      this.#operation.begin(each);
+      bringDown(each.cluster, attempt.victim);
+    }
+    this.#scene = scene;
+    const begin = scene.cluster.now;
+    const healed = playBadAttempt(scene.cluster, attempt);
+    for (const { time, inject } of this.#injected) twin.cluster.after(time - begin, () => inject(twin));
+    judgeRuns(scene.cluster, attempt, { healed, plain: playBadAttempt(twin.cluster, attempt, healed) });
+  }
+
+  #startCluster(): Scene {
     const cluster = this.#cluster;
     for (const node of cluster.nodes) node.powerOn();
     cluster.findRemoteHost('r1')?.powerOn();
@@ -106,16 +136,8 @@ class Trial extends Checker {
     const migratable = resources.filter(({ flags }) => flags.migratable).map(({ id }) => id);
     const { stops = [], disconnects } = this.#operation;
     const judge = new Judge(cluster, { stops, migratable, disconnects });
-    cluster.addChecker(judge);
-    this.#scene = {
-      cluster,
-      judge,
-      healing: this.#operation.selfHeal ? new HealingJudge(cluster) : undefined,
-    };
     this.#lastStepAt = cluster.now;
-    this.#operation.begin(this.#scene);
-    this.#runUntilSettled();
-    this.#scene.healing?.conclude();
+    return { cluster, judge, healing: this.#operation.selfHeal ? new HealingJudge(cluster) : undefined };
   }
 
   #runUntilSettled(): void {
@@ -219,8 +241,9 @@ class Trial extends Checker {
         step.startsWith('begin') && !String(fault).startsWith('agent') ? SPAWN_MS : 0,
         () => {
           this.#print?.(`fault ${fault}`);
-          if (typeof fault === 'string') injectFault(scene, fault);
-          else fault(scene);
+          const inject = typeof fault === 'string' ? (target: Scene) => injectFault(target, fault) : fault;
+          this.#injected.push({ time: scene.cluster.now, inject });
+          inject(scene);
         },
       );
     }

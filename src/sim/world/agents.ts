@@ -21,6 +21,8 @@ export interface AgentBehaviour {
   readonly migrateFailureShare: number;
   /** False on a node that is cut off from its storage: no run has an effect. */
   readonly hasStorage?: boolean;
+  /** Of the starts and promotions that fail or hang: they have their effect nevertheless. Default: half. */
+  readonly failedEffectShare?: number;
   /** The exit status of a failure. Default: the generic error. */
   readonly failureStatus?: number;
   /** Replaces the drawn duration. */
@@ -152,7 +154,8 @@ function drawPlan(random: Random, behaviour: AgentBehaviour, draft: PlanTemplate
   const duration = behaviour.duration ?? drawnDuration;
   const fails = random.chance(draft.failureShare);
   const takesEffect =
-    behaviour.hasStorage !== false && ((!fails && !hangs) || (!requiresSuccess && random.chance(0.5)));
+    behaviour.hasStorage !== false &&
+    ((!fails && !hangs) || (!requiresSuccess && random.chance(behaviour.failedEffectShare ?? 0.5)));
   return {
     ...(hangs ? {} : { exitsAfter: duration }),
     ...(effect !== undefined && takesEffect ? { takesEffectAfter: random.below(duration), effect } : {}),

@@ -1,5 +1,5 @@
 import { stripInstanceNumber } from '../../core/model/names.ts';
-import type { AgentRun } from './agents.ts';
+import type { AgentBehaviour, AgentRun } from './agents.ts';
 
 /** A cause of failures outside the cluster, such as a file server that is down. */
 export interface Defect {
@@ -9,17 +9,36 @@ export interface Defect {
   readonly actions?: readonly string[];
   /** Absent: on all nodes. */
   readonly node?: string | undefined;
+  /** Default: `fails`. */
+  readonly symptom?: Symptom;
   /** Virtual time. */
   until: number;
 }
 
-export const failsByDefect = (defects: readonly Defect[], run: AgentRun, now: number): boolean =>
-  defects.some(
+const FAILING = { startFailureShare: 1, stopFailureShare: 1, promoteFailureShare: 1 } as const;
+
+const SYMPTOMS = {
+  fails: FAILING,
+  /** Until the timeout. A start leaves its service active, like a database in its crash recovery. */
+  hangs: { hangShare: 1, failedEffectShare: 1 },
+  /** A start leaves nothing behind, like a route without its device. */
+  refuses: { ...FAILING, failedEffectShare: 0 },
+} satisfies Readonly<Record<string, Partial<AgentBehaviour>>>;
+
+export type Symptom = keyof typeof SYMPTOMS;
+
+/** How the newest defect that concerns this run changes its agent. */
+export function findSymptom(
+  defects: readonly Defect[],
+  run: AgentRun,
+  now: number,
+): Partial<AgentBehaviour> | undefined {
+  const defect = defects.findLast(
     ({ service, actions, node = run.node, until }) =>
       now < until &&
       service === stripInstanceNumber(run.service) &&
       node === run.node &&
       (actions?.includes(run.action) ?? !run.action.startsWith('meta')),
   );
-
-export const FAILING_AGENT = { startFailureShare: 1, stopFailureShare: 1, promoteFailureShare: 1 } as const;
+  return defect && SYMPTOMS[defect.symptom ?? 'fails'];
+}

@@ -56,7 +56,6 @@ export const ASSUMPTIONS = {
   'ignored-failure': 'healing',
   'engaged-brake': 'healing',
   'interrupting-retry': 'healing',
-  'outscored-primary': 'healing-stop',
 } as const;
 
 /** The checker of each case that is no fault, but that the checker cannot tell from one. */
@@ -80,6 +79,7 @@ export const OPEN_FAULTS = {
   'forgotten-service': 'settling',
   'foreign-cib': 'recovery',
   'blocked-start': 'recovery',
+  'outscored-primary': 'healing-stop',
   'unique-instances': 'settings',
   'oscillating-placement': 'settings',
 } as const;
@@ -101,6 +101,9 @@ type CheckerName =
   | 'retry-probe'
   | 'forbidden-retry'
   | 'fencing-loop'
+  | 'repair-by-hand'
+  | 'revoked-ticket'
+  | 'comparison'
   | 'channels';
 
 /** Numbers of events by checker, then by `judged` or the name of an excuse. */

@@ -22,7 +22,7 @@ import { RemoteHost } from '../remote/host.ts';
 import type { Settings } from '../settings.ts';
 import { type AgentBehaviour, type AgentRun, NO_FAILURES } from './agents.ts';
 import type { Checker } from './checker.ts';
-import { type Defect, FAILING_AGENT, failsByDefect } from './defects.ts';
+import { type Defect, findSymptom } from './defects.ts';
 import { Disk } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
 import {
@@ -58,6 +58,7 @@ export interface WorldOptions {
 export class World {
   readonly settings: Settings;
   readonly bug: Bug | undefined;
+  readonly initialCib: XmlElement;
   readonly history: History;
   readonly queue = new EventQueue();
   readonly truth = new GroundTruth();
@@ -110,14 +111,14 @@ export class World {
       times: settings.times,
       note: line => this.note(line),
     });
-    const cib = cluster?.cib ?? buildCib(settings);
+    this.initialCib = cluster?.cib ?? buildCib(settings);
     this.nodes = members.map(
       (member, index) =>
         new SimNode({
           world: this,
           index,
           member,
-          disk: new Disk(cib),
+          disk: new Disk(this.initialCib),
           queue: this.queue,
           random: random.fork(),
         }),
@@ -185,7 +186,8 @@ export class World {
     const agents = duration === undefined ? this.settings.agents : { ...this.settings.agents, duration };
     if (this.findNode(run.node)?.isCutOff)
       return { ...agents, ...NO_FAILURES, startFailureShare: 1, hasStorage: false };
-    if (failsByDefect(this.defects, run, this.now)) return { ...agents, ...NO_FAILURES, ...FAILING_AGENT };
+    const symptom = findSymptom(this.defects, run, this.now);
+    if (symptom !== undefined) return { ...agents, ...NO_FAILURES, ...symptom };
     return this.#isRepaired ? { ...agents, ...NO_FAILURES } : agents;
   }
 
@@ -196,7 +198,7 @@ export class World {
     // As with SCSI reservations, a node without access to the storage cannot cut off others.
     if (switchesOff(action) && this.findNode(node)?.isCutOff)
       return { ...fencing, hangShare: 0, failureShare: 1 };
-    if (failsByDefect(this.defects, run, this.now)) return { ...fencing, failureShare: 1 };
+    if (findSymptom(this.defects, run, this.now)) return { ...fencing, failureShare: 1 };
     return this.#isRepaired
       ? { ...fencing, slowShare: 0, hangShare: 0, failureShare: 0, lostReplyShare: 0 }
       : fencing;
