@@ -8,7 +8,7 @@ import { configure, PACEMAKER_FILE, startCluster } from './matrix/managers.ts';
 import { Site } from './matrix/site.ts';
 import { FAULTS } from './night/faults.ts';
 import { describeVerdict, judgeFault } from './night/judge.ts';
-import { ADD_NAME, CONFIGURATION, NODES, SERVICES } from './night/services.ts';
+import { CONFIGURATION, NODES, prepareHosts, SERVICES } from './night/services.ts';
 
 const manager = process.env.NIGHT_MANAGER ?? 'pacemaker-ts';
 assert.ok(
@@ -28,8 +28,7 @@ testOnHosts(
   async hosts => {
     const site = new Site(hosts);
     await startCluster(site.nodes, manager);
-    await site.prepare(SERVICES);
-    await site.nodes.executeOnAll(`${ADD_NAME}; mkdir /srv/share; hostname >/var/www/html/index.html`);
+    await prepareHosts(site);
     await configure(site.nodes, CONFIGURATION);
     await Promise.all(SERVICES.map(service => site.startClient(service)));
 

@@ -39,6 +39,8 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
 };
 /** Without stickiness, the return of one service would move others, which forbids its retry. */
 const SELF_HEAL = 'rsc_defaults self-heal=true resource-stickiness=1\n';
+/** The default does not cover their agents. */
+const RETRIED = ['site', 'search', 'logs', 'databases', 'client'];
 export const PASSING_FAULT_NAMES = Object.keys(PASSING_FAULTS);
 export const REMOTE_FAULT_NAMES = Object.keys(REMOTE_FAULTS);
 /** The faults that need neither a remote node nor `self-heal`. */
@@ -74,6 +76,8 @@ export class Exerciser implements Target {
     try {
       const exerciser = new Exerciser(hosts, count);
       await exerciser.#configure(selfHeal ? SELF_HEAL : '');
+      for (const id of selfHeal ? RETRIED : [])
+        await hosts.execute('node1', `crm_resource -r ${id} --meta -p self-heal -v true`);
       return exerciser;
     } catch (error) {
       await hosts.stop();

@@ -1,4 +1,4 @@
-/** The faults of the night. Each one ends by itself, and none touches the cluster's record of failures. */
+/** The faults of the night. Each one ends without a command to the cluster. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -6,7 +6,17 @@ import { waitUntil } from '../hosts.ts';
 import { waitForService } from '../matrix/cells.ts';
 import type { Service } from '../matrix/services.ts';
 import type { Site } from '../matrix/site.ts';
-import { ADD_NAME, DATABASE, NODES, SERVICES, SHOP, SHOP_THRESHOLD, WEB } from './services.ts';
+import {
+  ADD_NAME,
+  ARCHIVE_DISK,
+  DATABASE,
+  NODES,
+  PARTNER,
+  SERVICES,
+  SHOP,
+  SHOP_THRESHOLD,
+  WEB,
+} from './services.ts';
 
 export interface NightFault {
   /** Resolves when the cause has ended. The result names a harm that the cluster has allowed meanwhile. */
@@ -24,9 +34,6 @@ export async function succeedsOnAnyNode(site: Site, command: string): Promise<bo
   for (const node of NODES) if (await site.hosts.succeeds(node, command)) return true;
   return false;
 }
-
-export const typeCommand = (site: Site, command: string): Promise<void> =>
-  waitUntil(command, () => succeedsOnAnyNode(site, `timeout 60 ${command}`), 4 * MINUTE_MS);
 
 const crash = (site: Site, service: Service) => site.executeAt(service, service.removeCopy);
 const findFile = (site: Site, name: string): string => join(site.hosts.sharedFolder, name);
@@ -62,9 +69,24 @@ async function silenceBoards(site: Site, durationMs: number): Promise<undefined>
   rmSync(findFile(site, 'boards.down'));
 }
 
-const WRONG_ROUTE = `<primitive id="route" class="ocf" provider="heartbeat" type="Route"><instance_attributes id="route-parameters">
-  <nvpair id="route-destination" name="destination" value="10.77.8.0/24"/><nvpair id="route-device" name="device" value="eth7"/>
-  <nvpair id="route-family" name="family" value="ip4"/></instance_attributes></primitive>`;
+/** With Pacemaker, a failed start stays failed. So a person repairs the file system and looks at its files, without a word to the cluster. */
+async function repairArchive(site: Site): Promise<string | undefined> {
+  const isMounted = 'mountpoint -q /srv/archive';
+  const eraseMagicNumber = `dd if=/dev/zero of=${ARCHIVE_DISK} bs=1 seek=1080 count=2 conv=notrunc,fsync`;
+  await site.nodes.executeOnAll(`if ${isMounted}; then umount /srv/archive && ${eraseMagicNumber}; fi`);
+  for (const node of NODES)
+    await waitUntil(
+      `its start has failed on ${node}`,
+      () => site.hosts.succeeds(node, 'crm_failcount -G -r archive -N $(uname -n) | grep -q INFINITY'),
+      3 * MINUTE_MS,
+    );
+  await site.hosts.execute('node1', `e2fsck -fy -b 8193 ${ARCHIVE_DISK}; mount ${ARCHIVE_DISK} /mnt`);
+  // Long enough for an attempt on each node.
+  await wait(1.5 * MINUTE_MS);
+  const isMountedTwice = await succeedsOnAnyNode(site, isMounted);
+  await site.hosts.execute('node1', 'umount /mnt');
+  return isMountedTwice ? 'the cluster has mounted the archive during its repair' : undefined;
+}
 
 /** The faults of one resource lie apart: a failure soon after a recovery would continue with the longer pauses. */
 export const FAULTS: Record<string, NightFault> = {
@@ -164,13 +186,18 @@ export const FAULTS: Record<string, NightFault> = {
       return harm;
     },
   },
-  'a wrong parameter for two minutes': {
+  'a route without its device for two minutes': {
     maxFencings: 2,
-    proof: 'ip route | grep -q ^10.77.8.0/24',
+    proof: `ip route | grep -q ^${PARTNER}`,
     async run(site) {
-      await typeCommand(site, `cibadmin -M --allow-create -o resources -X '${WRONG_ROUTE}'`);
+      writeFileSync(findFile(site, 'tunnel.down'), '');
+      await site.nodes.executeOnAll('ip link delete vpn0');
       await wait(2 * MINUTE_MS);
-      await typeCommand(site, 'crm_resource -r route -p device -v eth0');
+      rmSync(findFile(site, 'tunnel.down'));
+      // A host that is rebooting starts the unit by itself.
+      await Promise.all(NODES.map(node => site.hosts.succeeds(node, 'systemctl start tunnel')));
     },
   },
+  // The last one, because the archive stays down until the morning's cleanup.
+  'a repair by hand': { victims: [], run: repairArchive },
 };

@@ -2,9 +2,10 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { waitUntil } from '../hosts.ts';
 import type { Service } from '../matrix/services.ts';
 import type { Site } from '../matrix/site.ts';
-import { loseHost, type NightFault, succeedsOnAnyNode, typeCommand } from './faults.ts';
+import { loseHost, type NightFault, succeedsOnAnyNode } from './faults.ts';
 import { DATABASE, NODES, SERVICES } from './services.ts';
 
 export interface Verdict {
@@ -80,7 +81,11 @@ async function cleanUp(site: Site): Promise<void> {
   let missing: string[] = [];
   // A cleanup leaves out a node that is still joining.
   for (let attempt = 0; attempt < 4; attempt += 1) {
-    await typeCommand(site, 'crm_resource --cleanup');
+    await waitUntil(
+      'a node accepts the cleanup',
+      () => succeedsOnAnyNode(site, 'timeout 60 crm_resource --cleanup'),
+      LONGEST_PAUSE_MS,
+    );
     missing = await awaitHealing(site, START_MS);
     if (missing.length === 0) return;
   }
