@@ -75,17 +75,21 @@ test('a request makes one attempt for a database', () => {
   assert.equal(cluster.record(35_000, /^start/).length, 1);
 });
 
+const CAPACITY = 'property placement-strategy=balanced\n';
+
 for (const [order, calls] of [
   ['', ['stop web n1', 'start web n1']],
   ['order later Mandatory: web job', []],
 ])
   test(`the hanging stop of an attempt ${order ? 'holds the stop that is ordered after it' : 'does not delay a colocated service'}`, () => {
     const primitives = ['web', 'job']
-      .map(id => `primitive ${id} ocf:heartbeat:nginx op monitor interval=5s\n`)
+      .map(id => `primitive ${id} ocf:heartbeat:nginx op monitor interval=5s utilization cpu=1\n`)
       .join('');
     const cluster = new HealingCluster(
-      `${primitives}colocation near inf: job web\nlocation only web rule -inf: #uname ne n1\n${order}`,
+      `${primitives}colocation near inf: job web\nlocation only web rule -inf: #uname ne n1\n${CAPACITY}${order}`,
     );
+    cluster.change('node 1: n1 utilization cpu=2');
+    cluster.run(3000);
     cluster.bringDown('job');
     cluster.inject({ service: 'job', actions: ['stop'], duration: 3_600_000 });
     assert.deepEqual(cluster.record(12_000), ['start job n1', 'stop job n1']);

@@ -166,7 +166,9 @@ class Locks {
     const nodes = listNodes(action);
     if (kind === 'pseudo_event') return [];
     if (resource === undefined) return nodes.map(node => `node ${node}`);
-    const isCounted = operation === 'start' && this.#planned.has(identifyAction(action));
+    const isCounted = (operation === 'start' ? this.#planned : this.#retriedStops).has(
+      identifyAction(action),
+    );
     const changesCapacity =
       (ARRIVALS.has(operation) || operation === 'stop') &&
       this.#links.usesCapacity(this.#families.of(resource.id));

@@ -1,5 +1,9 @@
+import { memoize } from '../../base/memoize.ts';
+import { isRetriedAt } from '../../cib/healing-notes.ts';
 import { compareRoles } from '../../model/role.ts';
 import { INFINITY } from '../../model/score.ts';
+import type { ResourceStatus } from '../../status/cluster-status.ts';
+import { getPlaceId } from '../../status/healing-settings.ts';
 import { ensurePseudoAction } from '../actions/cluster-actions.ts';
 import { orderRestartAroundUnfencing } from '../actions/unfencing.ts';
 import { banCandidate } from '../assign/node-scores.ts';
@@ -68,17 +72,28 @@ function ensureLoadStopped(node: Node, resource: Resource): Action {
   return action;
 }
 
-/** Orders starts on a node after the stops there, which free capacity. */
+/** The resources of the node whose stop would be that of an attempt of `self-heal`. */
+const listRetried = memoize(({ cluster, status, name }: Node): readonly ResourceStatus[] =>
+  status.activeResources.filter(part =>
+    isRetriedAt(cluster.status.cib, { resource: getPlaceId(part), node: name }),
+  ),
+);
+
+/** Orders starts on a node after the stops there, which free capacity. The stop of an attempt may hang, so only a real need waits for it. */
 function orderByUtilization(resource: Resource, allowed: readonly Candidate[]): void {
   const { cluster } = resource;
   const flags = ORDER.ifOnSameNodeOrTarget;
+  const isSized = resource.status.utilization.size > 0;
   for (const node of resource.activeOn) {
+    if (!isSized && listRetried(node).includes(resource.status)) continue;
     const action = ensureLoadStopped(node, resource);
     addOrdering(cluster, { resource, task: 'stop' }, action, flags, 'capacity-first');
   }
   for (const { node } of allowed) {
+    const needsRoom = isSized && !resource.activeOn.includes(node);
     const action = ensureLoadStopped(node, resource);
-    addOrdering(cluster, action, { resource, task: 'start' }, flags, 'capacity-first');
+    if (needsRoom || listRetried(node).length === 0)
+      addOrdering(cluster, action, { resource, task: 'start' }, flags, 'capacity-first');
     addOrdering(cluster, action, { resource, task: 'migrate_to' }, flags, 'capacity-first');
   }
 }
