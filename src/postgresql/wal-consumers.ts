@@ -105,7 +105,7 @@ function describeHole({ instance, run }: Context, peers: readonly Report[]): str
     return `lost: ${hole}; make a new backup, and then delete ${getSidePath(instance, 'archive-hole')}`;
   const last = readBacklog(instance)?.files.at(-1);
   if (last !== undefined)
-    return `pending: its WAL up to ${last.name} is not archived yet; ${run.read('archive-problem') ?? 'the agent sends it once there is a primary'}`;
+    return `pending: its WAL up to ${last.name} is not archived yet; ${run.read('archive-problem') ?? 'the agent sends it in the background'}`;
   if (debt === undefined) return undefined;
   const remedy = `start it there, or make a new backup and delete ${getSidePath(instance, 'archive-debts')}`;
   return `pending: the copy on ${debt.node} may not have archived the last WAL of timeline ${debt.timeline}; ${remedy}`;
