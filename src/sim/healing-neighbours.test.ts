@@ -96,3 +96,11 @@ for (const [order, calls] of [
     cluster.kill('web');
     assert.deepEqual(cluster.record(8000), calls);
   });
+
+test('a replica of redis is tried without a probe, which would record a copy by hand as the primary', () => {
+  const cluster = new HealingCluster(
+    'primitive db ocf:heartbeat:redis op monitor interval=10s\nclone dbs db meta promotable=true self-heal=true',
+  );
+  cluster.bringDown('db', { nodes: ['n2'] })();
+  assert.deepEqual(cluster.record(15_000, /./), ['start db n2']);
+});

@@ -62,7 +62,7 @@ test('the health and the explanation have the cause, the attempts and the next o
 test('the health and the explanation name the brake, and both fencings', () => {
   const cluster = new HealingCluster(WEB);
   cluster.bringDown('web', { actions: ['start', 'stop'] });
-  cluster.run(60_000);
+  cluster.run(90_000);
   assert.partialDeepStrictEqual(findProblem(cluster, 'no-retry'), {
     text: 'web is not tried again, because its failures have caused two fencings',
     command: 'crm resource cleanup web',

@@ -154,3 +154,10 @@ test('a rehearsal counts the demotion of a primary as an interruption', () => {
   const { plan } = healAfter(load(failStarts(promoted, 'web', ['b']), 'node 2: b attributes master-web=50'));
   assert.deepEqual(rehearseRetry(plan, [{ resource: 'web', node: 'b' }]).interrupted, ['web']);
 });
+
+test('the hold of a service without its ticket names no stranger that would move', () => {
+  const moved = load(failStarts(WAITING, 'mail', ['a']), 'location back mail 100: a');
+  let cib = load(moved, `${define('web', 'meta self-heal=true')}rsc_ticket here site: web`);
+  for (let i = 0; i < 5; i += 1) cib = step(cib, 10_000);
+  assert.deepEqual(listStates(cib), ['other-obstacle']);
+});

@@ -166,13 +166,14 @@ function judgeWave(
     .filter(place => !(isProbed && endsWithFault(status, place)));
   if (clearings.length === 0) return { isHarmless: false };
   const rehearsal = rehearseRetry(plan, clearings);
+  // An interruption is not the reason if the service could not start anyway, as without its ticket.
+  if (!candidates.every(({ service }) => hasGained(plan, rehearsal, service.id)))
+    return { isHarmless: false };
   if (rehearsal.interrupted.length > 0)
     return {
       isHarmless: false,
       objection: { kind: 'interruption', victimList: formatList(rehearsal.interrupted) },
     };
-  if (!candidates.every(({ service }) => hasGained(plan, rehearsal, service.id)))
-    return { isHarmless: false };
   // Without `self-heal`, a failed promotion is repeated, too, and the services after it start.
   const liftsBar = ({ service, scope }: Candidate): boolean =>
     scope.kind !== 'node' ||

@@ -4,7 +4,7 @@
  * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, and writes notes that the status reads.
  * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing, and has started only resources that
  *    `coverage.ts` or a person allows.
- * 3. Before a retry, each resource that it would start has had a new probe on each node.
+ * 3. Before a retry, each resource that it would start has had a new probe on each node, unless that probe would elect a primary.
  * 4. Without a resource that has `self-heal`, the schedule is that of the CIB.
  */
 

@@ -7,19 +7,27 @@ import { type Clearing, readHealingNotes } from '../cib/healing-notes.ts';
 import { findNodeState } from '../cib/node-state.ts';
 import { formatPlace, type Place } from '../cib/note-fields.ts';
 import { type AttemptPlace, getHoldKind, isOpenRetry, type Probing } from '../cib/retry-note.ts';
+import { probeElectsPrimary } from '../model/known-agents.ts';
 import { lastRecordId } from '../operation-history/format-record.ts';
 import { findHistoryElement } from '../operation-history/node-history.ts';
 import { isDiscovery, OperationRecord } from '../operation-history/operation-record.ts';
+import { getTopResource } from '../report/status/resource-properties.ts';
 import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { getPlaceId } from '../status/healing-settings.ts';
+import { findPlacedResource, getPlaceId } from '../status/healing-settings.ts';
 import { isProbe, toPlace } from '../transition/actions.ts';
 import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
 import { child, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
 import { listAttemptClearings } from './choices.ts';
 import { rehearseAdoption } from './rehearse.ts';
-import { findLastRecord, isWorking, listExecutedActions, listFailedServices } from './services.ts';
+import {
+  endsWithFault,
+  findLastRecord,
+  isWorking,
+  listExecutedActions,
+  listFailedServices,
+} from './services.ts';
 
 const NO_CALL = -2;
 
@@ -27,11 +35,21 @@ const NO_CALL = -2;
 export function listPlaces(status: ClusterStatus, started: readonly Place[]): readonly AttemptPlace[] {
   return [...Map.groupBy(started, ({ resource }) => resource)].flatMap(([resource, targets]) =>
     status.nodes.flatMap(({ name: node, activeResources }) => {
-      if (activeResources.some(part => getPlaceId(part) === resource))
+      if (
+        activeResources.some(part => getPlaceId(part) === resource) ||
+        isProbeHarmful(status, { resource, node })
+      )
         return targets.some(target => target.node === node) ? { resource, node, call: NO_CALL } : [];
       return { resource, node, call: findLastRecord(status, { resource, node })?.call ?? NO_CALL };
     }),
   );
+}
+
+/** Each node may run a replica, so none can run twice. But only another probe can replace one that has failed. */
+function isProbeHarmful(status: ClusterStatus, place: Place): boolean {
+  const resource = findPlacedResource(status, place.resource);
+  if (resource?.agent === undefined || !probeElectsPrimary(resource.agent)) return false;
+  return getTopResource(resource).flags.promotable && !endsWithFault(status, place);
 }
 
 function readLastRecord(cib: XmlElement, { resource, node }: Place): OperationRecord | undefined {

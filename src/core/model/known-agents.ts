@@ -56,3 +56,10 @@ export const mayBeStorage = (agent: Agent): boolean =>
 
 /** Its stop ends a half-done start. That of mysql, for example, succeeds at once during a crash recovery, and leaves the server running. */
 export const isSafeToCancel = (agent: Agent): boolean => agent.standard === 'systemd' || isSafeToRetry(agent);
+
+/**
+ * A Redis that was started by hand is a primary. The probe would record it as the last known one, and the replicas would leave the real
+ * one. The start records nothing, and the first monitor then has that copy demoted.
+ */
+export const probeElectsPrimary = ({ provider, type }: Agent): boolean =>
+  provider === 'heartbeat' && type === 'redis';
