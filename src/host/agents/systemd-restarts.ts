@@ -38,14 +38,17 @@ async function readPolicy(unit: Unit, state: UnitState): Promise<RestartPolicy> 
 export class RestartPolicies {
   readonly #systemd: SystemdConnection;
   readonly #answers = new Map<string, boolean>();
+  /** After a failed start, the answer decides on the attempts, and is worth a reload. */
+  readonly #failedStarts = new Set<string>();
 
   constructor(systemd: SystemdConnection) {
     this.#systemd = systemd;
   }
 
-  /** After a failed start, the answer decides on the attempts, and must be that of the present files. */
-  invalidate(name: string): void {
-    this.#answers.delete(name);
+  /** A start counts as failed until it has succeeded, because it can end by its timeout. */
+  recordStart(name: string, { hasSucceeded }: { readonly hasSucceeded: boolean }): void {
+    if (hasSucceeded) this.#failedStarts.delete(name);
+    else this.#failedStarts.add(name);
   }
 
   /** For a stopped unit. `mayReload`: the file of its override is gone. */
@@ -58,8 +61,7 @@ export class RestartPolicies {
     const state = name.endsWith('.service') ? await unit.readState() : undefined;
     if (state === undefined) return false;
     if (await unit.usesOverride(state)) {
-      const known = this.#answers.get(name);
-      if (known !== undefined || !mayReload) return known === true;
+      if (!mayReload || !this.#failedStarts.has(name)) return this.#answers.get(name) === true;
       await this.#systemd.reload(signal);
     }
     const answer = isEndless(await readPolicy(unit, state));

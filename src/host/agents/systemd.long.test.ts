@@ -18,7 +18,14 @@ async function startFake(context, intercept = (_message, _bus) => false) {
   const folder = mkdtempSync(join(tmpdir(), 'systemd-'));
   const address = `unix:path=${join(folder, 'bus')}`;
   const override = join(folder, 'web.service.d/50-pacemaker.conf');
-  const unit = { state: 'inactive', job: 0, hasOverride: false, processes: [], properties: {} };
+  const unit = {
+    state: 'inactive',
+    job: 0,
+    restart: 'no',
+    hasOverride: false,
+    processes: [],
+    properties: {},
+  };
   const changes = [];
   const answer = ({ member, body }) => {
     if (/Reload|StartUnit|StopUnit/.test(member)) changes.push(member);
@@ -30,6 +37,11 @@ async function startFake(context, intercept = (_message, _bus) => false) {
     if (member === 'Get') {
       const properties = {
         DropInPaths: new Variant('as', unit.hasOverride ? [override] : []),
+        Restart: new Variant('s', unit.hasOverride ? 'no' : unit.restart),
+        RestartUSec: new Variant('t', 5_000_000n),
+        StartLimitIntervalUSec: new Variant('t', 10_000_000n),
+        StartLimitBurst: new Variant('u', 5),
+        RestartPreventExitStatus: new Variant('(aiai)', [[], []]),
         ...unit.properties,
       };
       return ['v', [properties[body[1]]]];
@@ -275,4 +287,21 @@ test('a start clears the count of the start limit, and a refusal by that limit i
     Object.assign(unit, { state: 'failed', properties });
     assert.match((await run('start')).stderr, reason);
   }
+});
+
+test('a stop reports the restart policy that the override hides, and reloads only after a failed start', {
+  skip,
+}, async context => {
+  let hangs = false;
+  const { run, unit, changes } = await startFake(context, ({ member }) => hangs && member === 'StartUnit');
+  unit.restart = 'always';
+  assert.equal((await run('status')).restartsEndlessly, true);
+  await run('start');
+  assert.equal((await run('stop')).restartsEndlessly, true);
+  assert.deepEqual(changes, ['Reload', 'StartUnit', 'StopUnit']);
+  unit.restart = 'no';
+  unit.properties.NeedDaemonReload = new Variant('b', false);
+  hangs = true;
+  await run('start', AbortSignal.timeout(300));
+  assert.equal((await run('stop')).restartsEndlessly, undefined);
 });

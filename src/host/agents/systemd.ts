@@ -84,6 +84,7 @@ export class Systemd {
     if (action === 'meta-data') return this.#readMetadata(agent);
     const connection = this.#connection;
     if (connection === undefined) return reportImpossibleUnit(action, 'this host does not run systemd');
+    if (action === 'start') this.#policies?.recordStart(toUnitName(agent), { hasSucceeded: false });
     const run = new UnitAction(connection, {
       name: toUnitName(agent),
       overrideFolder: this.#overrideFolder,
@@ -101,7 +102,7 @@ export class Systemd {
   }
 
   async #addPolicy(name: string, action: string, result: SystemdResult): Promise<SystemdResult> {
-    if (action === 'start' && result.status !== EXIT.ok) this.#policies?.invalidate(name);
+    if (action === 'start') this.#policies?.recordStart(name, { hasSucceeded: result.status === EXIT.ok });
     const hasStopped = action === 'stop' && result.status === EXIT.ok;
     const isInactive = hasStopped || (isQuery(action) && result.status === STATUS.stopped);
     if (!isInactive || this.#policies === undefined) return result;
