@@ -104,3 +104,20 @@ test('a replica of redis is tried without a probe, which would record a copy by 
   cluster.bringDown('db', { nodes: ['n2'] })();
   assert.deepEqual(cluster.record(15_000, /./), ['start db n2']);
 });
+
+test('the loss of the primary cancels the hanging start of a replica of redis', () => {
+  const cluster = new HealingCluster(
+    'primitive db ocf:heartbeat:redis op monitor interval=10s op start timeout=120s\nclone dbs db meta promotable=true notify=true self-heal=true',
+  );
+  for (const [node, value] of [
+    ['n1', '10'],
+    ['n3', '5'],
+  ])
+    cluster.send({ kind: 'attribute', operation: 'update', node, name: 'master-db', value });
+  cluster.run(3000);
+  cluster.bringDown('db', { nodes: ['n2'] })();
+  cluster.inject({ service: 'db', duration: 3_600_000 });
+  assert.deepEqual(cluster.record(15_000, /^start/), ['start db n2']);
+  cluster.destroy('n1');
+  assert.deepEqual(cluster.record(30_000, /^promote/), ['promote db n3']);
+});

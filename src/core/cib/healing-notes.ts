@@ -236,6 +236,10 @@ export function findAttempt(cib: XmlElement | undefined, place: Place): Attempt 
   return xml && indexAttempts(xml).get(formatPlace(place));
 }
 
+/** The resource is blocked there, but the DC repeats its stop. */
+export const hasOpenStopAt = (cib: XmlElement | undefined, place: Place): boolean =>
+  findConfinedFailure(cib, place)?.stop !== undefined;
+
 export const isStopRepeated = (cib: XmlElement | undefined, place: Place): boolean =>
   findConfinedFailure(cib, place)?.stop?.phase === 'repeating';
 

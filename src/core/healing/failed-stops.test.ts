@@ -17,6 +17,7 @@ import {
   step,
   TRYING,
 } from '../../../test/support/clusters/paper-healing.ts';
+import { judgeChange } from '../../planning/risks/check.ts';
 import { readHealingNotes } from '../cib/healing-notes.ts';
 import { clearOnPaper } from './rehearse.ts';
 import { listExecutedActions } from './services.ts';
@@ -46,7 +47,7 @@ test('after a good repetition the attempts continue, and the end of self-heal fe
 
 for (const [need, change] of Object.entries(NEEDS))
   test(`for ${need}, a blocked stop is repeated at once, and its next failure is fenced`, () => {
-    const repeating = step(change(BLOCKED), PAUSE_MS);
+    const repeating = step(change(run(load(BLOCKED, 'location elsewhere power -inf: a'))), PAUSE_MS);
     assert.equal(findPhase(repeating), 'repeating');
     assert.deepEqual(listActions(repeating, 'stonith'), []);
     const failed = failStop(repeating, 'a');
@@ -59,8 +60,19 @@ for (const [need, change] of Object.entries(NEEDS))
 const ALONE = failStop(apply(PROBED), 'a');
 
 for (const need of ['a standby', 'a shutdown'])
-  test(`${need} needs the stop of a service without neighbours, too`, () =>
-    assert.equal(findPhase(NEEDS[need](ALONE)), 'fencing'));
+  test(`${need} gets the node fenced only after the clean stops of its other services`, () => {
+    const emptying = NEEDS[need](ALONE);
+    assert.equal(findPhase(emptying), 'blocked');
+    assert.equal(findPhase(run(emptying)), 'fencing');
+    assert.equal(findPhase(NEEDS['a lost ticket'](emptying)), 'fencing');
+  });
+
+test('a change that needs a blocked stop has the fencing among its risks', () => {
+  const list = cib =>
+    judgeChange({ cib: BLOCKED, now }, cib, { interruptions: [] }).risks.map(({ message }) => message);
+  assert.deepEqual(list(BLOCKED), []);
+  assert.match(list(NEEDS['a standby'](BLOCKED)).join(), /if it fails again, a is fenced/);
+});
 
 for (const [title, cib] of [
   ['the crash of a stranger', report(ALONE, 'mail_monitor_10000@a=7')],

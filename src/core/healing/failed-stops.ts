@@ -5,6 +5,7 @@
  * 1. The resource counts as active until a stop has succeeded, or its node was fenced.
  * 2. The stop is repeated after the usual pauses, and at once when other work needs it.
  * 3. The node is fenced only for a stop that has failed while other work needed it.
+ * 4. Before that fencing, a node that is being emptied stops its other services cleanly.
  */
 
 import { assert } from '../base/assert.ts';
@@ -13,6 +14,8 @@ import {
   type ConfinedFailure,
   findAttempt,
   findConfinedFailure,
+  hasOpenStopAt,
+  isStopRepeated,
   type OpenStop,
   readHealingNotes,
   withHealingNotes,
@@ -30,26 +33,26 @@ import { listActions } from '../transition/continuation.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import { toInput } from './rehearse.ts';
 import { FIRST_PAUSE_MS, findPause } from './retry-states.ts';
-import { findActiveAt, listExecutedActions } from './services.ts';
+import { findActiveAt, findFamily, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
 import { isUnwanted } from './yielding.ts';
 
 export function followConfinedFailures(plan: Schedule): readonly ConfinedFailure[] {
   const { status } = plan;
-  const entries = listConfinedFailures(status).map(failure => ({
-    failure,
-    note: describeFailure(status, failure),
-  }));
+  const entries = listEntries(status);
   const notes = entries.map(({ note }) => note);
   return entries.map(({ failure, note }) => {
     const { stop } = note;
     if (stop?.phase !== 'blocked') return note;
-    const phase = choosePhase(status, failure, stop, {
+    const phase = choosePhase(plan, failure, stop, {
       isNeeded: isStopNeeded(plan, failure, { note, notes }),
     });
     return { ...note, stop: { ...stop, phase } };
   });
 }
+
+const listEntries = (status: ClusterStatus) =>
+  listConfinedFailures(status).map(failure => ({ failure, note: describeFailure(status, failure) }));
 
 const getPlace = ({ resource, node }: RecordedFailure): Place => ({
   resource: getPlaceId(resource),
@@ -96,21 +99,60 @@ function needsRepetition(status: ClusterStatus, failure: RecordedFailure): boole
 }
 
 function choosePhase(
-  status: ClusterStatus,
+  plan: Schedule,
   failure: RecordedFailure,
   stop: OpenStop,
   { isNeeded }: { readonly isNeeded: boolean },
 ): OpenStop['phase'] {
   const { resource, node, record } = failure;
+  const { status } = plan;
   assert(record.operation === 'stop', 'only a stop is repeated');
-  if (isNeeded && findOnFail(status, resource, node, record) === 'fence') {
+  if (
+    isNeeded &&
+    findOnFail(status, resource, node, record) === 'fence' &&
+    !awaitsCleanStops(plan, failure)
+  ) {
     // The cause of an older failure may be gone, such as the missing device of a route.
     const isOld = findConfinedFailure(status.cib, getPlace(failure))?.result === record.transitionMagic;
     return isOld ? 'repeating' : 'fencing';
   }
-  // Without fencing, the repetitions are all that the waiting work has.
+  // Until a fencing is possible, the repetitions are all that the waiting work has.
   const pause = isNeeded ? FIRST_PAUSE_MS : findPause(stop.failures - 1);
   return stop.at + pause <= status.now ? 'repeating' : 'blocked';
+}
+
+/** A database that loses its power during a planned shutdown can lose writes that its demotion would have saved. */
+function awaitsCleanStops(plan: Schedule, { resource, node }: RecordedFailure): boolean {
+  const { status } = plan;
+  if (!(node.standby || node.shutdown) || hasLostTicket(plan, resource)) return false;
+  const isRelative = (id: string): boolean => findFamily(status, id) === findFamily(status, resource.id);
+  // Such a relative is down meanwhile.
+  if (node.activeResources.some(part => part !== resource && part.flags.failed && isRelative(part.id)))
+    return false;
+  const planned = listExecutedActions(plan)
+    .filter(({ operation }) => DEPARTURES.includes(operation))
+    .map(toPlace);
+  const running = [...status.resourceById.values()]
+    .filter(({ pendingAction = '' }) => DEPARTURES.includes(pendingAction))
+    .map(part => ({ resource: getPlaceId(part), node: part.pendingNode?.name ?? '' }));
+  const leaving = [...planned, ...running].filter(
+    place => place.node === node.name && !isStopRepeated(status.cib, place),
+  );
+  // A relative must not stop before the blocked resource.
+  return leaving.length > 0 && !leaving.some(place => isRelative(place.resource));
+}
+
+/** The blocked stops whose next failure would get their node fenced. */
+export function listNeededStops(plan: Schedule): readonly Place[] {
+  const { status } = plan;
+  const entries = listEntries(status);
+  const notes = entries.map(({ note }) => note);
+  return entries.flatMap(({ failure, note }) => {
+    if (note.stop === undefined || !status.options.fencingEnabled) return [];
+    return isStopNeeded(plan, failure, { note: { ...note, stop: { ...note.stop, phase: 'blocked' } }, notes })
+      ? note
+      : [];
+  });
 }
 
 /** When `choosePhase` can have another answer without an event. */
@@ -153,7 +195,8 @@ function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, notes }:
 }
 
 const ARRIVALS = ['start', 'promote'];
-const CHANGES = [...ARRIVALS, 'stop', 'demote', 'migrate_to'];
+const DEPARTURES = ['stop', 'demote', 'migrate_to'];
+const CHANGES = [...ARRIVALS, ...DEPARTURES];
 
 const listChanges = ({ transitions }: SettledCluster): readonly GraphAction[] =>
   transitions.flatMap(listExecutedActions).filter(({ operation }) => CHANGES.includes(operation));
@@ -184,8 +227,7 @@ function nameEffect(action: GraphAction): string {
 function servesOthers(plan: Schedule, action: GraphAction, { stop }: ConfinedFailure): boolean {
   const place = toPlace(action);
   // A fence device works wherever its resource runs. Another blocked stop has its own decision.
-  if (action.resource?.class === 'stonith' || findConfinedFailure(plan.status.cib, place)?.stop !== undefined)
-    return false;
+  if (action.resource?.class === 'stonith' || hasOpenStopAt(plan.status.cib, place)) return false;
   if (!stop?.attempted.includes(place.resource)) return true;
   const running = findActiveAt(plan.status, place);
   if (running === undefined) return false;

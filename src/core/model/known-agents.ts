@@ -54,12 +54,15 @@ export const mayBeStorage = (agent: Agent): boolean =>
   classifyAgent(agent) === 'storage' ||
   (agent.standard === 'ocf' && lookUp(OCF_TYPES, agent.provider ?? '') === undefined);
 
+/** The server writes its pid file before it loads its data, so the stop finds it. */
+const isRedis = ({ provider, type }: Agent): boolean => provider === 'heartbeat' && type === 'redis';
+
 /** Its stop ends a half-done start. That of mysql, for example, succeeds at once during a crash recovery, and leaves the server running. */
-export const isSafeToCancel = (agent: Agent): boolean => agent.standard === 'systemd' || isSafeToRetry(agent);
+export const isSafeToCancel = (agent: Agent): boolean =>
+  agent.standard === 'systemd' || isSafeToRetry(agent) || isRedis(agent);
 
 /**
  * A Redis that was started by hand is a primary. The probe would record it as the last known one, and the replicas would leave the real
  * one. The start records nothing, and the first monitor then has that copy demoted.
  */
-export const probeElectsPrimary = ({ provider, type }: Agent): boolean =>
-  provider === 'heartbeat' && type === 'redis';
+export const probeElectsPrimary = (agent: Agent): boolean => isRedis(agent);

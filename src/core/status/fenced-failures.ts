@@ -12,6 +12,7 @@ import { fingerprintOf, md5Of } from '../cib/digest.ts';
 import {
   type FencedFailure,
   findConfinedFailure,
+  hasOpenStopAt,
   isResultOfAttempt,
   readHealingNotes,
 } from '../cib/healing-notes.ts';
@@ -77,6 +78,9 @@ export function isStoppedAt({ nodeHistories }: ClusterStatus, { resource, node }
   const records = findResourceHistory(nodeHistories.get(node), resource)?.records ?? [];
   return !mayBeActive(records.filter(({ interval }) => interval === 0));
 }
+
+export const awaitsRepeatedStop = ({ cib }: ClusterStatus, resource: ResourceStatus): boolean =>
+  resource.activeOn.some(({ name }) => hasOpenStopAt(cib, { resource: getPlaceId(resource), node: name }));
 
 /** The fencing of a recorded failure is completed, also that of the one which has engaged the brake. */
 export function isUnderBrake(status: ClusterStatus, { resource, node, record }: RecordedFailure): boolean {

@@ -1,6 +1,8 @@
 /** `crm cluster start`, `stop`, `restart`, `enable` and `disable`. */
 
 import { findNodeByName } from '../../core/model/names.ts';
+import { formatNeededStop } from '../../core/report/status/retries.ts';
+import { awaitsRepeatedStop } from '../../core/status/fenced-failures.ts';
 import { describeBlockedShutdown } from '../../planning/procedures/blocked-shutdown.ts';
 import {
   describeSilence,
@@ -118,7 +120,16 @@ async function confirmStop(session: Session, goal: ServiceGoal): Promise<boolean
   const { first, selected, verb, all } = goal;
   const obstacle = findStopObstacle(first, goal);
   if (obstacle !== undefined) return session.error(`${obstacle}; nothing was changed`);
-  const unmanaged = listIds(listUnmanaged(first, selected)).join(', ');
+  const { repeated = [], left = [] } = Object.groupBy(listUnmanaged(first, selected), resource =>
+    first.status?.options.fencingEnabled &&
+    !resource.flags.maintenance &&
+    awaitsRepeatedStop(first.status, resource)
+      ? 'repeated'
+      : 'left',
+  );
+  for (const { id, activeOn } of repeated)
+    session.warn(formatNeededStop({ resource: id, node: activeOn[0]?.name ?? '' }));
+  const unmanaged = listIds(left).join(', ');
   const waits =
     first.status === undefined
       ? []

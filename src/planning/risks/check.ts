@@ -1,9 +1,13 @@
 /** The one check that each change of the shell, the page and the API passes. Only a host can add the rejections of its agents. */
 
+import { readHealingNotes } from '../../core/cib/healing-notes.ts';
+import { listNeededStops } from '../../core/healing/failed-stops.ts';
 import type { Flaw } from '../../core/health/settings.ts';
 import type { Interruption } from '../../core/rehearsal/interruptions.ts';
 import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
+import { formatNeededStop } from '../../core/report/status/retries.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import { schedule } from '../../core/scheduler/schedule.ts';
 import { findBoothCommand } from '../../core/status/booth.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { findTickets } from '../../core/status/tickets.ts';
@@ -45,6 +49,7 @@ export function judgeChange(
       ...listEscapedStates(comparison, ended),
     );
   }
+  risks.push(...listFencings(input, changed));
   for (const { resource, durationMs } of interruptions)
     risks.push({
       kind: 'interruption',
@@ -55,6 +60,16 @@ export function judgeChange(
     unwatched,
     risks: dropIntended([...new Map(risks.map(risk => [risk.message, risk])).values()], steps),
   };
+}
+
+/** The schedule has no fencing for the blocked stop of an attempt, because that stop is repeated first. */
+function listFencings(input: ScheduleInput, changed: XmlElement): readonly Risk[] {
+  if (!readHealingNotes(changed).confined.some(({ stop }) => stop)) return [];
+  return listNeededStops(schedule({ ...input, cib: changed })).map(place => ({
+    kind: 'protection',
+    object: place.node,
+    message: formatNeededStop(place),
+  }));
 }
 
 /** Tickets and confirmations for which the cluster has only the word of the administrator. A step goes through booth, if there is one. */

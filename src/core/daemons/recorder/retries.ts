@@ -3,12 +3,7 @@
  * attempt only what changes a service. The log has a line for each attempt.
  */
 
-import {
-  findAttempt,
-  findConfinedFailure,
-  isStopRepeated,
-  readHealingNotes,
-} from '../../cib/healing-notes.ts';
+import { findAttempt, hasOpenStopAt, isStopRepeated, readHealingNotes } from '../../cib/healing-notes.ts';
 import { getHoldKind, type Retry } from '../../cib/retry-note.ts';
 import type { ClusterEvent, Decision, EventOfKind, FactOfKind } from '../../events/event.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -75,7 +70,7 @@ export function omitAttempts(
     const node = decision.from ?? decision.to ?? '';
     const subjects = decision.subjects.filter(
       resource =>
-        findConfinedFailure(cib, { resource, node })?.stop === undefined &&
+        !hasOpenStopAt(cib, { resource, node }) &&
         (decision.action === 'block' || findAttempt(cib, { resource, node }) === undefined),
     );
     if (subjects.length === decision.subjects.length) return decision;

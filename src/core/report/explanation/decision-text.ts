@@ -10,7 +10,7 @@ export function formatDecision(decision: Decision): string {
   const { resource, activeNodes, plannedNode, requestedNode = plannedNode, uncleanNode } = decision;
   const active = activeNodes.join(', ');
   if (decision.isBlocked)
-    return `${resource} is blocked and may still be running on ${active}; the cluster neither stops nor starts it`;
+    return `${resource} is blocked and may still be running on ${active}; the cluster ${decision.isRetried ? 'repeats its stop' : 'neither stops nor starts it'}`;
   if (decision.cannotStop) return `${presentText(decision)} and must stop there, but cannot`;
   if (decision.isRetried && activeNodes.length === 0)
     return `${presentText(decision)} and waits for its next attempt`;

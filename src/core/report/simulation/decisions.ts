@@ -1,4 +1,5 @@
 /** The changes of a transition with their first causes, for the record of events. */
+
 import type { Decision } from '../../events/event.ts';
 import { INFINITY } from '../../model/score.ts';
 import { explainDemand } from '../../scheduler/explain/demand.ts';
@@ -17,6 +18,7 @@ import type { Resource } from '../../scheduler/model/resource.ts';
 import { getTopResource } from '../../scheduler/model/tree.ts';
 import type { Change, ChangeKind } from '../../scheduler/plan.ts';
 import type { Schedule } from '../../scheduler/schedule.ts';
+import { awaitsRepeatedStop } from '../../status/fenced-failures.ts';
 import { getFailCount } from '../../status/history/fail-counts.ts';
 import { formatReason, formatScoreValue } from '../explanation/reason-text.ts';
 
@@ -47,13 +49,16 @@ export function describeDecisions({ cluster, changes }: Schedule): readonly Deci
         ? describeFencing(cluster, change)
         : describeChange(cluster, change, i < MAX_EXPLAINED),
     ),
-    ...blocked.map(
-      (resource): Decision => ({
-        action: 'block',
-        subjects: [getName(resource)],
-        reasons: listCauses(cluster, [unmanagedReason(resource)]),
-      }),
-    ),
+    // A stop that `self-heal` repeats needs no administrator.
+    ...blocked
+      .filter(resource => !awaitsRepeatedStop(cluster.status, resource.status))
+      .map(
+        (resource): Decision => ({
+          action: 'block',
+          subjects: [getName(resource)],
+          reasons: listCauses(cluster, [unmanagedReason(resource)]),
+        }),
+      ),
   ]);
 }
 

@@ -106,6 +106,9 @@ export function formatAdvice(retry: OpenRetry): string {
   return needsCleanup(retry) ? `Repair the cause, then run ${cleanup}.` : '';
 }
 
+export const formatNeededStop = ({ resource, node }: Place): string =>
+  `this needs the stop of ${resource}, which has failed on ${node}: if it fails again, ${node} is fenced`;
+
 export const formatAvoidance = ({ resource, node }: Place): string =>
   `${resource} avoids ${node}, where it kept failing soon after its start`;
 

@@ -1,3 +1,4 @@
+import { awaitsRepeatedStop } from '../../status/fenced-failures.ts';
 import type { Action } from '../model/action.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { Node } from '../model/node.ts';
@@ -157,7 +158,9 @@ function describeResource(resource: Resource) {
   const planned = plannedNode === uncleanNode ? undefined : plannedNode;
   const progress = getProgress(resource);
   const retries = planned === undefined || progress.isBlocked ? retryReasons(resource) : [];
-  const isRetried = retries.some(reason => reason.kind === 'self-heal' && reason.retry.state !== 'held');
+  const isRetried = progress.isBlocked
+    ? awaitsRepeatedStop(resource.cluster.status, resource.status)
+    : retries.some(reason => reason.kind === 'self-heal' && reason.retry.state !== 'held');
   const decision = {
     kind: 'resource',
     resource: id,
