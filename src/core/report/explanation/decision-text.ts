@@ -4,13 +4,15 @@ import { formatAction } from './action-text.ts';
 
 type ResourceDecision = Extract<Decision, { kind: 'resource' }>;
 
+const formatBlocked = ({ resource, activeNodes, isRetried }: ResourceDecision): string =>
+  `${resource} is blocked and may still be running on ${activeNodes.join(', ')}; the cluster ${isRetried ? 'repeats its stop' : 'neither stops nor starts it'}`;
+
 export function formatDecision(decision: Decision): string {
   if (decision.kind === 'action')
     return `${formatAction(decision.action)} is planned${decision.isStalled ? ', but cannot begin' : ''}`;
   const { resource, activeNodes, plannedNode, requestedNode = plannedNode, uncleanNode } = decision;
   const active = activeNodes.join(', ');
-  if (decision.isBlocked)
-    return `${resource} is blocked and may still be running on ${active}; the cluster ${decision.isRetried ? 'repeats its stop' : 'neither stops nor starts it'}`;
+  if (decision.isBlocked) return formatBlocked(decision);
   if (decision.cannotStop) return `${presentText(decision)} and must stop there, but cannot`;
   if (decision.isRetried && activeNodes.length === 0)
     return `${presentText(decision)} and waits for its next attempt`;
