@@ -11,7 +11,6 @@ export function formatDecision(decision: Decision): string {
   if (decision.kind === 'action')
     return `${formatAction(decision.action)} is planned${decision.isStalled ? ', but cannot begin' : ''}`;
   const { resource, activeNodes, plannedNode, requestedNode = plannedNode, uncleanNode } = decision;
-  const active = activeNodes.join(', ');
   if (decision.isBlocked) return formatBlocked(decision);
   if (decision.cannotStop) return `${presentText(decision)} and must stop there, but cannot`;
   if (decision.isRetried && activeNodes.length === 0)
