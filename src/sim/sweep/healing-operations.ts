@@ -107,10 +107,10 @@ ${service('app', 'r1')}location only app rule -inf: #uname ne r1\n`,
   },
   'brake-in-guest': { ...OPERATIONS['lose-guest'], begin: breakStartAndStop('app') },
   'brake-in-container': { ...OPERATIONS['lose-container'], begin: breakStartAndStop('store') },
-  brake: { configuration: `${WEB}location never web -inf: n3\n`, begin: breakStartAndStop('web') },
+  brake: { configuration: WEB, begin: breakStartAndStop('web') },
   'missing-device': removeDevice(60_000),
   'repair-by-hand': {
-    configuration: `${realService('files', 'Filesystem')}${WEB}location only web rule -inf: #uname ne n2\n`,
+    configuration: realService('files', 'Filesystem') + WEB,
     begin: scene => {
       repairByHand(toStage(scene), 'files', OUTAGE_MS);
       // Its attempts are the steps during the repair.

@@ -123,7 +123,9 @@ class Trial extends Checker {
     const begin = scene.cluster.now;
     const healed = playBadAttempt(scene.cluster, attempt);
     for (const { time, inject } of this.#injected) twin.cluster.after(time - begin, () => inject(twin));
-    judgeRuns(scene.cluster, attempt, { healed, plain: playBadAttempt(twin.cluster, attempt, healed) });
+    const plain = playBadAttempt(twin.cluster, attempt, healed);
+    // A fault of the next agent that has found no agent there leaves two runs with different faults.
+    if (twin.cluster.nextRun === undefined) judgeRuns(scene.cluster, attempt, { healed, plain });
   }
 
   #startCluster(): Scene {
