@@ -47,11 +47,15 @@ export class BrakeChecker extends Checker {
   /** The resources that may wait for a person: after two fencings of one node, or the fencing that has ended an attempt. */
   listBraked(): readonly string[] {
     const { truth } = this.#world;
-    const braked = this.#failures.filter(
-      ({ service, node, isOfAttempt, isFenced, powerLosses }) =>
-        this.#listAt(service, node).length >= MAX_FENCINGS ||
-        (isOfAttempt && (isFenced || truth.countPowerLosses(node) > powerLosses)),
-    );
+    // A watchdog fences without a device.
+    const hasCostNode = ({ node, isFenced, powerLosses }: FatalFailure): boolean =>
+      isFenced || truth.countPowerLosses(node) > powerLosses;
+    const braked = this.#failures
+      .filter(hasCostNode)
+      .filter(
+        ({ service, node, isOfAttempt }) =>
+          isOfAttempt || this.#listAt(service, node).filter(hasCostNode).length >= MAX_FENCINGS,
+      );
     return [...new Set(braked.map(({ service }) => stripInstanceNumber(service)))];
   }
 

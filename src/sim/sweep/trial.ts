@@ -146,7 +146,9 @@ class Trial extends Checker {
     const cluster = this.#cluster;
     let problem: string | undefined = 'the actions do not end';
     const begin = Math.max(cluster.now, this.#scene?.healing?.causesEndAt ?? 0);
-    for (const end = begin + MAX_DURATION_MS; problem !== undefined; ) {
+    // After attempts that hang, the next pause can be as long again.
+    const limitMs = this.#operation.attempt === undefined ? MAX_DURATION_MS : 2 * MAX_DURATION_MS;
+    for (const end = begin + limitMs; problem !== undefined; ) {
       if (cluster.now > end) cluster.fail('settling', problem);
       cluster.queue.runFor(REST_MS / 3);
       if (cluster.now - this.#lastStepAt < REST_MS || cluster.now < Math.max(cluster.disturbedUntil, begin))
