@@ -27,7 +27,6 @@ interface Observation {
   readonly plan: ComputedPlan;
   readonly dc: SimNode;
   readonly dcState: DcState;
-  readonly clock: ReturnType<SimNode['clock']>;
   /** By service and node; absent if the service is stopped. */
   readonly roles: ReadonlyMap<string, ActiveRole | 'unknown'>;
   /** The remote nodes whose holder was a peer of the DC. */
@@ -106,7 +105,6 @@ export class ExplanationChecker extends Checker {
       plan,
       dc,
       dcState,
-      clock: dc.clock(),
       roles: this.#readRoles(),
       connected: this.#listConnected(plan),
       runs: [],
@@ -202,7 +200,7 @@ export class ExplanationChecker extends Checker {
   }
 
   #conclude(observation: Observation): void {
-    const { plan, dc, dcState, clock, roles, runs, connected } = observation;
+    const { plan, dc, dcState, roles, runs, connected } = observation;
     const present = getDcState(dc);
     const failures = dc.supervisor?.process.state.controller.fencingFailures;
     const hasFailedFencing = plan.graph.synapses.length > 0 && failures?.size !== 0;
@@ -229,7 +227,7 @@ export class ExplanationChecker extends Checker {
       nodesOf: (service, operation) =>
         runs.filter(run => run.service === service && run.action === operation).map(({ node }) => node),
     };
-    const result = schedule({ cib: plan.cib, now: clock });
+    const result = schedule({ cib: plan.cib, now: plan.now });
     for (const { statement, contradiction } of [
       ...compareExplanations(result, facts),
       ...compareHealth(result, facts),

@@ -1,3 +1,4 @@
+import type { Instant } from '../../core/base/time.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
@@ -8,10 +9,11 @@ import type { XmlElement } from '../../core/xml/element.ts';
 import type { FaultKind } from '../settings.ts';
 import type { AgentRun } from './agents.ts';
 
-/** A transition, with the CIB and the membership that its DC had when it requested it. */
+/** A transition, with the CIB, the time and the membership that its DC had when it requested it. */
 export interface ComputedPlan {
   readonly dc: NodeName;
   readonly cib: XmlElement;
+  readonly now: Instant;
   readonly membership: EventOf<'membership'>;
   readonly graph: TransitionGraph;
 }

@@ -190,7 +190,7 @@ export class SupervisorProcess extends Pacemakerd {
     const { membership } = this;
     return () => {
       const result = world.schedule({ cib, now, transition });
-      const plan = membership && { dc: member.name, cib, membership, graph: result.graph };
+      const plan = membership && { dc: member.name, cib, now, membership, graph: result.graph };
       if (plan !== undefined) world.notifyCheckers(checker => checker.transitionComputed(plan));
       return result;
     };
