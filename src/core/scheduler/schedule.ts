@@ -32,6 +32,7 @@ import { recordCapacities, toScoreLines } from './model/score-records.ts';
 import { applyOrderings } from './order/apply-orderings.ts';
 import type { Change, Drawing, ScoreLine } from './plan.ts';
 import { VARIANT_METHODS } from './variants/methods.ts';
+import { orderRetriedStops } from './variants/primitive-constraints.ts';
 
 export interface ScheduleInput extends ClusterStatusInput {
   /** Number of the transition. Default: 1. */
@@ -127,6 +128,7 @@ function runPass(input: ClusterStatusInput, keptIds: readonly string[]): Pass {
   if (homeless.size > (input.homeless?.length ?? 0))
     return runPass({ ...input, homeless: [...homeless] }, keptIds);
   recordCapacities(cluster, 'remaining');
+  orderRetriedStops(cluster);
   scheduleResourceActions(cluster);
   orderRemoteActions(cluster);
   scheduleFencingAndShutdowns(cluster);

@@ -6,10 +6,12 @@ import type { ResourceStatus } from '../../status/cluster-status.ts';
 import { getPlaceId } from '../../status/healing-settings.ts';
 import { ensurePseudoAction } from '../actions/cluster-actions.ts';
 import { orderRestartAroundUnfencing } from '../actions/unfencing.ts';
+import { addNeeds, hasCapacity } from '../assign/capacity.ts';
 import { banCandidate } from '../assign/node-scores.ts';
 import { addColocation } from '../constraints/colocation.ts';
 import type { Action } from '../model/action.ts';
 import { requireAction } from '../model/action-state.ts';
+import type { Cluster } from '../model/cluster.ts';
 import { ORDER } from '../model/flags.ts';
 import type { Candidate, Node } from '../model/node.ts';
 import { addOrdering, orderTasks } from '../model/ordering.ts';
@@ -85,7 +87,7 @@ function orderByUtilization(resource: Resource, allowed: readonly Candidate[]): 
   const flags = ORDER.ifOnSameNodeOrTarget;
   const isSized = resource.status.utilization.size > 0;
   for (const node of resource.activeOn) {
-    if (!isSized && listRetried(node).includes(resource.status)) continue;
+    if (listRetried(node).includes(resource.status)) continue;
     const action = ensureLoadStopped(node, resource);
     addOrdering(cluster, { resource, task: 'stop' }, action, flags, 'capacity-first');
   }
@@ -95,6 +97,26 @@ function orderByUtilization(resource: Resource, allowed: readonly Candidate[]): 
     if (needsRoom || listRetried(node).length === 0)
       addOrdering(cluster, action, { resource, task: 'start' }, flags, 'capacity-first');
     addOrdering(cluster, action, { resource, task: 'migrate_to' }, flags, 'capacity-first');
+  }
+}
+
+/** After the assignment: the stops of attempts come first on a node that has no room for them beside its assigned resources. */
+export function orderRetriedStops(cluster: Cluster): void {
+  if (cluster.status.options.placementStrategy === 'default') return;
+  for (const node of cluster.nodes) {
+    const leaving = listRetried(node)
+      .flatMap(part => cluster.resourceByStatus.get(part) ?? [])
+      .filter(({ assignedNode }) => assignedNode !== node);
+    const needs = new Map<string, number>();
+    for (const resource of leaving) addNeeds(needs, resource, 1);
+    for (const resource of hasCapacity(node, needs) ? [] : leaving)
+      addOrdering(
+        cluster,
+        { resource, task: 'stop' },
+        ensureLoadStopped(node, resource),
+        ORDER.ifOnSameNodeOrTarget,
+        'capacity-first',
+      );
   }
 }
 
