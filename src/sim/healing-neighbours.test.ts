@@ -121,3 +121,35 @@ test('the loss of the primary cancels the hanging start of a replica of redis', 
   cluster.destroy('n1');
   assert.deepEqual(cluster.record(30_000, /^promote/), ['promote db n3']);
 });
+
+test('a move of the group cancels the start of a member that has failed on all nodes', () => {
+  const primitives = ['web', 'job'].map(
+    id => `primitive ${id} ocf:heartbeat:nginx op monitor interval=5s op start timeout=60s\n`,
+  );
+  const cluster = new HealingCluster(`${primitives.join('')}group site web job`);
+  cluster.bringDown('job')();
+  cluster.inject({ service: 'job', duration: 3_600_000 });
+  const [from] = cluster.locate('web');
+  const to = from === 'n1' ? 'n2' : 'n1';
+  assert.deepEqual(cluster.record(20_000), [`start job ${from}`]);
+  cluster.change(`location moved site inf: ${to}`);
+  assert.deepEqual(cluster.record(6000).slice(0, 3), [
+    `stop job ${from}`,
+    `stop web ${from}`,
+    `start web ${to}`,
+  ]);
+});
+
+test('a dying service returns if its address is not configured on the other nodes', () => {
+  const cluster = new HealingCluster(
+    'primitive ip ocf:heartbeat:IPaddr2\nprimitive db ocf:heartbeat:mysql op monitor interval=2s\ngroup site ip db\nlocation home site 50: n1',
+  );
+  cluster.inject({ service: 'ip', nodes: ['n2', 'n3'], failureStatus: 6 });
+  const starts = [1, 2, 3].flatMap(() => {
+    cluster.kill('db');
+    return cluster.record(8000, /^start ip/);
+  });
+  assert.deepEqual(starts.toSorted(), ['start ip n1', 'start ip n2', 'start ip n3']);
+  assert.deepEqual(cluster.record(20_000), []);
+  assert.deepEqual(cluster.locate('db'), ['n1']);
+});

@@ -68,6 +68,8 @@ export interface CrashLoop extends Place {
   readonly turns: readonly string[];
   /** The resource runs on these nodes only if no other can run it. */
   readonly avoided: readonly string[];
+  /** The primitives that its last move has started elsewhere. */
+  readonly moved: readonly string[];
 }
 
 export interface HealingNotes {
@@ -120,10 +122,17 @@ const readLoop = (xml: XmlElement): CrashLoop => ({
   call: readNumber(xml, 'call'),
   turns: readNames(xml, 'turns'),
   avoided: readNames(xml, 'avoided'),
+  moved: readNames(xml, 'moved'),
 });
 
-const formatLoop = ({ crashes, call, turns, avoided, ...place }: CrashLoop): XmlElement =>
-  formatEntry('crash_loop', place, { crashes, call, turns: turns.join(' '), avoided: avoided.join(' ') });
+const formatLoop = ({ crashes, call, turns, avoided, moved, ...place }: CrashLoop): XmlElement =>
+  formatEntry('crash_loop', place, {
+    crashes,
+    call,
+    turns: turns.join(' '),
+    avoided: avoided.join(' '),
+    moved: moved.join(' '),
+  });
 
 const readRetries = memoize(
   (xml: XmlElement): Omit<HealingNotes, 'fenced'> => ({

@@ -31,7 +31,7 @@ for (const [stored, expected] of [
     { state: 'probing', node: '**' },
     { scope: { kind: 'cluster' }, places: [PLACE], isRequested: false },
   ],
-  [{ state: 'trying' }, { spares: ['b', 'c'], failedAt: 2, copies: 1, isYielding: false }],
+  [{ state: 'trying' }, { spares: ['b', 'c'], failedAt: 2, copies: 1, yieldsOn: [] }],
   [
     { state: 'held', hold: 'failed-stop', subject: 'a' },
     { hold: { node: 'a' }, objection: undefined },

@@ -95,8 +95,8 @@ export interface Trying extends OpenOutage {
   /** Before the attempt: the time of the newest failure, and the number of running and of promoted primitives. */
   readonly failedAt: number;
   readonly copies: number;
-  /** Other work waits for the attempt, so the nodes cancel its starts. */
-  readonly isYielding: boolean;
+  /** Other work waits for the attempt, so these nodes cancel its starts. */
+  readonly yieldsOn: readonly string[];
 }
 
 /** A hold has a `situation` if rehearsals have found it. They are repeated at `due`. */
@@ -221,7 +221,7 @@ export function readRetry(xml: XmlElement): Retry {
   if (state === 'probing') return { ...open, state, places };
   if (state === 'trying') {
     const copies = readNumber(xml, 'copies');
-    return { ...open, state, places, due, failedAt, copies, isYielding: readFlag(xml, 'yielding') };
+    return { ...open, state, places, due, failedAt, copies, yieldsOn: readNames(xml, 'yields-on') };
   }
   const refused = readNames(xml, 'refused').map(parseScope);
   const pause = { ...open, due, refused, situation: attribute(xml, 'situation') || undefined };
@@ -274,7 +274,7 @@ function formatStateFields(retry: Retry): AttributeValues {
         due: retry.due,
         'failed-at': retry.failedAt,
         copies: retry.copies,
-        yielding: retry.isYielding || undefined,
+        'yields-on': retry.yieldsOn.join(' ') || undefined,
       };
     case 'held':
       return { ...formatPause(retry), hold: retry.hold.kind, ...formatHoldDetails(retry.hold) };

@@ -21,6 +21,7 @@ import type { AttributeState } from '../messages/attributes.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, Notification } from '../messages/client.ts';
 import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages/executor.ts';
 import type { PeerMessage } from '../messages/peer.ts';
+import type { UnitTrait } from '../model/known-agents.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
 import type { TransitionGraph } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
@@ -246,8 +247,8 @@ export type ExecutorEvent =
       readonly signal?: string;
       readonly stdout: string;
       readonly stderr: string;
-      /** For a stopped unit: systemd alone would restart it without end. */
-      readonly restartsEndlessly?: true;
+      /** For a stopped unit. */
+      readonly unitTrait?: UnitTrait;
       /** For `listsParts`: `process 812 (nginx)`, `address 10.0.0.1 on eth0`, `mount /srv`. */
       readonly parts?: readonly string[];
       /** For a verified stop: the processes that have delayed it, and those that it has killed, in the form of `parts`. */

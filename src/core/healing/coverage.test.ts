@@ -85,9 +85,8 @@ test('the default covers no resource that needs a ticket', () => {
 
 test('a unit that systemd would restart without end is covered, unless it may need storage of the cluster', () => {
   const judge = text =>
-    decide(
-      setAll(bringDown(`primitive app systemd:app\n${text}`), 'lrm_rsc_op', 'restarts-endlessly', 'true'),
-    ).verdict;
+    decide(setAll(bringDown(`primitive app systemd:app\n${text}`), 'lrm_rsc_op', 'unit-trait', 'endless'))
+      .verdict;
   assert.equal(judge(FILES), 'probing');
   assert.deepEqual(judge(`${FILES}order later Mandatory: files app`), ['app']);
   assert.deepEqual(judge('primitive disk ocf:vendor:Array; group apps disk app'), ['apps']);

@@ -10,6 +10,8 @@ import {
   step,
 } from '../../../test/support/clusters/paper-healing.ts';
 import { readHealingNotes } from '../cib/healing-notes.ts';
+import { rewrite } from '../scheduler/explain/edit-parts.ts';
+import { withAttribute } from '../xml/element.ts';
 import { clearOnPaper } from './rehearse.ts';
 
 const SHOP = 'primitive shop systemd:shop op monitor interval=10s';
@@ -47,6 +49,7 @@ for (const [text, nodes] of [
   ['; colocation near inf: mail shop', 'aaa'],
   ['; primitive ip ocf:heartbeat:IPaddr2; group others ip; colocation near inf: others shop', 'aaa'],
   ['; primitive job systemd:job; group all shop job; location only job rule -inf: #uname ne a', 'aaa'],
+  ['; primitive files ocf:heartbeat:Filesystem params force_unmount=false; group all files shop', 'aaa'],
   ['meta migration-threshold=0', 'aaa'],
   ['meta self-heal=false', 'aaa'],
 ])
@@ -62,4 +65,13 @@ test('a service returns to the node that it has left if no other can run it, and
 test('a cleanup lets the service return to its preferred node', () => {
   assert.equal(locate(MOVED), 'b');
   assert.equal(locate(run(clearOnPaper(MOVED, [{ resource: 'shop', node: 'a' }]))), 'a');
+});
+
+test('a dying unit that mounts a disk itself stays', () => {
+  const third = reportCrash(crash(start(), [1000, 1000]).cib, { resource: 'shop', node: 'a' });
+  const marked = rewrite(third, xml =>
+    xml.name === 'lrm_rsc_op' ? withAttribute(xml, 'unit-trait', 'storage') : xml,
+  );
+  assert.equal(locate(run(step(third))), 'b');
+  assert.equal(locate(run(step(marked))), 'a');
 });

@@ -4,16 +4,19 @@
  *
  * 1. Beyond the recovery that is due anyway, the move interrupts only addresses and storage of the service.
  * 2. Each node has one turn. Then the service stays, until it has run for a minute.
- * 3. No service is down because it avoids a node: `schedule` drops that ban if no other node is left.
+ * 3. No service is down because it avoids a node: `schedule` drops that ban if no other node is left, and a start that reports
+ *    "not configured" on the new node bars only that one.
  */
 
 import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
+import { isTrue } from '../model/boolean.ts';
 import { classifyAgent } from '../model/known-agents.ts';
 import { isFailure, isPending } from '../operation-history/operation-record.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { hasFailureOn, listAvoidedNodes } from '../status/avoided-nodes.ts';
 import type { ClusterStatus, FailedOperation, ResourceStatus } from '../status/cluster-status.ts';
+import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { getServiceId, healsItself } from '../status/healing-settings.ts';
 import { findClusterHold } from './holds.ts';
 import { rehearse } from './rehearse.ts';
@@ -31,20 +34,25 @@ export function followCrashLoops(plan: Schedule): readonly CrashLoop[] {
   )) {
     const old = loops.get(resource.id);
     if (old?.node === node && old.call === call) continue;
-    const loop = { resource: resource.id, node, call, crashes: 0, turns: [], avoided: old?.avoided ?? [] };
+    const loop = {
+      resource: resource.id,
+      node,
+      call,
+      crashes: 0,
+      turns: [],
+      avoided: old?.avoided ?? [],
+      moved: old?.moved ?? [],
+    };
     // A good run has ended the loop. The service does not return to the nodes that it has left, but each gets a new turn.
     if (!isEarly) {
       loops.set(resource.id, loop);
       continue;
     }
     const counted = { ...loop, crashes: (old?.node === node ? old.crashes : 0) + 1, turns: old?.turns ?? [] };
-    const turns = [...new Set([...counted.turns, node])];
-    const moved = { ...counted, turns, avoided: turns };
     // A move that was ruled out is rehearsed again after as many failures.
-    const mayMove =
-      counted.crashes % MAX_CRASHES === 0 &&
-      isHarmlessMove(plan, resource, [...new Map(loops).set(resource.id, moved).values()]);
-    loops.set(resource.id, mayMove ? moved : counted);
+    const moved =
+      counted.crashes % MAX_CRASHES === 0 ? rehearseMove(plan, resource, counted, loops) : undefined;
+    loops.set(resource.id, moved ?? counted);
   }
   return [...loops.values()].filter(
     ({ crashes, turns, avoided }) => crashes + turns.length + avoided.length > 0,
@@ -78,6 +86,8 @@ function readCrash(
   const resource = status.resourceById.get(id);
   if (resource === undefined || !resource.flags.failed || record.interval === 0 || !isMovable(resource))
     return undefined;
+  // After a crash, systemd can skip the command that releases the disk, and the next node would mount it a second time.
+  if (record.unitTrait === 'storage') return undefined;
   const start = findLastRecord(status, { resource: id, node: node.name });
   if (start?.operation !== 'start' || isPending(start) || isFailure(start) || start.call > record.call)
     return undefined;
@@ -94,29 +104,40 @@ const isMovable = (resource: ResourceStatus): boolean =>
   !resource.flags.bundled &&
   getTopResource(resource).kind !== 'clone';
 
-function isHarmlessMove(plan: Schedule, resource: ResourceStatus, loops: readonly CrashLoop[]): boolean {
+/** The note after the move, if that is harmless. */
+function rehearseMove(
+  plan: Schedule,
+  resource: ResourceStatus,
+  loop: CrashLoop,
+  all: ReadonlyMap<string, CrashLoop>,
+): CrashLoop | undefined {
   const { status } = plan;
-  if (findClusterHold(status, resource.id) !== undefined) return false;
-  const cib = withHealingNotes(status.cib, { loops });
-  const { interrupted, end } = rehearse(
+  if (findClusterHold(status, resource.id) !== undefined) return undefined;
+  const turns = [...new Set([...loop.turns, loop.node])];
+  const next = { ...loop, turns, avoided: turns };
+  const cib = withHealingNotes(status.cib, { loops: [...new Map(all).set(resource.id, next).values()] });
+  const { interrupted, started, end } = rehearse(
     plan,
     cib,
     other => other.flags.fenceDevice || isAccessory(status, other, resource),
   );
-  const turns = loops.find(loop => loop.resource === resource.id)?.turns ?? [];
   const hasArrived =
     end.resourceById.get(resource.id)?.activeOn.some(({ name }) => !turns.includes(name)) === true;
   // A later member of the group is stopped for each recovery, but may be unable to follow.
   const isComplete = status.resources.every(
     ({ id }) => countCopies(end, id) >= countCopies(status, id) + (id === getServiceId(resource) ? 1 : 0),
   );
-  return interrupted.length === 0 && hasArrived && isComplete;
+  if (interrupted.length > 0 || !hasArrived || !isComplete) return undefined;
+  return { ...next, moved: [...new Set(started.map(place => place.resource))] };
 }
 
 /** An address or a storage in the group of the resource, or one that constraints tie to it, such as DRBD. */
 function isAccessory(status: ClusterStatus, other: ResourceStatus, resource: ResourceStatus): boolean {
   const kind = other.agent && classifyAgent(other.agent);
   if (kind !== 'address' && kind !== 'route' && kind !== 'storage') return false;
+  // Any backup or shell in such a file system fails its stop, and the node would be fenced.
+  const force = readParameters(status, other, other.activeOn[0]).get('force_unmount');
+  if (force !== undefined && force !== 'safe' && !isTrue(force)) return false;
   if (other.parent?.kind === 'group') return getServiceId(other) === getServiceId(resource);
   return findFamily(status, other.id) === findFamily(status, resource.id);
 }

@@ -36,7 +36,7 @@ import {
   listObstacles,
   type Service,
 } from './services.ts';
-import { mustYield } from './yielding.ts';
+import { listYieldingNodes } from './yielding.ts';
 
 export function followOutages(plan: Schedule, retries: readonly Retry[]): readonly Retry[] {
   const { now, options } = plan.status;
@@ -77,7 +77,7 @@ function followOutage(
     return dropImpossibleProbes(plan, retry);
   // The ordinary recovery, or the attempt, has not ended.
   if (isBusy(plan, id))
-    return retry?.state === 'trying' ? { ...retry, isYielding: mustYield(plan, retry) } : retry;
+    return retry?.state === 'trying' ? { ...retry, yieldsOn: listYieldingNodes(plan, retry) } : retry;
   if (service === undefined) return retry && endOutage(status, retry);
   const next =
     retry !== undefined && isOpenRetry(retry)

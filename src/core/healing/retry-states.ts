@@ -156,7 +156,7 @@ export const beginTrial = (
     ...before,
     state: 'trying',
     due: now + findPause(retry.attempts),
-    isYielding: false,
+    yieldsOn: [],
   });
 
 export const failAttempt = (retry: Attempt, now: number): Waiting =>

@@ -10,10 +10,11 @@ import {
   TRYING,
 } from '../../../test/support/clusters/paper-healing.ts';
 import { readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
+import { clearOnPaper } from './rehearse.ts';
 import { isAwaited } from './yielding.ts';
 
 const STARTED = report(TRYING, 'web_start_0@a=0');
-const isYielding = cib => healAfter(cib, PAUSE_MS).notes.retries[0].isYielding;
+const isYielding = cib => healAfter(cib, PAUSE_MS).notes.retries[0].yieldsOn.includes('a');
 const waitsFor = (cib, id) => isAwaited(healAfter(cib, PAUSE_MS).plan, id);
 
 test('an undisturbed attempt does not yield, and no command waits for it or for its stop', () => {
@@ -40,4 +41,9 @@ test('a command waits for a requested attempt, and for the stop that a person ha
     waitsFor(load(report(TRYING, 'web_start_0@a=1'), define('web', 'meta target-role=Stopped')), 'web'),
     true,
   );
+});
+
+test('a yielding attempt does not cancel the start on a node without failures, to which its group moves', () => {
+  const moving = NEEDS['a standby'](clearOnPaper(STARTED, [{ resource: 'web', node: 'b' }]));
+  assert.deepEqual(healAfter(moving, PAUSE_MS).notes.retries[0].yieldsOn, ['a']);
 });

@@ -1,12 +1,17 @@
 /** An attempt yields: neither the work of its family nor a command waits for a start that may hang until its timeout. */
 
 import { memoize } from '../base/memoize.ts';
-import { readHealingNotes } from '../cib/healing-notes.ts';
+import { findAttempt, readHealingNotes } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
-import { type Attempt, isAttempting } from '../cib/retry-note.ts';
+import { type Attempt, isAttempting, type Trying } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
+import { executeWithFailures } from '../rehearsal/paper-transition.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
+import { schedule } from '../scheduler/schedule.ts';
+import { getPlaceId } from '../status/healing-settings.ts';
 import { toPlace } from '../transition/actions.ts';
+import type { GraphAction } from '../transition/graph.ts';
+import { toInput } from './rehearse.ts';
 import { findActiveAt, findFamily, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
 
@@ -24,6 +29,8 @@ export function isUnwanted(plan: Schedule, place: Place): boolean {
   );
 }
 
+const HARMLESS = ['monitor', 'notify', 'cancel'];
+
 const listActionsByFamily = memoize((plan: Schedule) =>
   Map.groupBy(
     listExecutedActions(plan).filter(({ resource }) => resource !== undefined),
@@ -37,7 +44,7 @@ function hasForeignWork(plan: Schedule, id: string, places: readonly Place[]): b
   if (places.some(place => isUnwanted(plan, place))) return true;
   return (listActionsByFamily(plan).get(findFamily(status, id)) ?? []).some(action => {
     const place = toPlace(action);
-    if (['monitor', 'notify', 'cancel'].includes(action.operation)) return false;
+    if (HARMLESS.includes(action.operation)) return false;
     if (!places.some(other => isSamePlace(other, place))) return true;
     return (
       !['start', 'promote'].includes(action.operation) && findActiveAt(status, place)?.flags.failed !== true
@@ -45,9 +52,42 @@ function hasForeignWork(plan: Schedule, id: string, places: readonly Place[]): b
   });
 }
 
+const isStarting = ({ status }: Schedule, place: Place): boolean =>
+  findActiveAt(status, place)?.flags.startPending === true;
+
+const scheduleAfterFailures = memoize((plan: Schedule): Schedule => {
+  const isTried = (action: GraphAction): boolean =>
+    action.operation === 'start' && findAttempt(plan.status.cib, toPlace(action)) !== undefined;
+  return schedule(toInput(plan.status, executeWithFailures(plan, isTried)));
+});
+
+/** A starting member that is barred on all other nodes keeps its group on its node. So the schedule lacks a move that a person has requested. */
+function pinsFamily(plan: Schedule, { id, places }: Attempt): boolean {
+  if (!places.some(place => isStarting(plan, place))) return false;
+  const family = findFamily(plan.status, id);
+  const isOther = (resource: string): boolean => !places.some(place => place.resource === resource);
+  // Without a running relative, this second run of the scheduler is needless.
+  const running = plan.status.nodes.flatMap(({ activeResources }) => activeResources.map(getPlaceId));
+  if (!running.some(resource => isOther(resource) && findFamily(plan.status, resource) === family))
+    return false;
+  const actions = listActionsByFamily(scheduleAfterFailures(plan)).get(family) ?? [];
+  return actions.some(action => !HARMLESS.includes(action.operation) && isOther(toPlace(action).resource));
+}
+
 /** After the cancellation, the schedule has only the usual stop. So the answer stays until the end of the attempt. */
-export const mustYield = (plan: Schedule, attempt: Attempt): boolean =>
-  (attempt.state === 'trying' && attempt.isYielding) || hasForeignWork(plan, attempt.id, attempt.places);
+const mustYield = (plan: Schedule, attempt: Attempt): boolean =>
+  (attempt.state === 'trying' && attempt.yieldsOn.length > 0) ||
+  hasForeignWork(plan, attempt.id, attempt.places) ||
+  pinsFamily(plan, attempt);
+
+/** No node is added later: the start on the node to which the group moves is an ordinary one. */
+export function listYieldingNodes(plan: Schedule, attempt: Trying): readonly string[] {
+  const { yieldsOn, places, scope } = attempt;
+  if (yieldsOn.length > 0 || !mustYield(plan, attempt)) return yieldsOn;
+  const isTried = (place: Place): boolean =>
+    scope.kind !== 'node' || scope.node === place.node || isStarting(plan, place);
+  return [...new Set(places.filter(isTried).map(({ node }) => node))];
+}
 
 /** The families whose only work is an attempt that nobody has requested, or the repetition of its stop. */
 export const listBackgroundFamilies = memoize((plan: Schedule): ReadonlySet<string> => {

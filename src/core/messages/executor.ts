@@ -2,8 +2,10 @@
  * Messages between `pacemakerd` and `pacemaker-execd`, as JSON on a socket. An executor keeps running when `pacemakerd`
  * is upgraded, so the names of kinds and members must not change.
  */
+
 import type { Duration, Instant } from '../base/time.ts';
 import type { ExecutorOptions, ExecutorOptionTable } from '../model/executor-options.ts';
+import type { UnitTrait } from '../model/known-agents.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
 import type { ConnectionPhase, ConnectionReply, ConnectionRequest } from './executor-remote.ts';
 import type { RemoteDaemon } from './remote.ts';
@@ -116,8 +118,8 @@ export interface ExecutorResult {
   readonly errorOutput?: string;
   /** The line of `errorOutput` that stands in for a missing exit reason. */
   readonly errorLine?: string;
-  /** For a stopped unit: systemd alone would restart it without end. */
-  readonly restartsEndlessly?: true;
+  /** For a stopped unit. */
+  readonly unitTrait?: UnitTrait;
 
   readonly queuedAt: Instant;
   readonly startedAt: Instant;

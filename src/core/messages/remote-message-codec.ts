@@ -1,5 +1,7 @@
 /** XML form of the messages from `pacemaker-remoted`. */
+
 import { unreachable } from '../base/assert.ts';
+import { parseUnitTrait } from '../model/known-agents.ts';
 import { attribute, childrenNamed, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
@@ -104,7 +106,7 @@ const encodeResult = (result: RemoteResult): XmlElement =>
       lrmd_exec_time: result.runTime,
       lrmd_queue_time: result.queueTime,
       lrmd_result_id: result.resultId,
-      lrmd_restarts_endlessly: result.restartsEndlessly,
+      lrmd_unit_trait: result.unitTrait,
       lrmd_resent: result.isResent,
       lrmd_op: 'lrmd_rsc_exec',
       ...encodeAction(result.action),
@@ -205,7 +207,7 @@ const readResult = (root: XmlElement): RemoteResult => ({
     output: attribute(root, 'lrmd_rsc_output')?.slice(0, MAX_OUTPUT_LENGTH).toWellFormed(),
     resultId:
       attribute(root, 'lrmd_result_id') === undefined ? undefined : readInteger(root, 'lrmd_result_id'),
-    restartsEndlessly: readFlag(root, 'lrmd_restarts_endlessly'),
+    unitTrait: parseUnitTrait(attribute(root, 'lrmd_unit_trait')),
     isResent: readFlag(root, 'lrmd_resent'),
   }),
   isResourceDeleted: readInteger(root, 'lrmd_rsc_deleted', 0) !== 0,

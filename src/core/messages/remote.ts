@@ -3,8 +3,10 @@
  * `remote-request-codec.ts` and `remote-message-codec.ts` have their XML form,
  * `remote-frame.ts` the frames around it.
  */
+
 import type { Duration } from '../base/time.ts';
 import type { ExecutorOptions } from '../model/executor-options.ts';
+import type { UnitTrait } from '../model/known-agents.ts';
 import type { XmlElement } from '../xml/element.ts';
 
 export const REMOTE_PORT = 3121;
@@ -158,7 +160,7 @@ export interface RemoteResult {
   readonly resultId?: number;
   readonly isResent?: true;
   /** Not in Pacemaker; see `ExecutorResult`. */
-  readonly restartsEndlessly?: true;
+  readonly unitTrait?: UnitTrait;
 }
 
 /** From the daemon to the holder. Every connection gets all results. */

@@ -8,6 +8,13 @@ interface Agent {
   readonly type: string;
 }
 
+/** What systemd reports about a stopped unit: it would restart it without end; or a command of the unit attaches a disk. */
+const UNIT_TRAITS = ['endless', 'storage'] as const;
+export type UnitTrait = (typeof UNIT_TRAITS)[number];
+
+export const parseUnitTrait = (text: string | undefined): UnitTrait | undefined =>
+  UNIT_TRAITS.find(trait => trait === text);
+
 type AgentKind =
   | 'address'
   /**

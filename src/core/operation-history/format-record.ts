@@ -1,5 +1,6 @@
 import { type Duration, type Instant, milliseconds } from '../base/time.ts';
 import { type OperationParameters, operationDigests } from '../cib/operation-digests.ts';
+import type { UnitTrait } from '../model/known-agents.ts';
 import { formatOperationKey } from '../model/operation-key.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
 import { FEATURE_SET } from '../model/version.ts';
@@ -23,7 +24,7 @@ export interface OperationResult {
   readonly exitStatus: number;
   readonly exitReason?: string;
   readonly errorLine?: string | undefined;
-  readonly restartsEndlessly?: true | undefined;
+  readonly unitTrait?: UnitTrait | undefined;
   /** Start of the operation; for a recurring one the time of its last change of result. */
   readonly changedAt?: Instant;
   readonly executionTime?: Duration;
@@ -141,7 +142,7 @@ export function formatRecord(id: string, result: OperationResult): XmlElement {
     'queue-time': hasTimes ? (result.queueTime ?? 0) : undefined,
     'hint-age': result.hintAge === undefined ? undefined : Math.ceil(result.hintAge),
     'error-line': result.errorLine,
-    'restarts-endlessly': result.restartsEndlessly,
+    'unit-trait': result.unitTrait,
     ...migrationAttributes(result),
     ...digestAttributes(result),
   });

@@ -1,4 +1,5 @@
 import { parseInteger } from '../base/integer.ts';
+import { parseUnitTrait, type UnitTrait } from '../model/known-agents.ts';
 import { EXECUTION, OCF } from '../model/operation-status.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import { parseExpectedExitStatus } from './transition-key.ts';
@@ -118,9 +119,9 @@ export class OperationRecord {
     return parseInteger(attribute(this.xml, 'hint-age'));
   }
 
-  /** For a stopped unit: systemd alone would restart it without end. Pacemaker has no such attribute. */
-  get restartsEndlessly(): boolean {
-    return attribute(this.xml, 'restarts-endlessly') === 'true';
+  /** For a stopped unit. Pacemaker has no such attribute. */
+  get unitTrait(): UnitTrait | undefined {
+    return parseUnitTrait(attribute(this.xml, 'unit-trait'));
   }
 
   /** `op-digest`: of all parameters. */

@@ -17,6 +17,7 @@ import {
   readHealingNotes,
 } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
+import { OCF } from '../model/operation-status.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
 import { mayBeActive, type OperationRecord } from '../operation-history/operation-record.ts';
@@ -65,6 +66,15 @@ export interface RecordedFailure {
 export function isConfined(status: ClusterStatus, { resource, node, record }: RecordedFailure): boolean {
   const { cib } = status;
   const place = { resource: getPlaceId(resource), node: node.name };
+  // The configuration has worked on the node that a dying service has left, so the way back stays open.
+  const isRefusedStart = record.operation === 'start' && record.exitStatus === OCF.notConfigured;
+  if (
+    isRefusedStart &&
+    readHealingNotes(cib).loops.some(
+      ({ avoided, moved }) => avoided.length > 0 && moved.includes(place.resource),
+    )
+  )
+    return true;
   const note = findConfinedFailure(cib, place);
   const isNoted = note?.result === record.transitionMagic;
   if (healsItself(resource))

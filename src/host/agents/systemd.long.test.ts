@@ -1,4 +1,5 @@
 /** Races and states that a real systemd does not produce on request. test/lab/systemd.test.ts uses the real one. */
+
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,6 +10,7 @@ import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Message, sessionBus, Variant } from '@jellybrick/dbus-next';
 import { Systemd } from './systemd.ts';
+import { START_SETTINGS, STOP_SETTINGS } from './systemd-commands.ts';
 import { toUnitName, writeOverride } from './systemd-unit.ts';
 
 const skip = spawnSync('dbus-daemon', ['--version']).status === 0 ? false : 'dbus-daemon is not installed';
@@ -38,6 +40,9 @@ async function startFake(context, intercept = (_message, _bus) => false) {
       const properties = {
         DropInPaths: new Variant('as', unit.hasOverride ? [override] : []),
         Restart: new Variant('s', unit.hasOverride ? 'no' : unit.restart),
+        ...Object.fromEntries(
+          [...START_SETTINGS, ...STOP_SETTINGS].map(name => [name, new Variant('a(sasbttttuii)', [])]),
+        ),
         RestartUSec: new Variant('t', 5_000_000n),
         StartLimitIntervalUSec: new Variant('t', 10_000_000n),
         StartLimitBurst: new Variant('u', 5),
@@ -295,13 +300,13 @@ test('a stop reports the restart policy that the override hides, and reloads onl
   let hangs = false;
   const { run, unit, changes } = await startFake(context, ({ member }) => hangs && member === 'StartUnit');
   unit.restart = 'always';
-  assert.equal((await run('status')).restartsEndlessly, true);
+  assert.equal((await run('status')).unitTrait, 'endless');
   await run('start');
-  assert.equal((await run('stop')).restartsEndlessly, true);
+  assert.equal((await run('stop')).unitTrait, 'endless');
   assert.deepEqual(changes, ['Reload', 'StartUnit', 'StopUnit']);
   unit.restart = 'no';
   unit.properties.NeedDaemonReload = new Variant('b', false);
   hangs = true;
   await run('start', AbortSignal.timeout(300));
-  assert.equal((await run('stop')).restartsEndlessly, undefined);
+  assert.equal((await run('stop')).unitTrait, undefined);
 });

@@ -12,11 +12,12 @@
  */
 
 import { setTimeout as wait } from 'node:timers/promises';
+import type { UnitTrait } from '../../core/model/known-agents.ts';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { readJournal } from './systemd-journal.ts';
-import { RestartPolicies } from './systemd-restarts.ts';
+import { UnitTraits } from './systemd-traits.ts';
 import {
   hasOverride,
   isRunning,
@@ -32,7 +33,7 @@ export interface SystemdResult {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
-  readonly restartsEndlessly?: true;
+  readonly unitTrait?: UnitTrait;
 }
 
 const STATUS = { running: 0, stopped: 3, unknown: 4, notInstalled: 150 };
@@ -63,7 +64,7 @@ export interface SystemdOptions {
 export class Systemd {
   readonly #connection: SystemdConnection | undefined;
   readonly #overrideFolder: string;
-  readonly #policies: RestartPolicies | undefined;
+  readonly #traits: UnitTraits | undefined;
 
   constructor(
     { address, overrideFolder }: SystemdOptions = {
@@ -72,7 +73,7 @@ export class Systemd {
     },
   ) {
     this.#connection = address === undefined ? undefined : new SystemdConnection(address);
-    this.#policies = this.#connection && new RestartPolicies(this.#connection);
+    this.#traits = this.#connection && new UnitTraits(this.#connection);
     this.#overrideFolder = overrideFolder;
   }
 
@@ -84,7 +85,7 @@ export class Systemd {
     if (action === 'meta-data') return this.#readMetadata(agent);
     const connection = this.#connection;
     if (connection === undefined) return reportImpossibleUnit(action, 'this host does not run systemd');
-    if (action === 'start') this.#policies?.recordStart(toUnitName(agent), { hasSucceeded: false });
+    if (action === 'start') this.#traits?.recordStart(toUnitName(agent), { hasSucceeded: false });
     const run = new UnitAction(connection, {
       name: toUnitName(agent),
       overrideFolder: this.#overrideFolder,
@@ -92,7 +93,7 @@ export class Systemd {
     });
     try {
       return await rejectOnAbort(
-        connection.use(async () => this.#addPolicy(toUnitName(agent), action, await run.perform(action))),
+        connection.use(async () => this.#addTrait(toUnitName(agent), action, await run.perform(action))),
         signal,
       );
     } catch (error) {
@@ -101,16 +102,16 @@ export class Systemd {
     }
   }
 
-  async #addPolicy(name: string, action: string, result: SystemdResult): Promise<SystemdResult> {
-    if (action === 'start') this.#policies?.recordStart(name, { hasSucceeded: result.status === EXIT.ok });
+  async #addTrait(name: string, action: string, result: SystemdResult): Promise<SystemdResult> {
+    if (action === 'start') this.#traits?.recordStart(name, { hasSucceeded: result.status === EXIT.ok });
     const hasStopped = action === 'stop' && result.status === EXIT.ok;
     const isInactive = hasStopped || (isQuery(action) && result.status === STATUS.stopped);
-    if (!isInactive || this.#policies === undefined) return result;
+    if (!isInactive || this.#traits === undefined) return result;
     const signal = AbortSignal.timeout(POLICY_TIMEOUT_MS);
-    const reading = this.#policies.restartsEndlessly(name, { mayReload: hasStopped }, signal);
+    const reading = this.#traits.readTrait(name, { mayReload: hasStopped }, signal);
     // Without an answer, the unit is not tried again.
-    const isEndless = await rejectOnAbort(reading, signal).catch(() => false);
-    return isEndless ? { ...result, restartsEndlessly: true } : result;
+    const unitTrait = await rejectOnAbort(reading, signal).catch(() => undefined);
+    return unitTrait ? { ...result, unitTrait } : result;
   }
 
   async #readMetadata(agent: string): Promise<SystemdResult> {

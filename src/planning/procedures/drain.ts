@@ -1,10 +1,12 @@
 /** Empties a node: the primaries move first, and then the node goes into standby. */
 
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { readHealingNotes } from '../../core/cib/healing-notes.ts';
 import { DRAIN_PREFIX } from '../../core/model/command-ids.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { collectEffects } from '../../core/rehearsal/settle.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
+import { formatNeededStop } from '../../core/report/status/retries.ts';
 import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -166,8 +168,13 @@ function createStages(situation: Situation, outlook: Outlook): readonly Stage[] 
   const later = moves.filter(({ service }) => !first?.arrivals.some(({ id }) => id === service.id));
   const holds =
     first === undefined && request.finishedNodes === undefined ? [] : moves.map(({ hold }) => hold);
+  const { cib, options } = present.status;
+  const blocked = readHealingNotes(cib).confined.filter(
+    ({ node, stop }) => stop && node === request.node && options.fencingEnabled,
+  );
+  const warnings = blocked.map(place => `; ${formatNeededStop(place)}`).join('');
   const last = {
-    text: `put ${request.node} into standby${later.length === 0 ? '' : `, and move ${describeMoves(later)}`}`,
+    text: `put ${request.node} into standby${later.length === 0 ? '' : `, and move ${describeMoves(later)}`}${warnings}`,
     holds: [...otherHolds, ...holds],
     standbyNode: request.node,
     arrivals: [],

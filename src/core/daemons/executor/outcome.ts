@@ -2,9 +2,11 @@
  * Converts the end of an agent's run to an OCF exit status. Init scripts, and systemd units, which the host presents
  * like them, have their own exit statuses for `status`. Fence agents distinguish only success and failure.
  */
+
 import type { Duration } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { readAgentAction } from '../../model/fence-parameters.ts';
+import type { UnitTrait } from '../../model/known-agents.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../../model/operation-status.ts';
 import type { SpawnFailure } from '../contract.ts';
 import { nameMistake } from './mistakes.ts';
@@ -16,7 +18,7 @@ export interface Outcome {
   readonly output?: string;
   readonly errorOutput?: string;
   readonly errorLine?: string;
-  readonly restartsEndlessly?: true;
+  readonly unitTrait?: UnitTrait;
 }
 
 type AgentOperation = Pick<ExecutorAction, 'agent' | 'operation' | 'asker'>;
@@ -26,7 +28,7 @@ export interface AgentExit {
   readonly signal?: string;
   readonly stdout: string;
   readonly stderr: string;
-  readonly restartsEndlessly?: true;
+  readonly unitTrait?: UnitTrait;
 }
 
 /** Standards with the exit statuses of init scripts. */
@@ -63,7 +65,7 @@ export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome 
     exitStatus,
     ...exitReason,
     ...output,
-    ...(exit.restartsEndlessly && { restartsEndlessly: true }),
+    ...(exit.unitTrait && { unitTrait: exit.unitTrait }),
   };
 }
 

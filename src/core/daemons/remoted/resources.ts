@@ -131,7 +131,7 @@ function convertResult({ state }: Turn, result: ExecutorResult): RemoteResult {
     exitStatus,
     ...(exitReason === undefined ? {} : { exitReason }),
     ...(output === undefined ? {} : { output }),
-    ...(result.restartsEndlessly && { restartsEndlessly: true }),
+    ...(result.unitTrait && { unitTrait: result.unitTrait }),
     isResourceDeleted: !state.resources.has(resource),
     startedAtSeconds: Math.floor(startedAt / 1000),
     changedAtSeconds: Math.floor((changedAt ?? startedAt) / 1000),

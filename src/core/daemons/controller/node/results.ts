@@ -195,7 +195,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     exitStatus: result.exitStatus,
     ...(exitReason === undefined ? {} : { exitReason }),
     errorLine: result.errorLine,
-    restartsEndlessly: result.restartsEndlessly,
+    unitTrait: result.unitTrait,
     changedAt:
       action.interval > 0
         ? changeTimeAfterEarlierRuns(turn, result)

@@ -6,10 +6,12 @@ import { isSafeToCancel } from '../../../model/known-agents.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 
-const isYielding = (retry: Retry | undefined): boolean => retry?.state === 'trying' && retry.isYielding;
+const listNodes = (retry: Retry | undefined): readonly string[] =>
+  retry?.state === 'trying' ? retry.yieldsOn : [];
 
 export const hasYieldingAttempt = (cib: XmlElement | undefined): boolean =>
-  findNotesElement(cib, RETRIES) !== undefined && readHealingNotes(cib).retries.some(isYielding);
+  findNotesElement(cib, RETRIES) !== undefined &&
+  readHealingNotes(cib).retries.some(retry => listNodes(retry).length > 0);
 
 export function interruptYieldingStarts(turn: Turn): void {
   const { cib, local } = turn.state;
@@ -17,7 +19,9 @@ export function interruptYieldingStarts(turn: Turn): void {
   const node = turn.env.node.name;
   const starts = [...local.running.values()].filter(
     ({ resource, operation, agent }) =>
-      operation === 'start' && isSafeToCancel(agent) && isYielding(findAttempt(cib, { resource, node })),
+      operation === 'start' &&
+      isSafeToCancel(agent) &&
+      listNodes(findAttempt(cib, { resource, node })).includes(node),
   );
   const added = starts.filter(start => !local.interruptedStarts.includes(start));
   if (added.length === 0) return;

@@ -30,7 +30,7 @@ export function readOutcome(result: RemoteResult): {
       status,
       exitStatus,
       ...(exitReason === '' ? {} : { exitReason }),
-      ...(result.restartsEndlessly && { restartsEndlessly: true }),
+      ...(result.unitTrait && { unitTrait: result.unitTrait }),
       ...(output === '' || !isRegular ? {} : { output }),
     },
     // The daemon sends standard error if there is any, and otherwise standard output.

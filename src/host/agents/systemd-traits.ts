@@ -1,4 +1,7 @@
-/** Whether systemd alone would restart a unit without end. Only then does the default of `self-heal` try that unit again. */
+/** What `self-heal` needs to know about a unit: whether systemd alone would restart it without end, and whether it attaches a disk. */
+
+import type { UnitTrait } from '../../core/model/known-agents.ts';
+import { readCommands, START_SETTINGS, STOP_SETTINGS, type UnitCommand } from './systemd-commands.ts';
 import type { SystemdConnection } from './systemd-connection.ts';
 import { Unit, type UnitState } from './systemd-unit.ts';
 
@@ -16,6 +19,16 @@ export function isEndless({ restart, pauseUs, intervalUs, burst, hasExceptions }
   if (hasExceptions || (restart !== 'always' && restart !== 'on-failure')) return false;
   return burst === 0 || pauseUs * burst >= intervalUs;
 }
+
+const STORAGE_PROGRAM =
+  /(?:^|[\s/'";&|(])(?:(?:systemd-)?u?mount|fusermount3?|cryptsetup|(?:lv|vg)change|zpool|iscsiadm|drbdadm|mdadm)\b/;
+
+export const attachesStorage = (commands: readonly UnitCommand[]): boolean =>
+  commands.some(({ line }) => STORAGE_PROGRAM.test(line));
+
+/** Scripts are not read. A pair of them before and after the service may attach and release a disk. */
+export const mayHoldClaim = (commands: readonly UnitCommand[]): boolean =>
+  ['ExecStartPre', 'ExecStopPost'].every(name => commands.some(({ setting }) => setting === name));
 
 async function readPolicy(unit: Unit, state: UnitState): Promise<RestartPolicy> {
   const [restart, pauseUs, intervalUs, burst, exceptions] = await Promise.all([
@@ -35,7 +48,7 @@ async function readPolicy(unit: Unit, state: UnitState): Promise<RestartPolicy> 
 }
 
 /** The override of a resource hides `Restart=`. A reload without it would slow each recovery, so the last answer stands in. */
-export class RestartPolicies {
+export class UnitTraits {
   readonly #systemd: SystemdConnection;
   readonly #answers = new Map<string, boolean>();
   /** After a failed start, the answer decides on the attempts, and is worth a reload. */
@@ -52,14 +65,27 @@ export class RestartPolicies {
   }
 
   /** For a stopped unit. `mayReload`: the file of its override is gone. */
-  async restartsEndlessly(
+  async readTrait(
     name: string,
     { mayReload }: { readonly mayReload: boolean },
     signal: AbortSignal,
-  ): Promise<boolean> {
+  ): Promise<UnitTrait | undefined> {
     const unit = new Unit(this.#systemd, name, signal);
     const state = name.endsWith('.service') ? await unit.readState() : undefined;
-    if (state === undefined) return false;
+    if (state === undefined) return undefined;
+    const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
+    if (attachesStorage(commands)) return 'storage';
+    return !mayHoldClaim(commands) && (await this.#restartsEndlessly(unit, state, { mayReload, signal }))
+      ? 'endless'
+      : undefined;
+  }
+
+  async #restartsEndlessly(
+    unit: Unit,
+    state: UnitState,
+    { mayReload, signal }: { readonly mayReload: boolean; readonly signal: AbortSignal },
+  ): Promise<boolean> {
+    const { name } = unit;
     if (await unit.usesOverride(state)) {
       if (!mayReload || !this.#failedStarts.has(name)) return this.#answers.get(name) === true;
       await this.#systemd.reload(signal);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isEndless } from './systemd-restarts.ts';
+import { attachesStorage, isEndless, mayHoldClaim } from './systemd-traits.ts';
 
 const PATIENT = { restart: 'always', pauseUs: 5e6, intervalUs: 10e6, burst: 5, hasExceptions: false };
 
@@ -16,3 +16,20 @@ for (const [settings, change, expected] of [
 ])
   test(`systemd ${expected ? 'never gives' : 'can give'} up on a unit with ${settings}`, () =>
     assert.equal(isEndless({ ...PATIENT, ...change }), expected));
+
+test('a unit attaches storage if a command runs such a program', () => {
+  for (const line of [
+    '/bin/mount /dev/sdb /srv',
+    'sh -c mountpoint -q /srv || mount /srv',
+    'umount /srv',
+    '/sbin/vgchange -ay data',
+  ])
+    assert.equal(attachesStorage([{ line }]), true, line);
+  for (const line of ['/opt/shop --amount 3', '/opt/shop --mount-path /api', 'mountpoint -q /srv'])
+    assert.equal(attachesStorage([{ line }]), false, line);
+});
+
+test('only a pair of commands around the service may hold a disk', () => {
+  assert.equal(mayHoldClaim([{ setting: 'ExecStartPre' }, { setting: 'ExecStopPost' }]), true);
+  assert.equal(mayHoldClaim([{ setting: 'ExecStartPre' }, { setting: 'ExecStart' }]), false);
+});
