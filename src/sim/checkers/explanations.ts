@@ -1,9 +1,9 @@
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { DcState } from '../../core/daemons/controller/dc/dc-state.ts';
+import { heal } from '../../core/healing/heal.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
-import { schedule } from '../../core/scheduler/schedule.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker, type ComputedPlan } from '../world/checker.ts';
 import type { ActiveRole } from '../world/ground-truth.ts';
@@ -227,7 +227,8 @@ export class ExplanationChecker extends Checker {
       nodesOf: (service, operation) =>
         runs.filter(run => run.service === service && run.action === operation).map(({ node }) => node),
     };
-    const result = schedule({ cib: plan.cib, now: plan.now });
+    // The tools also read the healing notes that the DC writes before the first action, such as a deferred fencing.
+    const result = heal({ cib: plan.cib, now: plan.now }).plan;
     for (const { statement, contradiction } of [
       ...compareExplanations(result, facts),
       ...compareHealth(result, facts),
