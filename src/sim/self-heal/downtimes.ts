@@ -72,6 +72,8 @@ export class Downtimes extends Checker {
   }
 
   override powerSwitchedOff(target: string): void {
+    // A separated node is fenced for that.
+    if (this.#world.findNode(target)?.supervisor?.membership?.quorate === false) return;
     if (this.#nodesWithFailedStop.delete(target) && !this.#lostNodes.has(target)) this.fenced.push(target);
   }
 }

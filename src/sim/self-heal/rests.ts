@@ -109,8 +109,10 @@ export class Rests extends Checker {
           )
           .map(name => `${id} ${name}`),
       );
+    // The attempt has not ended then. The members of a group that it has started may be stopped again.
+    const earlier = stuck.length > 0 ? this.#rest?.copies : undefined;
     world.note('the cluster is at rest');
-    return { since: world.now, status, copies: new Set(copies) };
+    return { since: world.now, status, copies: new Set(copies.filter(copy => earlier?.has(copy) ?? true)) };
   }
 
   #disturb(): void {
