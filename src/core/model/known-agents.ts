@@ -8,7 +8,7 @@ interface Agent {
   readonly type: string;
 }
 
-/** What systemd reports about a stopped unit: it would restart it without end; or a command of the unit attaches a disk. */
+/** `endless`: systemd alone would restart the unit without end. `storage`: a command of the unit attaches a disk. */
 const UNIT_TRAITS = ['endless', 'storage'] as const;
 export type UnitTrait = (typeof UNIT_TRAITS)[number];
 

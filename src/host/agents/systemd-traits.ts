@@ -1,4 +1,4 @@
-/** What `self-heal` needs to know about a unit: whether systemd alone would restart it without end, and whether it attaches a disk. */
+/** The trait of a unit for `self-heal`: whether systemd alone would restart it without end, and whether it attaches a disk. */
 
 import type { UnitTrait } from '../../core/model/known-agents.ts';
 import { readCommands, START_SETTINGS, STOP_SETTINGS, type UnitCommand } from './systemd-commands.ts';
