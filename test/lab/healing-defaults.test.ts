@@ -27,6 +27,7 @@ const PRIMITIVES = {
   disk: defineMount('mariadb'),
   mariadb: MARIADB.definition,
   route: 'ocf:heartbeat:Route params destination=10.77.8.0/24 device=vpn0 family=ip4',
+  policy: 'ocf:heartbeat:Route params destination=10.77.9.0/24 device=vpn0 family=ip4 table=100',
 };
 
 /** Each command succeeds on the host of its service. */
@@ -35,6 +36,7 @@ const SIGNS = {
   cache: 'redis-cli ping',
   database: 'mariadb -e "select 1"',
   route: 'ip route | grep -q ^10.77.8.0/24',
+  policy: 'ip route show table 100 | grep -q ^10.77.9.0/24',
 };
 type Name = keyof typeof SIGNS;
 
@@ -127,11 +129,11 @@ testOnHosts(
     await context.test(
       'a route with a wrong device gets no host fenced, and starts when the device appears',
       async () => {
-        await configure(nodes, define('route'));
+        await configure(nodes, `${define('route')}\n${define('policy')}`);
         for (const node of nodes.names) await awaitFailedStart(nodes, 'route', node);
         await wait(OUTAGE_MS);
         await nodes.executeOnAll('ip link add vpn0 up type bridge');
-        await awaitService(nodes, 'route');
+        for (const name of ['route', 'policy'] as const) await awaitService(nodes, name);
         assert.deepEqual(hosts.readFencedHosts(), []);
       },
     );

@@ -45,7 +45,7 @@ import {
   type Turn,
 } from './state.ts';
 import { acceptNeedlessStop, isNeedlessStop, updateStopProof } from './stopped-resources.ts';
-import { describeFailedTrial, needsTrialStop } from './trial-stop.ts';
+import { chooseTrialOperation, describeFailedTrial, needsTrialStop } from './trial-stop.ts';
 import { addWaitReason, describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
 /** For an action without a timeout. */
@@ -84,7 +84,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     kind: 'spawn',
     effect,
     agent: action.agent,
-    action: run.isTrialStop ? 'stop' : translateOperation(action),
+    action: run.isTrialStop ? chooseTrialOperation(action) : translateOperation(action),
     parameters: selectParameters(turn, run),
     resource: action.resource,
     ...tracking,

@@ -3,9 +3,12 @@ import { test } from 'node:test';
 import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
 
 /** `steps`: each operation with the exit statuses of its runs. Returns the actions of the agent, and the results. */
-function play(steps, { type = 'Route', options = { triesStop: true } } = {}) {
+function play(steps, { table = '', type = 'Route', options = { triesStop: true } } = {}) {
   const executor = new ExecutorBench();
-  const route = { agent: { standard: 'ocf', provider: 'heartbeat', type }, parameters: { device: 'vpn0' } };
+  const route = {
+    agent: { standard: 'ocf', provider: 'heartbeat', type },
+    parameters: { device: 'vpn0', table },
+  };
   executor.request({ kind: 'set-options', options: { web: options } });
   for (const [call, step] of steps.split(', ').entries()) {
     const [operation, ...statuses] = step.split(' ');
@@ -38,4 +41,9 @@ test('no stop is tried for an active route, for another agent, or without self-h
   assert.equal(play('monitor 0, start 0').runs, 'monitor start');
   assert.equal(play('monitor 7, start 0', { type: 'nginx' }).runs, 'monitor start');
   assert.equal(play('monitor 7, start 0', { options: {} }).runs, 'monitor start');
+});
+
+test('a route in a table of its own is validated, because its stop fails before its first start', () => {
+  assert.equal(play('monitor 7, start 0 0', { table: '100' }).runs, 'monitor validate-all start');
+  assert.match(play('monitor 7, start 5, stop 1', { table: '100' }).results[2], /^stop 0\/0/);
 });

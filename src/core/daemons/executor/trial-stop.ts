@@ -16,6 +16,10 @@ export const triesStop = ({ options }: ExecutorState, { resource, agent }: Execu
 export const needsTrialStop = (state: ExecutorState, action: ExecutorAction): boolean =>
   action.operation === 'start' && triesStop(state, action) && state.stoppedResources.has(action.resource);
 
+/** A routing table does not exist before its first route, and until then each stop fails. The validation only looks for the device and the gateway. */
+export const chooseTrialOperation = ({ parameters }: ExecutorAction): string =>
+  parameters.table ? 'validate-all' : 'stop';
+
 /** The agent prints nothing for a missing device. */
 export function describeFailedTrial({ parameters: { device } }: ExecutorAction, outcome: Outcome): Outcome {
   const cause =

@@ -34,6 +34,7 @@ import {
   type Run,
   type Turn,
 } from '../state.ts';
+import { chooseTrialOperation } from '../trial-stop.ts';
 import { addNoPartsReason } from '../verify-stop.ts';
 import { type Connection, changeWork, isRegistered, log, sendCommand } from './connection.ts';
 import type { Call } from './connection-state.ts';
@@ -125,7 +126,7 @@ function createOrder(run: NodeRun): { readonly agent: RemoteAgent; readonly acti
     return { agent: run.agent, action: { ...once, resource, operation: 'meta-data', parameters: {} } };
   }
   const { agent, resource, parameters, userData } = run.action;
-  const operation = run.isTrialStop ? 'stop' : run.action.operation;
+  const operation = run.isTrialStop ? chooseTrialOperation(run.action) : run.action.operation;
   return {
     agent,
     action: { ...once, resource, operation, parameters, ...(userData === undefined ? {} : { userData }) },
