@@ -50,6 +50,8 @@ for (const [text, nodes] of [
   ['; primitive ip ocf:heartbeat:IPaddr2; group others ip; colocation near inf: others shop', 'aaa'],
   ['; primitive job systemd:job; group all shop job; location only job rule -inf: #uname ne a', 'aaa'],
   ['; primitive files ocf:heartbeat:Filesystem params force_unmount=false; group all files shop', 'aaa'],
+  ['op start on-fail=block', 'aaa'],
+  ['; property start-failure-is-fatal=false', 'aaa'],
   ['meta migration-threshold=0', 'aaa'],
   ['meta self-heal=false', 'aaa'],
 ])
@@ -67,11 +69,12 @@ test('a cleanup lets the service return to its preferred node', () => {
   assert.equal(locate(run(clearOnPaper(MOVED, [{ resource: 'shop', node: 'a' }]))), 'a');
 });
 
-test('a dying unit that mounts a disk itself stays', () => {
+test('a dying unit that mounts a disk itself, or leaves its workers, stays', () => {
   const third = reportCrash(crash(start(), [1000, 1000]).cib, { resource: 'shop', node: 'a' });
-  const marked = rewrite(third, xml =>
-    xml.name === 'lrm_rsc_op' ? withAttribute(xml, 'unit-trait', 'storage') : xml,
+  const mark = trait =>
+    rewrite(third, xml => (xml.name === 'lrm_rsc_op' ? withAttribute(xml, 'unit-trait', trait) : xml));
+  assert.deepEqual(
+    ['endless', 'storage', 'lingering'].map(trait => locate(run(step(mark(trait))))),
+    ['b', 'a', 'a'],
   );
-  assert.equal(locate(run(step(third))), 'b');
-  assert.equal(locate(run(step(marked))), 'a');
 });

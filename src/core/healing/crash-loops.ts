@@ -9,6 +9,7 @@
  */
 
 import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
+import type { Place } from '../cib/note-fields.ts';
 import { isTrue } from '../model/boolean.ts';
 import { classifyAgent } from '../model/known-agents.ts';
 import { isFailure, isPending } from '../operation-history/operation-record.ts';
@@ -17,7 +18,8 @@ import type { Schedule } from '../scheduler/schedule.ts';
 import { hasFailureOn, listAvoidedNodes } from '../status/avoided-nodes.ts';
 import type { ClusterStatus, FailedOperation, ResourceStatus } from '../status/cluster-status.ts';
 import { readParameters } from '../status/configuration/attribute-sets.ts';
-import { getServiceId, healsItself } from '../status/healing-settings.ts';
+import { findPlacedResource, getServiceId, healsItself } from '../status/healing-settings.ts';
+import { findOperation, readOperationMeta } from '../status/operations.ts';
 import { findClusterHold } from './holds.ts';
 import { rehearse } from './rehearse.ts';
 import { countCopies, findFamily, findLastRecord } from './services.ts';
@@ -88,6 +90,8 @@ function readCrash(
     return undefined;
   // After a crash, systemd can skip the command that releases the disk, and the next node would mount it a second time.
   if (record.unitTrait === 'storage') return undefined;
+  // Its workers would run on both nodes.
+  if (record.unitTrait === 'lingering') return undefined;
   const start = findLastRecord(status, { resource: id, node: node.name });
   if (start?.operation !== 'start' || isPending(start) || isFailure(start) || start.call > record.call)
     return undefined;
@@ -128,7 +132,21 @@ function rehearseMove(
     ({ id }) => countCopies(end, id) >= countCopies(status, id) + (id === getServiceId(resource) ? 1 : 0),
   );
   if (interrupted.length > 0 || !hasArrived || !isComplete) return undefined;
+  if (!started.every(place => leavesAfterFailedStart(status, place))) return undefined;
   return { ...next, moved: [...new Set(started.map(place => place.resource))] };
+}
+
+/** Otherwise a broken target would keep the service down, although the node that it has left may be well again. */
+function leavesAfterFailedStart(status: ClusterStatus, place: Place): boolean {
+  const resource = findPlacedResource(status, place.resource);
+  if (resource === undefined || !status.options.startFailureIsFatal || resource.migrationThreshold === 0)
+    return false;
+  const config = findOperation(resource, 'start', 0, { includeDisabled: true })?.xml;
+  const parameters = () => readParameters(status, resource, status.nodeByName.get(place.node));
+  const onFail = readOperationMeta(status, resource, { name: 'start', interval: 0, config, parameters }).get(
+    'on-fail',
+  );
+  return (onFail ?? 'restart') === 'restart';
 }
 
 /** An address or a storage in the group of the resource, or one that constraints tie to it, such as DRBD. */

@@ -99,3 +99,8 @@ test('the recovery of a resource that a blocked group is ordered after needs the
   assert.equal(findPhase(ordered), 'blocked');
   assert.equal(findPhase(report(ordered, 'mail_monitor_10000@a=7')), 'fencing');
 });
+
+test('the status promises no repetition during a maintenance', () =>
+  assert.deepEqual(listStates(load(step(ALONE, PAUSE_MS), 'property maintenance-mode=true')), [
+    'maintenance',
+  ]));

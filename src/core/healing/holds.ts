@@ -66,6 +66,9 @@ function judgeFailure(status: ClusterStatus, failure: Failure): Hold | undefined
     const note = findConfinedFailure(status.cib, failure);
     // A repetition has succeeded.
     if (note !== undefined && !isActiveAt(failure)) return undefined;
+    // No stop is repeated meanwhile.
+    if (note?.stop !== undefined && instances.some(({ flags }) => flags.maintenance))
+      return { kind: 'maintenance' };
     return { kind: 'failed-stop', node: host.name, isRepeated: note?.stop !== undefined };
   }
   const onFail = findOnFail(status, instances[0], host, record);

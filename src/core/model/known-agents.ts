@@ -8,8 +8,8 @@ interface Agent {
   readonly type: string;
 }
 
-/** `endless`: systemd alone would restart the unit without end. `storage`: a command of the unit attaches a disk. */
-const UNIT_TRAITS = ['endless', 'storage'] as const;
+/** `endless`: systemd alone would restart the unit without end. `storage`: its start may attach a disk. `lingering`: its stop leaves its workers. */
+const UNIT_TRAITS = ['endless', 'storage', 'lingering'] as const;
 export type UnitTrait = (typeof UNIT_TRAITS)[number];
 
 export const parseUnitTrait = (text: string | undefined): UnitTrait | undefined =>

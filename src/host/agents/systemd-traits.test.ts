@@ -30,6 +30,11 @@ test('a unit attaches storage if a command runs such a program', () => {
 });
 
 test('only a pair of commands around the service may hold a disk', () => {
-  assert.equal(mayHoldClaim([{ setting: 'ExecStartPre' }, { setting: 'ExecStopPost' }]), true);
+  for (const setting of ['ExecStop', 'ExecStopPost'])
+    assert.equal(mayHoldClaim([{ setting: 'ExecStartPre' }, { setting, line: 'volume down' }]), true);
+  assert.equal(
+    mayHoldClaim([{ setting: 'ExecStartPre' }, { setting: 'ExecStop', line: '/bin/kill $MAINPID' }]),
+    false,
+  );
   assert.equal(mayHoldClaim([{ setting: 'ExecStartPre' }, { setting: 'ExecStart' }]), false);
 });

@@ -1,6 +1,6 @@
 /** The trait of a unit for `self-heal`: whether systemd alone would restart it without end, and whether it attaches a disk. */
 
-import type { UnitTrait } from '../../core/model/known-agents.ts';
+import { isSafeToRetry, type UnitTrait } from '../../core/model/known-agents.ts';
 import { readCommands, START_SETTINGS, STOP_SETTINGS, type UnitCommand } from './systemd-commands.ts';
 import type { SystemdConnection } from './systemd-connection.ts';
 import { Unit, type UnitState } from './systemd-unit.ts';
@@ -28,7 +28,32 @@ export const attachesStorage = (commands: readonly UnitCommand[]): boolean =>
 
 /** Scripts are not read. A pair of them before and after the service may attach and release a disk. */
 export const mayHoldClaim = (commands: readonly UnitCommand[]): boolean =>
-  ['ExecStartPre', 'ExecStopPost'].every(name => commands.some(({ setting }) => setting === name));
+  commands.some(({ setting }) => setting === 'ExecStartPre') &&
+  commands.some(
+    ({ setting, line }) => setting.startsWith('ExecStop') && !/\b(?:kill|start-stop-daemon)\b/.test(line),
+  );
+
+async function readNames(
+  unit: Unit,
+  state: UnitState,
+  properties: readonly string[],
+): Promise<readonly string[]> {
+  const lists = await Promise.all(properties.map(name => unit.readProperty(state, `Unit.${name}`)));
+  return lists.flat().map(String);
+}
+
+/** Whether systemd mounts a file system for the unit that it does not mount at the boot. That mount also outlasts the unit's stop. */
+async function requiresOwnMount(unit: Unit, state: UnitState): Promise<boolean> {
+  const required = await readNames(unit, state, ['Requires', 'BindsTo']);
+  for (const name of required.filter(other => other.endsWith('.mount') && other !== '-.mount')) {
+    const mount = unit.selectOther(name);
+    const mountState = await mount.readState();
+    const users =
+      mountState === undefined ? [] : await readNames(mount, mountState, ['RequiredBy', 'WantedBy']);
+    if (!users.some(user => user.endsWith('.target'))) return true;
+  }
+  return false;
+}
 
 async function readPolicy(unit: Unit, state: UnitState): Promise<RestartPolicy> {
   const [restart, pauseUs, intervalUs, burst, exceptions] = await Promise.all([
@@ -74,10 +99,12 @@ export class UnitTraits {
     const state = name.endsWith('.service') ? await unit.readState() : undefined;
     if (state === undefined) return undefined;
     const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
-    if (attachesStorage(commands)) return 'storage';
-    return !mayHoldClaim(commands) && (await this.#restartsEndlessly(unit, state, { mayReload, signal }))
-      ? 'endless'
-      : undefined;
+    if (attachesStorage(commands) || (await requiresOwnMount(unit, state))) return 'storage';
+    // The commands of a web server only check its configuration, and end it.
+    if (mayHoldClaim(commands) && !isSafeToRetry({ standard: 'systemd', type: name })) return 'storage';
+    const killMode = await unit.readProperty(state, 'Service.KillMode');
+    if (killMode === 'process' || killMode === 'none') return 'lingering';
+    return (await this.#restartsEndlessly(unit, state, { mayReload, signal })) ? 'endless' : undefined;
   }
 
   async #restartsEndlessly(

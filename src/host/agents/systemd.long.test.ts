@@ -43,6 +43,10 @@ async function startFake(context, intercept = (_message, _bus) => false) {
         ...Object.fromEntries(
           [...START_SETTINGS, ...STOP_SETTINGS].map(name => [name, new Variant('a(sasbttttuii)', [])]),
         ),
+        ...Object.fromEntries(
+          ['Requires', 'BindsTo', 'RequiredBy', 'WantedBy'].map(name => [name, new Variant('as', [])]),
+        ),
+        KillMode: new Variant('s', 'control-group'),
         RestartUSec: new Variant('t', 5_000_000n),
         StartLimitIntervalUSec: new Variant('t', 10_000_000n),
         StartLimitBurst: new Variant('u', 5),
@@ -309,4 +313,18 @@ test('a stop reports the restart policy that the override hides, and reloads onl
   hangs = true;
   await run('start', AbortSignal.timeout(300));
   assert.equal((await run('stop')).unitTrait, undefined);
+});
+
+test('a unit attaches storage if it requires a mount that the boot does not', { skip }, async context => {
+  const { run, unit } = await startFake(context);
+  unit.properties.Requires = new Variant('as', ['-.mount', 'srv.mount']);
+  assert.equal((await run('status')).unitTrait, 'storage');
+  unit.properties.RequiredBy = new Variant('as', ['local-fs.target']);
+  assert.equal((await run('status')).unitTrait, undefined);
+});
+
+test('a unit with KillMode=process leaves its workers', { skip }, async context => {
+  const { run, unit } = await startFake(context);
+  unit.properties.KillMode = new Variant('s', 'process');
+  assert.equal((await run('status')).unitTrait, 'lingering');
 });
