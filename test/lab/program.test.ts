@@ -108,14 +108,6 @@ describe('lab hosts', { skip, timeout: 600_000 }, () => {
     await hosts.execute('node2', 'test -e /root/on-disk && test ! -e /run/in-memory');
   });
 
-  test('a fencing does not boot a host that is held', async () => {
-    await hosts.control('hold', 'node2');
-    await hosts.execute('node1', 'fence_lab -o reboot -n node2 && sleep 5');
-    assert.equal(await readBoot('node2'), 'off');
-    await hosts.control('boot', 'node2');
-    assert.notEqual(await readBoot('node2'), 'off');
-  });
-
   test('a host that reboots itself returns, and one that powers itself off does not', async () => {
     // The command is still running when the shutdown stops and ends all processes.
     await expectReboot('node2', () => hosts.succeeds('node2', 'systemctl reboot; exec sleep 300'));
@@ -140,6 +132,14 @@ describe('lab hosts', { skip, timeout: 600_000 }, () => {
     assert.equal(await fence('node1', 'off', 'node9'), '1\n');
     assert.deepEqual(hosts.readFencedHosts(), ['node3', 'node3']);
     await hosts.control('heal');
+  });
+
+  test('a fencing does not boot a host that is held', async () => {
+    await hosts.control('hold', 'node2');
+    await hosts.execute('node1', 'fence_lab -o reboot -n node2 && sleep 5');
+    assert.equal(await readBoot('node2'), 'off');
+    await hosts.control('boot', 'node2');
+    assert.notEqual(await readBoot('node2'), 'off');
   });
 
   test('a fencing during a boot is no failure of that boot', async () => {
