@@ -43,6 +43,8 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
   },
   { row: 'environment of agents', fact: /^call .* PATH$/, ours: /^\/usr\/lib\/pacemaker-ts\/bin:/ },
   { row: 'environment of agents', fact: /^call .* HA_LOGFILE$/, pacemaker: ABSENT },
+  // An agent with a secret logs through the executor.
+  { row: 'log settings of agents', fact: /^call .* HA_LOGFACILITY$/, ours: /^$/ },
   { row: 'environment of agents', fact: /^call .* NOTIFY_SOCKET$/, ours: ABSENT },
   {
     row: 'environment of agents',
