@@ -37,7 +37,8 @@ const USAGE = `Usage: npm run twin -- COMMAND [OPTIONS] [TOPIC | SCENARIO | PREF
               --source RELEASE|lab|replay   --fact PATTERN   --raw
 
   --labs N  labs side by side (default: 2)
-  --all     print all differences of a scenario`;
+  --all     print all differences of a scenario
+  --without-replay  select only the scenarios that the simulator cannot replay`;
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -49,6 +50,7 @@ const { values: options, positionals } = parseArgs({
     fact: { type: 'string', default: '^calls |^command ' },
     raw: { type: 'boolean' },
     labs: { type: 'string', default: '2' },
+    'without-replay': { type: 'boolean' },
     all: { type: 'boolean' },
   },
 });
@@ -158,7 +160,9 @@ function show(scenario: Scenario): void {
 }
 
 async function main(): Promise<void> {
-  const scenarios = selectScenarios();
+  const scenarios = selectScenarios().filter(
+    scenario => !options['without-replay'] || findReplayObstacle(scenario) !== undefined,
+  );
   switch (command) {
     case 'list':
       for (const scenario of scenarios)
