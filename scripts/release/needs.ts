@@ -17,7 +17,7 @@ const RELEASE_CACHE = process.env.RELEASE_CACHE ?? '/var/cache/pacemaker-ts-rele
 
 /** With one of these from the caller's shell, a job would test less, or something else. */
 const SELECTING =
-  /^(?:LAB_ROOT|POSTGRESQL_BINDIR|PACEMAKER_(?:PACKAGES|REFERENCE)|MATRIX_\w+|NIGHT_\w+|MANAGER|FAULTS)$/;
+  /^(?:LAB_ROOT|POSTGRESQL_BINDIR|PACEMAKER_(?:PACKAGES|REFERENCE)|MATRIX_\w+|NIGHT_\w+|MANAGER|FAULTS|ROUNDS|(?:FAULT|IDLE)_SECONDS)$/;
 
 const listFolders = ({ folders = {} }: Need): readonly (readonly [string, string])[] =>
   Object.entries(folders).map(([name, path]) => [name, process.env[name] ?? `${RELEASE_CACHE}/${path}`]);
@@ -95,21 +95,13 @@ export const MONITORING_SCRIPTS: Need = {
   folders: { MONITORING_SCRIPTS: 'monitoring' },
 };
 
-export const NEWER_CLIENTS: Need = {
-  title: 'crmsh 5, pcs 0.12 and the schemas of Pacemaker 3',
-  check:
-    '[ -x "$PACEMAKER_NEW_CRMSH/crm" ] && [ -x "$PACEMAKER_NEW_PCS/pcs" ] && [ -d "$PACEMAKER_NEW_SCHEMAS" ]',
-  advice: "Build them from ClusterLabs' sources into these folders: see test/lab/clients.test.ts.",
-  folders: { PACEMAKER_NEW_CRMSH: 'crmsh', PACEMAKER_NEW_PCS: 'pcs', PACEMAKER_NEW_SCHEMAS: 'schemas' },
-};
-
-export const NEWER_POSTGRESQL: Need = {
-  title: 'PostgreSQL 18',
-  check: '[ -x "$POSTGRESQL_BINDIR/postgres" ]',
-  install: 'micromamba create -y -q -p "$RELEASE_CACHE/postgresql" -c conda-forge postgresql=18',
-  advice: 'Without micromamba, name the programs of another installation.',
-  folders: { POSTGRESQL_BINDIR: 'postgresql/bin' },
-};
+export const needPostgresql = (version: number): Need => ({
+  title: `PostgreSQL ${version}`,
+  check: `"$POSTGRESQL_BINDIR/postgres" --version | grep -F ') ${version}.'`,
+  install: `micromamba create -y -q -p "$RELEASE_CACHE/postgresql-${version}" -c conda-forge postgresql=${version}`,
+  advice: 'Without micromamba, make this folder a link to the programs of another installation.',
+  folders: { POSTGRESQL_BINDIR: `postgresql-${version}/bin` },
+});
 
 export const DEBIAN_13: Need = {
   title: 'a system of Debian 13 for lab hosts',

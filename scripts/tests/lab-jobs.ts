@@ -26,6 +26,7 @@ const CAMPAIGNS = [
   'postgresql-backups',
   'healing-defaults',
   'clients',
+  'newer-clients',
   'company-hosts',
   'recipes',
   'repository',
