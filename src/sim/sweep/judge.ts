@@ -1,5 +1,6 @@
 /** Requires an allowance (`allowances.ts`) for each fencing, and for each stop of a running service. */
 
+import { readHealingNotes } from '../../core/cib/healing-notes.ts';
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
@@ -211,7 +212,8 @@ export class Judge extends Checker {
 
   /** The cleanup of a person releases the brake, so all its fencings can follow once more. */
   override clientRequested(request: ClientRequest): void {
-    if (request.kind === 'controller' && request.operation === 'refresh') this.#transitionTimes = [];
+    if (request.kind !== 'controller' || request.operation !== 'refresh') return;
+    if (readHealingNotes(readCibOfDc(this.#world)).fenced.length > 0) this.#transitionTimes = [];
   }
 
   override logged(_node: NodeName, { text }: EffectOf<'log'>): void {
