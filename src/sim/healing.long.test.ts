@@ -329,6 +329,19 @@ for (const [name, text, actions] of [
     assert.equal(cluster.fenced.length, 6, 'the cleanup fences no node');
   });
 
+test('a barred node whose probe and stop keep failing does not keep the service down', () => {
+  const cluster = new HealingCluster(WEB);
+  const repair = cluster.inject({ service: 'web', nodes: ['n1'], actions: ['probe', 'start', 'stop'] });
+  cluster.kill('web');
+  cluster.run(200_000);
+  const starts = cluster.record(100_000, /^start web/);
+  assert.ok(starts.length > 0 && !starts.includes('start web n1'), starts.join());
+  repair();
+  cluster.run(60_000);
+  assert.equal(cluster.locate('web').length, 1);
+  assert.deepEqual([...new Set(cluster.fenced)], ['n1']);
+});
+
 test('a new parameter releases the brake, and a stop and a start do not', () => {
   const cluster = new HealingCluster(WEB);
   const repair = cluster.bringDown('web', { actions: ['start', 'stop'] });

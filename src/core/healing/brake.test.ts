@@ -24,7 +24,7 @@ import { healsItself } from '../status/healing-settings.ts';
 import { withAttribute, type XmlElement } from '../xml/element.ts';
 import { listAttemptClearings } from './choices.ts';
 import { clearFencedCounts } from './rehearse.ts';
-import { listFailedServices, listObstacles } from './services.ts';
+import { listExecutedActions, listFailedServices, listObstacles } from './services.ts';
 
 const listFenced = (cib: XmlElement) => healAfter(cib).notes.fenced.map(({ node }) => node);
 const [FENCED] = healAfter(failStop(RUNNING, 'a')).notes.fenced;
@@ -150,8 +150,20 @@ test('a new definition releases the brake', () => {
 
 const LOST_TICKET = 'rsc_ticket web-at-site site: web';
 
-test('a third failed stop blocks the service, and fences the node only for a ticket', () => {
+test('a third failed stop fences the node if the service can then run on a good one', () => {
   const third = failStop(afterFencings(RUNNING, ['a', 'a']), 'a');
+  assert.deepEqual(listActions(third, 'stonith'), ['a']);
+  assert.ok(
+    listExecutedActions(healAfter(third).plan).some(
+      ({ operation, resource }) => operation === 'start' && resource.id === 'web',
+    ),
+  );
+  assert.deepEqual(listActions(report(third, 'web_monitor_0@b=1', 'web_monitor_0@c=1'), 'stonith'), []);
+  assert.deepEqual(listActions(failStop(afterFencings(CLONED, ['a', 'a']), 'a'), 'stonith'), []);
+});
+
+test('without a good node, a third failed stop blocks the service, and fences the node only for a ticket', () => {
+  const third = failStop(afterFencings(RUNNING, [...NODES, ...NODES]), 'a');
   assert.deepEqual([...listActions(third, 'stonith'), ...listActions(third, 'start')], []);
   assert.deepEqual(listActions(load(third, 'node 1: a attributes standby=on'), 'stonith'), []);
   assert.deepEqual(listActions(load(third, LOST_TICKET), 'stonith'), ['a']);

@@ -7,15 +7,18 @@ import {
   withHealingNotes,
 } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
+import { EXECUTION } from '../model/operation-status.ts';
 import { type SettledCluster, settle } from '../rehearsal/settle.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isUnderBrake, type RecordedFailure } from '../status/fenced-failures.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
 import { toPlace } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
 import type { GraphAction } from '../transition/graph.ts';
+import type { XmlElement } from '../xml/element.ts';
 import { toInput } from './rehearse.ts';
-import { findActiveAt, findFamily, listExecutedActions } from './services.ts';
+import { findActiveAt, findFamily, findLastRecord, isFault, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
 import { isUnwanted } from './yielding.ts';
 
@@ -34,8 +37,11 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
   // The resource is unmanaged, for example.
   if (!wanted.some(action => action.operation === 'stop' && isSamePlace(toPlace(action), note))) return false;
   if (node.shutdown || hasLostTicket(plan, resource)) return true;
-  // The next boot would lead to the same failed stop, and to the next fencing.
-  if (isUnderBrake(status, failure)) return false;
+  // The next boot can lead to the same failed stop, and to the next fencing. Only a service that would run elsewhere is worth that.
+  if (isUnderBrake(status, failure)) {
+    const arrivals = wanted.filter(action => isArrivalOnGoodNode(status, action, note));
+    return arrivals.length > 0 && holdsUp(status, { unblocked, note }, arrivals);
+  }
   if (node.standby) return true;
   const ofOthers = wanted.filter(
     action => !isSamePlace(toPlace(action), note) && servesOthers(plan, action, note),
@@ -45,13 +51,29 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
   const followers = future.transitions.flatMap(transition => listFollowers(transition, note));
   if (ofOthers.some(action => !ARRIVALS.includes(action.operation) && followers.includes(action)))
     return true;
+  return holdsUp(status, { unblocked, note }, ofOthers);
+}
+
+/** Whether one of the actions is impossible while the stop of this note stays blocked. */
+function holdsUp(
+  status: ClusterStatus,
+  { unblocked, note }: { readonly unblocked: XmlElement; readonly note: ConfinedFailure },
+  actions: readonly GraphAction[],
+): boolean {
   const confined = readHealingNotes(unblocked).confined.map(other =>
     isSamePlace(other, note) ? note : other,
   );
   const possible = new Set(
     listChanges(settle(toInput(status, withHealingNotes(unblocked, { confined })))).map(nameEffect),
   );
-  return ofOthers.some(action => !possible.has(nameEffect(action)));
+  return actions.some(action => !possible.has(nameEffect(action)));
+}
+
+/** A node that has not probed the blocked resource yet may have the same fault. */
+function isArrivalOnGoodNode(status: ClusterStatus, action: GraphAction, { resource }: Place): boolean {
+  if (!ARRIVALS.includes(action.operation) || action.resource?.class === 'stonith') return false;
+  const last = findLastRecord(status, { resource, node: toPlace(action).node });
+  return last?.executionStatus === EXECUTION.done && !isFault(last);
 }
 
 const ARRIVALS = ['start', 'promote'];
