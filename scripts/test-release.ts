@@ -4,8 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join, matchesGlob, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { readCommitNumber } from '../test/support/data/commit-number.ts';
-import { listReleaseJobs, type ReleaseJob } from './release/jobs.ts';
+import { findFirstSeed, listReleaseJobs, type ReleaseJob } from './release/jobs.ts';
 import { formatNeed, isMet, type Need, provide, ROOT } from './release/needs.ts';
 import {
   findReportFaults,
@@ -53,7 +52,7 @@ function readArguments() {
 }
 
 const { values, positionals: patterns } = readArguments();
-const all = listReleaseJobs(readCommitNumber());
+const all = listReleaseJobs(findFirstSeed(JSON.parse(readFileSync('package.json', 'utf8')).version));
 for (const pattern of patterns)
   if (!all.some(({ name }) => matchesGlob(name, pattern)))
     fail(`No job matches "${pattern}". --list prints the names.`);

@@ -125,7 +125,10 @@ const createWorkstation = (system: 'macos' | 'alpine'): ReleaseJob => ({
 const FULL_SWEEPS =
   'test/procedures/*sweep.long.test.ts test/models/postgresql.long.test.ts src/sim/supported-size.long.test.ts src/crmsh/setup/remote-sweep.test.ts';
 
-/** The seeds are those of the commit, so each release has new ones. */
+/** Each release has new seeds. A new commit has the same ones, so that only a correction gets rid of a seed that fails. */
+export const findFirstSeed = (version: string): number =>
+  10_000 * (version.match(/\d+/g) ?? []).slice(0, 3).reduce((sum, part) => 100 * sum + Number(part), 0);
+
 export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
   const seeds = (count: number): string => `--seeds ${firstSeed}..${firstSeed + count - 1}`;
   return [
