@@ -13,6 +13,7 @@ import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts
 import { updateState } from '../../base/turn.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import * as election from '../../cluster/election.ts';
+import { hasMajority } from '../../cluster/votes.ts';
 import type { ControllerRequest } from '../../messages/client.ts';
 import type { ControllerMessage, ResourceOrder } from '../../messages/controller.ts';
 import type { ExecutorReply, ExecutorResult } from '../../messages/executor.ts';
@@ -306,6 +307,8 @@ function handleAgreement(
 ): void {
   updateState(turn, { cibAgreed: agreed, isCibRefused: isRefused === true, hasCibTerm: hasTerm === true });
   if (!agreed) return;
+  const { view, configuredNodes } = turn.state;
+  if (view.quorate && hasMajority(view.peers, configuredNodes)) updateState(turn, { hasMetMajority: true });
   informNewPeers(turn);
   onAllNodes(turn, scheduleRewrite);
   resumeJoinLimits(turn);

@@ -32,6 +32,7 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
     view,
     configuredNodes: event.configuredNodes,
     hasHadQuorum: turn.state.hasHadQuorum || view.quorate,
+    hasMetMajority: turn.state.hasMetMajority && view.quorate,
     hasNewPeers: turn.state.hasNewPeers || joined.length > 0,
     quorumMembers: findQuorumMembers(turn.state, view),
     peersWithoutDc: new Set(

@@ -44,6 +44,8 @@ export interface ControllerState {
   readonly cibAgreed: boolean;
   /** They have also started a term of the CIB. */
   readonly hasCibTerm: boolean;
+  /** This process has agreed on the CIB with a majority, and has had quorum ever since. So its CIB lacks no confirmed join. */
+  readonly hasMetMajority: boolean;
   /** Since the last agreement, the peers have refused one: no node can join. */
   readonly isCibRefused: boolean;
   /** The view and its quorum may be outdated, and the last writes may be lost. */
@@ -344,6 +346,7 @@ export const INITIAL_STATE: ControllerState = {
   executorOptions: { table: EMPTY_OPTION_TABLE, nextChange: undefined, configuration: undefined },
   cibAgreed: false,
   hasCibTerm: false,
+  hasMetMajority: false,
   isCibRefused: false,
   isRingChanging: false,
   election: election.initial,

@@ -374,6 +374,28 @@ test('with a quorum from a device, an absent node that the CIB has as stopped co
   assert.equal(dc.setMembers(['a'], { quorate: true }).readFields('c'), undefined);
 });
 
+test('after a restart, a stopped node stays known as stopped from the agreement with a majority until the quorum is lost', () => {
+  const agree = (node: LoneController) => node.feed({ kind: 'cib-agreed', agreed: true, hasTerm: true });
+  const meet = (node: LoneController) => node.setMembers(['a', 'b']);
+  const losePeerAfter = (history: (node: LoneController) => void) => {
+    const node = new LoneController()
+      .setNodeState('b', { join: 'down' })
+      .setNodeState('c', { in_ccm: 'false', crmd: 'offline', join: 'down', expected: 'down' });
+    node.peers = ['a'];
+    history(node.start('none'));
+    agree(node.setMembers(['a', 'b'], { peers: ['a'] }));
+    return node.advance(60_000).readFields('c', 'expected');
+  };
+  const histories = {
+    agreed: node => agree(meet(node)),
+    'not agreed': meet,
+    'agreed without quorum': node => agree(node.setMembers(['a', 'b'], { quorate: false })),
+    'quorum lost': node => agree(meet(node)).setMembers(['a']),
+  };
+  for (const [name, history] of Object.entries(histories))
+    assert.equal(losePeerAfter(history), name === 'agreed' ? 'down' : undefined, name);
+});
+
 test('a remote node with an entry gets none of the fields of a cluster node', () => {
   const dc = startDc({ resources: CONNECTION }).setNodeState('far', { incarnation: 'boot/1' });
   dc.merge('nodes', '<node id="far" uname="far"/>');

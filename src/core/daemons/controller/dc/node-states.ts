@@ -181,8 +181,9 @@ const mayHaveMissedQuorum = ({ view, configuredNodes }: ControllerState, cib: Xm
  * known only from the saved status is about to count as lost.
  */
 function mayHaveMissedJoin(turn: Turn, cib: XmlElement): boolean {
-  const { view, configuredNodes } = turn.state;
-  if (hasMajority(view.peers, configuredNodes)) return false;
+  const { view, configuredNodes, hasMetMajority } = turn.state;
+  // Any two majorities share a node, so the agreement with one has brought every such join.
+  if (hasMetMajority || hasMajority(view.peers, configuredNodes)) return false;
   return listNodes(turn.state, cib).some(node => {
     const { name, nodeState } = node;
     if (nodeState === undefined || view.peers.has(name) || child(nodeState, 'lrm') !== undefined)
