@@ -235,9 +235,14 @@ function setMeta({ resources, features }: Settings, id: string, role: string): C
   const isClone =
     spec === undefined || spec.kind === 'promotable' || (spec.kind === 'group' && features.clonesGroup);
   const kind = isClone ? 'clone' : spec.kind;
+  return setTargetRole(kind, id, role);
+}
+
+/** Creates no resource: the refusal for a missing one is `no-such-object`, which ends the repetitions. */
+export function setTargetRole(kind: string, id: string, role: string): CibRequest {
   const set = `${id}-meta`;
   const meta = element('meta_attributes', { id: set }, [nvpair(set, 'target-role', role)]);
-  return modify('resources', element('resources', {}, [element(kind, { id }, [meta])]));
+  return { kind: 'cib', operation: 'modify', section: 'resources', input: element(kind, { id }, [meta]) };
 }
 
 function setParameter({ resources }: Settings, random: Random): CibRequest | undefined {

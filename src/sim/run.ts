@@ -30,6 +30,7 @@ import { runDrill } from './drills.ts';
 import { addExecutorOptions } from './executor-options.ts';
 import { endLastingFault, injectFaults, repairAll, repairPeriodically } from './faults.ts';
 import { findIncidentProblems } from './incident-ends.ts';
+import { LostConfiguration } from './lost-configuration.ts';
 import { RemoteScenario } from './remote/scenario.ts';
 import { HealingJudge } from './self-heal/healing-judge.ts';
 import { causeLastAccident, drawQuietTime, injectPassingFaults } from './self-heal/random-accidents.ts';
@@ -184,6 +185,8 @@ class Simulation {
     const world = this.#world;
     const healing = this.#healing;
     const hasAccidents = healing !== undefined && !this.#settings.remotes?.isHarmless;
+    const configuration = new LostConfiguration(world);
+    world.addChecker(configuration);
     for (const node of world.nodes) world.queue.schedule(this.#random.below(3000), () => node.powerOn());
     if (this.#settings.watchdogs) for (const node of world.nodes) new Watchdog(node).start();
     const faultFreeTime = this.#random.pick([0, 20_000, 60_000]);
@@ -210,6 +213,7 @@ class Simulation {
     this.#waitUntilSettled(CLEAN_UP_AFTER_MS);
     this.#expectNone('history', this.#historyChecker.findProblems());
     this.#expectNone('history', findIncidentProblems(world));
+    if (configuration.hasLostFenceDevices) return;
     // These two check statements about a resource, and a renamed service is two resources.
     if (this.#settings.drill === 'renamed-service')
       for (const checker of [this.#historyChecker, this.#explanationChecker]) world.removeChecker(checker);

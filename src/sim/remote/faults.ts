@@ -5,10 +5,9 @@ import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import { hasMajority } from '../../core/cluster/votes.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { resourceId } from '../../core/model/names.ts';
-import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
 import { element } from '../../core/xml/element.ts';
 import { isWorking } from '../checkers/outages.ts';
-import { createObject, sendToNode } from '../clients.ts';
+import { createObject, sendToNode, setTargetRole } from '../clients.ts';
 import { Checker } from '../world/checker.ts';
 import { findDc, readCibOfDc } from '../world/dc.ts';
 import type { SimNode } from '../world/node.ts';
@@ -34,12 +33,7 @@ function send({ world, random }: Target, request: ClientRequest): void {
 }
 
 export const setConnectionRole = (name: string, role: 'Started' | 'Stopped'): ClientRequest =>
-  createObject(
-    'resources',
-    element('primitive', { id: name }, [
-      createAttributeSet('meta_attributes', `${name}-meta`, [['target-role', role]]),
-    ]),
-  );
+  setTargetRole('primitive', name, role);
 
 /** Returns the next holder. */
 function moveConnection(target: Target, host = target.remote): SimNode {
