@@ -18,6 +18,7 @@ import { type Assumptions, applyAssumptions, checkAssumptions } from '../core/re
 import { editOnPaper } from '../core/rehearsal/paper-edit.ts';
 import { executePossible } from '../core/rehearsal/paper-transition.ts';
 import { collectEffects, settle } from '../core/rehearsal/settle.ts';
+import { listNewFencings } from '../core/rehearsal/side-harm.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
 import {
   type Durations,
@@ -125,6 +126,9 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     steps,
     interruptions: plan.interruptions,
     outlook,
+    // An assumed loss of a node is not caused by the change.
+    fencedNodes:
+      assumptions || options.isReplay ? [] : listNewFencings(transitions, () => scheduleUnchanged(input)),
   });
   return {
     ...plan,

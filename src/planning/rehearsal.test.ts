@@ -148,7 +148,7 @@ test('the result of a remedy names the fencing that comes first, and a fencing w
   );
   assert.match(
     askWhy(joinNodes(text.replace(' n3"', '"'), ['n1', 'n2']), 'web'),
-    /bring n3 online, and set .* for web\n +Result: web will run on n\d\n +Or: .* for web, and if n3 is certainly off/,
+    /bring n3 online, and set .* for web\n +Result: web can run on n\d\n +Or: .* for web, and if n3 is certainly off/,
   );
 });
 

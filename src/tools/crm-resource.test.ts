@@ -194,7 +194,7 @@ test('metadata is printed unchanged', async () => {
 test("--why prints explanations below Pacemaker's reasons", async () => {
   const { out, exit } = await runToolOnCib(tool, CIB, '--why', '-r', 'b');
   assert.equal(exit, 'ok');
-  assert.match(out, /^Resource b is not running\n {2}b is not running and will not be started\n/);
+  assert.match(out, /^Resource b is not running\n {2}b is not running and cannot start now\n/);
   assert.match(out, /fencing is enabled, but no fence device is configured/);
 });
 

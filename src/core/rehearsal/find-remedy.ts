@@ -1,8 +1,6 @@
 /** Finds the change for "To change this". Each candidate is rehearsed until the cluster has nothing more to do. */
 
-import { readServiceNotes } from '../cib/service-notes.ts';
 import { explainUnsafeMaintenanceEnd } from '../daemons/cib-manager/writes/maintenance.ts';
-import { getTopResource } from '../report/status/resource-properties.ts';
 import { findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
 import type { Edit } from '../scheduler/explain/edit.ts';
 import { collectChanges, type Explanation } from '../scheduler/explain/explain.ts';
@@ -19,10 +17,11 @@ import type { Cluster } from '../scheduler/model/cluster.ts';
 import { getXmlId } from '../scheduler/model/tree.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
 import { findBoothCommand } from '../status/booth.ts';
-import { getServiceId } from '../status/healing-settings.ts';
+import { setsInterleave } from './advisable-edits.ts';
 import { editOnPaper } from './paper-edit.ts';
 import { type Candidate, listCandidates, listConfirmations } from './remedy-candidates.ts';
 import { type SettledCluster, settle } from './settle.ts';
+import { listSideHarm } from './side-harm.ts';
 import { listUndecidedPrimaries } from './undecided-primaries.ts';
 
 /** A run of the scheduler takes a time in proportion to the primitives times the nodes. This is the sum for a whole search. */
@@ -51,10 +50,7 @@ export class RemedySearch {
     const { cluster } = this.#present;
     const before = this.#rehearse([], explanation).outcome;
     let remedy: Remedy | undefined;
-    const candidates = isRecovering(cluster, explanation)
-      ? []
-      : listCandidates(cluster, explanation, isAllowed);
-    for (const changes of candidates) {
+    for (const changes of listCandidates(cluster, explanation, isAllowed)) {
       if (this.#isRefused(changes)) continue;
       if (this.#runsLeft <= 0 && !this.#rehearsals.has(JSON.stringify(changes)))
         return { remedies: [], protections: [], isCutShort: true };
@@ -92,7 +88,7 @@ export class RemedySearch {
     return (goal === 'runs-on-node' ? countOn(placements, node) : placements.length) > 0 ? remedy : undefined;
   }
 
-  #rehearse(changes: Candidate, explanation: Explanation): Remedy {
+  #settle(changes: Candidate): SettledCluster {
     const key = JSON.stringify(changes);
     let settled = this.#rehearsals.get(key);
     if (settled === undefined) {
@@ -102,24 +98,19 @@ export class RemedySearch {
       this.#rehearsals.set(key, settled);
       this.#runsLeft -= new Set([...settled.transitions, settled.scheduleEnd()]).size;
     }
-    const risks = listRisks(this.#present.cluster, changes);
+    return settled;
+  }
+
+  #rehearse(changes: Candidate, explanation: Explanation): Remedy {
+    const settled = this.#settle(changes);
+    const harm = changes.length === 0 ? [] : listSideHarm({ changed: settled, unchanged: this.#settle([]) });
+    const risks = [...listRisks(this.#present.cluster, changes), ...harm];
     return {
       changes: changes.map(edit => addTicketFacts(this.#present, edit)),
       outcome: readOutcome(settled, changes, explanation),
       risks,
     };
   }
-}
-
-/** In an outage, a reader takes any advice for the way to end it. But this start needs only time, and a change would only choose another node. */
-function isRecovering({ status }: Cluster, { goal, decision, subject }: Explanation): boolean {
-  const resource = status.resourceById.get(subject);
-  if (goal !== 'different-plan' || decision.kind !== 'resource' || resource === undefined) return false;
-  if (decision.cannotStop || decision.fencing !== undefined || getTopResource(resource).flags.promotable)
-    return false;
-  const { down, changing } = readServiceNotes(status.cib);
-  const isInterrupted = decision.activeNodes.length === 0 || decision.pending !== undefined;
-  return down.has(getServiceId(resource)) || (isInterrupted && changing.has(getServiceId(resource)));
 }
 
 /** A node that is confirmed to be off need not return. */
@@ -169,18 +160,18 @@ function readOutcome(
   return { kind: 'action', action: subject, isPlanned };
 }
 
-const setsInterleave = (edit: Edit): boolean => edit.kind === 'set-meta' && edit.name === 'interleave';
-
 const isStopping = (cluster: Cluster, id: string): boolean =>
   getPlannedActions(cluster).some(({ task, resource }) => task === 'stop' && resource?.id === id);
 
-/** A start that is still planned at the end of the rehearsal never begins, for example after a fencing without a device. A failed instance stays failed. */
+/** A start that is still planned at the end of the rehearsal never begins, for example after a fencing without a device. A failed instance stays failed, and one on an absent node may be dead. */
 const isReached = ({ resources }: Cluster, { resource, node }: Placement): boolean =>
   resources
     .flatMap(getPrimitives)
     .some(
       part =>
-        getXmlId(part) === resource && !part.flags.failed && part.activeOn.some(({ name }) => name === node),
+        getXmlId(part) === resource &&
+        !part.flags.failed &&
+        part.activeOn.some(({ name, online }) => online && name === node),
     );
 
 function listFencedNodes(cluster: Cluster, id: string): readonly string[] {

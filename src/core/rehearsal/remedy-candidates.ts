@@ -1,10 +1,10 @@
 /** The changes that may be a remedy, in the sequence in which they are rehearsed. */
 
+import { readHealingNotes } from '../cib/healing-notes.ts';
 import { formatPreferId, isCommandId } from '../model/command-ids.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { OCF } from '../model/operation-status.ts';
 import { parseMissingSecret } from '../model/secrets.ts';
-import { findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
 import type { Edit } from '../scheduler/explain/edit.ts';
 import { collectChanges, type Explanation } from '../scheduler/explain/explain.ts';
 import { findResource, getPrimitives, isWithin } from '../scheduler/explain/plan-queries.ts';
@@ -13,7 +13,9 @@ import type { Cluster } from '../scheduler/model/cluster.ts';
 import type { Resource } from '../scheduler/model/resource.ts';
 import { getRootResource, getTopResource } from '../scheduler/model/tree.ts';
 import { readPromotionScore } from '../scheduler/variants/promotable.ts';
+import { listAvoidedNodes } from '../status/avoided-nodes.ts';
 import { listAwaitedVoters } from '../status/voters.ts';
+import { isAdvisable } from './advisable-edits.ts';
 
 export type Candidate = readonly Edit[];
 
@@ -61,8 +63,12 @@ export function listCandidates(
 ): readonly Candidate[] {
   const { reasons } = explanation;
   const listEdits = (selected: readonly Reason[]): Candidate =>
-    distinct(collectChanges(selected).flatMap(edit => addReturns(cluster, addRepair(cluster, edit))))
-      .filter(edit => isAllowed(edit) && !isRemovalOfProtection(findDataRisk(cluster, edit)))
+    distinct(
+      collectChanges(selected).flatMap(edit =>
+        addReturns(cluster, nameOnce(cluster, addRepair(cluster, edit))),
+      ),
+    )
+      .filter(edit => isAllowed(edit) && isAdvisable(cluster, explanation, edit))
       .sort((left, right) => getEffort(left) - getEffort(right));
   const listEditsFor = (name: string): Candidate =>
     listEdits(reasons.filter(({ node = name }: CommonFields) => node === name));
@@ -102,6 +108,13 @@ const distinct = <Value>(values: readonly Value[]): Value[] => [
   ...new Map(values.map(value => [JSON.stringify(value), value])).values(),
 ];
 
+/** The instances of an anonymous clone share their failures. */
+function nameOnce({ status }: Cluster, edit: Edit): Edit {
+  if (edit.kind !== 'clear-failures' && edit.kind !== 'install-software') return edit;
+  if (status.resourceById.get(edit.resource)?.flags.unique) return edit;
+  return { ...edit, resource: stripInstanceNumber(edit.resource) };
+}
+
 /** In these cases the next probe or start has the same result again: a cleanup alone is no remedy. */
 function addRepair({ status }: Cluster, edit: Edit): Edit {
   if (edit.kind !== 'clear-failures' && edit.kind !== 'clear-history') return edit;
@@ -124,6 +137,16 @@ function addRepair({ status }: Cluster, edit: Edit): Edit {
   const isRejected = exitStatus === OCF.notConfigured || exitStatus === OCF.invalidParameter;
   // The cluster clears the failure of these operations when the parameters change.
   if (isRejected && /^(?:start|monitor)$/.test(operation)) return { kind: 'correct-parameters', resource };
+  // The fencing has deleted the record of this failure, and the same failure would get the node fenced again.
+  const fenced = readHealingNotes(status.cib).fenced.find(
+    failure => failure.node === edit.node && stripInstanceNumber(failure.resource) === resource,
+  );
+  if (operation === '' && fenced !== undefined)
+    return { ...edit, repair: { kind: 'operation', operation: fenced.operation } };
+  const facts = status.resourceById.get(edit.resource);
+  // A crash loop has good starts, too.
+  if (interval !== 0 && facts !== undefined && listAvoidedNodes(status, facts).includes(edit.node))
+    return { ...edit, repair: { kind: 'operation', operation: 'monitor' } };
   // A service whose recurring monitor has failed was able to start there.
   if (interval !== 0) return edit;
   return { ...edit, repair: { kind: 'operation', operation: operation === 'monitor' ? 'probe' : operation } };

@@ -25,7 +25,10 @@ const UNDECIDED = 'db will run on n1, n2; the agents of m then decide on its pri
 test('a remedy that starts an instance names no primary', () => {
   const question = { resource: 'db:1', node: 'n2' };
   assert.equal(formatRemedy(`${configure()}; ${STANDBY}`, question), `take n2 out of standby: ${UNDECIDED}`);
-  assert.equal(formatRemedy(configure(), question, { nodesDown: ['n2'] }), `bring n2 online: ${UNDECIDED}`);
+  assert.equal(
+    formatRemedy(configure(), question, { nodesDown: ['n2'] }),
+    `bring n2 online: ${UNDECIDED.replace('will', 'can')}`,
+  );
   assert.equal(
     formatRemedy(`${configure()}; location ban m -inf: n2`, question),
     `delete constraint ban: ${UNDECIDED}`,

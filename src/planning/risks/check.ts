@@ -24,6 +24,8 @@ import { listEndedStates, listRewoundNotes } from './state.ts';
 interface Circumstances {
   readonly steps?: readonly Step[] | undefined;
   readonly interruptions: readonly Interruption[];
+  /** The nodes that are fenced only because of the change. */
+  readonly fencedNodes?: readonly string[];
   readonly outlook?: Outlook | undefined;
 }
 
@@ -31,10 +33,17 @@ interface Circumstances {
 export function judgeChange(
   input: ScheduleInput,
   changed: XmlElement,
-  { steps = [], interruptions, outlook }: Circumstances,
+  { steps = [], interruptions, fencedNodes = [], outlook }: Circumstances,
 ): { readonly risks: readonly Risk[]; readonly unwatched: readonly Flaw[] } {
   let unwatched: readonly Flaw[] = [];
   const risks = [...listGrants(input, changed, steps), ...listDistantStops(input, steps)];
+  for (const node of fencedNodes)
+    if (!steps.some(({ verb, subject }) => (verb === 'fence' || verb === 'confirm') && subject === node))
+      risks.push({
+        kind: 'protection',
+        object: node,
+        message: formatDataRisk({ kind: 'fenced-node', node }),
+      });
   if (getConfiguration(input.cib) !== getConfiguration(changed)) {
     const comparison = compareConfigurations(input, changed);
     const ended = listEndedStates(comparison);
@@ -43,7 +52,8 @@ export function judgeChange(
       message: message.replace(object, 'it'),
     }));
     risks.push(
-      ...listLostProtections(comparison, outlook),
+      // On paper a fenced node never returns, so the outlook would have too few nodes.
+      ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
       ...listRewoundNotes(comparison),
       ...ended,
       ...listEscapedStates(comparison, ended),

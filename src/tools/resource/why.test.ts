@@ -21,3 +21,29 @@ for (const [secondLine, meta, event] of [
     );
     assert.deepEqual(out.split('\n', 2), ['Resource site is running', `  ${secondLine}`]);
   });
+
+const SITE = 'primitive ip Dummy; primitive web Dummy op monitor interval=10s; group site ip web';
+const markAsOwn = (xml: string) => xml.replaceAll('<node_state ', '<node_state incarnation="boot/1" ');
+
+for (const [words, scenario] of [
+  ['running', {}],
+  ['running only in part, without web', { event: { operations: ['web_monitor_10000@n1=7'] } }],
+  [
+    'running or partly stopped: a stop has failed',
+    { change: 'property stonith-enabled=false', event: { operations: ['web_stop_0@n1=1'] } },
+  ],
+  [
+    'running by its last known state: no monitor runs in maintenance',
+    { change: 'property maintenance-mode=true' },
+  ],
+  ['running without a primary', { running: 'primitive db Dummy; clone site db meta promotable=true' }],
+  [
+    'not running as far as this partition can tell',
+    { running: '', change: SITE, event: { quorum: false, nodesFailed: ['n2'] } },
+  ],
+] as const)
+  test(`the first line for a status of this product is "Resource site is ${words}"`, async () => {
+    const { status } = runScenario({ running: SITE, ...scenario, edit: markAsOwn });
+    const { out } = await runToolOnCib(tool, formatXml(status.cib), '--why', '-r', 'site');
+    assert.equal(out.split('\n')[0], `Resource site is ${words}`);
+  });

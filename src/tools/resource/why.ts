@@ -1,6 +1,5 @@
 /** `--why` and `--why-action`: print Pacemaker's reasons and, below them, an explanation of the scheduler's plan. */
 
-import { isWorkingCopy, listCopies, listLeaves } from '../../core/health/copies.ts';
 import { listHiddenTroubles } from '../../core/health/service-problems.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
@@ -14,12 +13,13 @@ import {
 import { getActiveNodes } from '../../core/report/status/resource-properties.ts';
 import { explain } from '../../core/scheduler/explain/explain.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
-import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import type { NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { getServiceId } from '../../core/status/healing-settings.ts';
 import { element } from '../../core/xml/element.ts';
 import { printAnswers } from '../shared/explanation.ts';
 import { checkResource } from './checks.ts';
 import { type CommandContext, getSelectedNode, getSelectedResource } from './context.ts';
+import { findDoubt, findReservation } from './reservations.ts';
 
 export async function explainResources(context: CommandContext): Promise<ExitCode> {
   const { status, values, report } = context;
@@ -113,26 +113,16 @@ function printCheck(
   const activeNodes = getActiveNodes(resource);
   const running = node === undefined ? activeNodes.length > 0 : activeNodes.includes(node);
   const nodeText = node === undefined ? '' : ` on host ${node.name}`;
-  report.line(`Resource ${resource.id} is ${running ? '' : 'not '}running${nodeText}`);
+  const statement = `Resource ${resource.id} is ${running ? '' : 'not '}running${nodeText}`;
   const { lines, xml } = checkResource(status, resource, node);
   const reservation = running ? findReservation(status, resource, node ? [node] : activeNodes) : undefined;
-  if (reservation !== undefined) report.line(`  but ${reservation}`);
+  // A status that Pacemaker has written gets Pacemaker's exact line. Otherwise the line begins with its words, and is true as a whole.
+  if (status.hasOwnStatus)
+    report.line([statement, (running ? reservation : findDoubt(status, resource)) ?? []].flat().join(' '));
+  else {
+    report.line(statement);
+    if (reservation !== undefined) report.line(`  but ${reservation}`);
+  }
   for (const line of lines) report.line(line);
   return { id: resource.id, running, checkElement: xml };
-}
-
-/** Scripts match Pacemaker's line, for which one member of a group, or the last record of a lost node, counts as running. */
-function findReservation(
-  status: ClusterStatus,
-  resource: ResourceStatus,
-  nodes: readonly NodeStatus[],
-): string | undefined {
-  if (nodes.every(({ online }) => !online))
-    return `only by the last report of ${nodes.map(({ name }) => name).join(', ')}, which does not answer`;
-  const copies = listLeaves(resource).flatMap(leaf => listCopies(status, leaf));
-  if (status.hasOwnStatus && !copies.some(copy => nodes.includes(copy.node) && isWorkingCopy(copy)))
-    return 'only for the scheduler, which also counts a resource that has failed, starts or stops';
-  const members = resource.kind === 'group' ? resource.children : [];
-  const stopped = members.filter(member => getActiveNodes(member).length === 0).map(({ id }) => id);
-  return stopped.length === 0 ? undefined : `only in part, without ${stopped.join(', ')}`;
 }

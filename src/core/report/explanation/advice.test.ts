@@ -141,3 +141,81 @@ test('the remedy for a member ends the maintenance of its group', () =>
     askWhy(runScenario({ running: `${WEB}; group site web meta maintenance=true` })),
     /To change this: set maintenance=false for site/,
   ));
+
+const PAIR = `${WEB}; primitive ip Dummy`;
+const NOWHERE = 'rule -inf: defined #uname';
+
+test('a healthy resource gets no advice', () => {
+  const running = `${PAIR}; colocation with-ip inf: web ip; location home web 5: n2`;
+  assert.doesNotMatch(askWhy(runScenario({ running })), /To change this/);
+});
+
+for (const tie of ['colocation tie inf: web ip', 'order tie Mandatory: ip web'])
+  test(`a remedy keeps the ${tie}`, () => {
+    const running = `${PAIR}; ${tie}; location off ip ${NOWHERE}`;
+    assert.match(askWhy(runScenario({ running })), /To change this: delete constraint off\n/);
+  });
+
+test('a remedy keeps the ban of a restore', () => {
+  const running = `${WEB}; location cli-restore-web-on-n1 web ${NOWHERE}`;
+  assert.doesNotMatch(askWhy(runScenario({ running })), /To change this/);
+});
+
+test('a remedy names the service that it stops', () => {
+  const running = `${WEB} meta target-role=Stopped; primitive ip Dummy; colocation apart -inf: ip web; node 2: n2 attributes standby=on`;
+  assert.match(askWhy(runScenario({ running })), /Warning: this stops ip$/);
+});
+
+test('the cleanup of a failed stop has a warning', () => {
+  const plan = runScenario({
+    running: `${WEB}; property stonith-enabled=false`,
+    event: { operations: ['web_stop_0@n1=1'] },
+  });
+  assert.match(askWhy(plan), /Warning: first check that the failed stop has left no process/);
+});
+
+test('a remedy clears the failures of a clone once for a node', () => {
+  const plan = runScenario({
+    running: `${PAIR}; clone ips ip; colocation c inf: web ips`,
+    change: `${WEB} meta target-role=Stopped`,
+    event: { operations: ['ip_start_0@n1=1', 'ip_start_0@n2=1'] },
+  });
+  assert.deepEqual(askWhy(plan).match(/failures of \S+ on n1/g), ['failures of ip on n1']);
+});
+
+for (const [dates, end] of [
+  ['spec hours=0-5', /ends at 2026-01-01 06:00:00.*cluster-recheck-interval\n/],
+  ['spec minutes=0-9', /ends at 2026-01-01 00:10:00/],
+  ['lt 2026-03-01', /ends at 2026-03-01 00:00:00[^,]*?\n/],
+  ['gt 2025-01-01', /bans web from n1\n/],
+] as const)
+  test(`the end of a ban by "date ${dates}"`, () => {
+    const answer = askWhy(runScenario({ running: `${WEB}; location night web rule -inf: date ${dates}` }));
+    assert.match(answer, /^web is not running and cannot start now/);
+    assert.match(answer, end);
+  });
+
+const IN_MAINTENANCE = { running: WEB, change: 'node 1: n1 attributes maintenance=on' };
+const stopNode = (xml: string) =>
+  xml.replace(
+    /<node_state id="1"[^>]*>/,
+    '<node_state id="1" uname="n1" in_ccm="false" crmd="offline" join="down" expected="down">',
+  );
+
+test('the end of a maintenance announces the fencing of a node that has left in it', () => {
+  const listRisks = ({ status: { cib } }: Schedule) =>
+    new Planner({ cib, now })
+      .plan({ update: 'node 1: n1 attributes maintenance=off' })
+      .risks.flatMap(({ kind, message }) => (kind === 'protection' ? message : []));
+  assert.deepEqual(listRisks(runScenario({ ...IN_MAINTENANCE, edit: stopNode })), [
+    'with this, the cluster fences n1',
+  ]);
+  assert.doesNotMatch(listRisks(runScenario(IN_MAINTENANCE)).join(), /fences/);
+  assert.doesNotMatch(
+    listRisks(runScenario({ running: WEB, event: { nodesFailed: ['n1'] } })).join(),
+    /fences/,
+  );
+});
+
+test('a service on a node that has left in maintenance only may be running', () =>
+  assert.match(askWhy(runScenario({ ...IN_MAINTENANCE, edit: stopNode })), /^web may be running on n1/));

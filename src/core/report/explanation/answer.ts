@@ -35,7 +35,7 @@ export interface Answer {
 interface AnswerRemedy {
   readonly changes: readonly (Edit & { readonly text: string })[];
   readonly outcome: string;
-  /** Only if a change can endanger data. */
+  /** Only if a change can endanger data, fences a node or stops another service. */
   readonly warnings?: readonly string[];
 }
 
@@ -126,7 +126,9 @@ function describeReason(reason: Reason): AnswerReason {
 
 /** No rehearsal can show that the administrator has found the cause. */
 const needsDiagnosis = (edit: Edit): boolean =>
-  edit.kind === 'clear-failures' && edit.repair?.kind === 'operation';
+  edit.kind === 'install-software' ||
+  edit.kind === 'correct-parameters' ||
+  (edit.kind === 'clear-failures' && edit.repair?.kind === 'operation');
 
 function outcomeText(outcome: Outcome, changes: readonly Edit[]): string {
   if (outcome.kind === 'action') return `${outcome.action} is ${outcome.isPlanned ? '' : 'not '}planned`;
@@ -139,8 +141,10 @@ function outcomeText(outcome: Outcome, changes: readonly Edit[]): string {
     `${node}${isPromoted && namesRole ? ' (Promoted)' : ''}`;
   const byResource = Map.groupBy(placements, placement => placement.resource);
   const isCertain = !changes.some(needsDiagnosis);
+  // A node can return with its services or without them, and before another node or after it.
+  const verb = isCertain && !changes.some(({ kind }) => kind === 'node-online') ? 'will' : 'can';
   const places = [...byResource].map(
-    ([id, nodes]) => `${id} ${isCertain ? 'will' : 'can'} run on ${nodes.map(placementText).join(', ')}`,
+    ([id, nodes]) => `${id} ${verb} run on ${nodes.map(placementText).join(', ')}`,
   );
   const fencing = fencedNodes.length === 0 ? '' : `, after the fencing of ${fencedNodes.join(', ')}`;
   return `${places.join('; ')}${fencing}${isCertain ? '' : ', if that cause is gone'}${provisos}`;

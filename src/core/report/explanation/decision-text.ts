@@ -32,8 +32,8 @@ export function formatDecision(decision: Decision): string {
   return `${presentText(decision)}${activeNodes.length === 0 ? ` and ${describeStandstill(decision)}` : ''}`;
 }
 
-const describeStandstill = ({ awaitsRetry, isInMinority }: ResourceDecision): string =>
-  awaitsRetry ? 'cannot start now' : `will not be started${isInMinority ? ' here' : ''}`;
+const describeStandstill = ({ mayStartLater, isInMinority }: ResourceDecision): string =>
+  mayStartLater ? 'cannot start now' : `will not be started${isInMinority ? ' here' : ''}`;
 
 const PENDING: Readonly<Record<string, string>> = {
   start: 'is being started',

@@ -19,7 +19,7 @@ export function formatEdit(edit: Edit): string {
     case 'correct-parameters':
       return `correct the parameters of ${edit.resource}, which its agent rejects`;
     case 'install-software':
-      return `install what the agent of ${edit.resource} lacks on ${edit.node}, then clear its failures there`;
+      return `install or repair what the agent of ${edit.resource} needs on ${edit.node}, then clear its failures there`;
     case 'start-remote':
       return `make sure that pacemaker-remoted runs on ${edit.resource}, then clear the failures of its connection on ${edit.node}`;
     case 'stop-by-hand':
@@ -97,6 +97,12 @@ export function formatDataRisk(risk: DataRisk): string {
       return `if another site holds ticket ${risk.ticket}, its services will run at two sites`;
     case 'confirmation':
       return `if ${risk.node} still runs, its services will run twice and can destroy their data`;
+    case 'failed-stop':
+      return `first check that the failed stop has left no process or mount of ${risk.resource} on ${risk.node}; if the probe misses one, ${risk.resource} can run twice`;
+    case 'fenced-node':
+      return `with this, the cluster fences ${risk.node}`;
+    case 'stopped-service':
+      return `this stops ${risk.resource}`;
     case 'fencing':
       return 'without fencing, a service can run on two nodes and destroy its data';
   }

@@ -164,7 +164,7 @@ const INCIDENTS: Readonly<Record<string, Scenario & { readonly answers: Readonly
       edit: COROSYNC_ONLY,
       answers: {
         a: /^a is running on n1 and cannot move to n2 until n3 has joined \* n3 has not finished joining/,
-        b: /^b is not running and will not be started.*n3 has not finished joining/,
+        b: /^b is not running and cannot start now.*n3 has not finished joining/,
       },
     },
     'a joining node delays a stop': {
@@ -330,8 +330,8 @@ for (const [exitStatus, remedy] of [
     1,
     /^To change this: correct the cause of the failed start on n1, then clear the failures of a on n1\n *Result: a can run on n1, if that cause is gone/,
   ],
-  [5, /^To change this: install what the agent of a lacks on n1, then clear its failures there\n/],
-  [6, /^To change this: correct the parameters of a, which its agent rejects\n *Result: a will run on n1/],
+  [5, /^To change this: install or repair what the agent of a needs on n1, then clear its failures there\n/],
+  [6, /^To change this: correct the parameters of a, which its agent rejects\n *Result: a can run on n1/],
 ] as const) {
   test(`the remedy after a start with the exit status ${exitStatus}`, () => {
     const running = `${dummy('a')}; location off a -inf: n2`;

@@ -1,5 +1,6 @@
 import { formatSeconds } from '../../base/duration-text.ts';
 import { lookUp } from '../../base/table.ts';
+import { formatZonedTime } from '../../model/iso8601.ts';
 import { formatAgentWords } from '../../model/operation-status-text.ts';
 import { formatScore, INFINITY, MINUS_INFINITY, score as toScore } from '../../model/score.ts';
 import type {
@@ -9,6 +10,7 @@ import type {
   Facts,
   Reason,
   ReasonKind,
+  RuleEnd,
 } from '../../scheduler/explain/reason.ts';
 import { formatOutcome } from '../status/operation-text.ts';
 import { formatAvoidance, formatFencedFailure, formatOutlook } from '../status/retries.ts';
@@ -33,6 +35,11 @@ const whereText = (values: readonly AttributeValue[]): string =>
     ? ''
     : `, where ${values.map(({ name, value = 'not set' }) => `${name} is ${value || 'empty'}`).join(' and ')}`;
 
+function endText(end: RuleEnd | undefined): string {
+  if (end === undefined) return '';
+  return `; the rule ends at ${formatZonedTime(end)}${end.awaitsRecheck ? ', which the cluster notices within its cluster-recheck-interval' : ''}`;
+}
+
 type Sentences<Kind extends ReasonKind = ReasonKind> = {
   readonly [K in Kind]: (fact: Facts[K]) => string;
 };
@@ -54,12 +61,12 @@ const NODE_STATES = {
 } satisfies Partial<Sentences>;
 
 const SCORE_PARTS = {
-  location: ({ constraint, rule, resource, node, score, values, isForPromoted }) => {
+  location: ({ constraint, rule, resource, node, score, values, isForPromoted, end }) => {
     const name = `location constraint ${constraint}${rule === undefined ? '' : ` (rule ${rule})`}`;
     const subject = `${resource}${isForPromoted ? ' in role Promoted' : ''}`;
     return score === MINUS_INFINITY
-      ? `${name} bans ${subject} from ${node}${whereText(values)}`
-      : `${name} gives ${node} a score of ${formatScoreValue(score)} for ${subject}${whereText(values)}`;
+      ? `${name} bans ${subject} from ${node}${whereText(values)}${endText(end)}`
+      : `${name} gives ${node} a score of ${formatScoreValue(score)} for ${subject}${whereText(values)}${endText(end)}`;
   },
   'unsatisfied-rule': ({ constraint, rule, node, values }) =>
     `rule ${rule} of location constraint ${constraint} is not satisfied on ${node}${whereText(values)}`,
@@ -295,7 +302,7 @@ function partnerText({
 }: ColocationFact): string {
   if (partnerNodes.length === 0) return `${partner} will not ${needsPromotion ? 'be promoted' : 'run'}`;
   if (isOtherInstance) return `the matching instance of ${partner} will not run on ${node}`;
-  return `${partner} will ${needsPromotion ? 'be promoted' : 'run'} on ${partnerNodes.includes(node) ? node : partnerNodes.join(', ')}`;
+  return `${partner} will ${needsPromotion ? 'have its primary' : 'run'} on ${partnerNodes.includes(node) ? node : partnerNodes.join(', ')}`;
 }
 
 const IMPLICIT: Readonly<Record<string, string>> = {

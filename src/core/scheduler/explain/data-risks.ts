@@ -1,6 +1,8 @@
 /** Finds the changes that remove a protection of data. The scheduler's plan does not show this danger. */
 
 import { listNamedPrimaries } from '../../cib/named-primaries.ts';
+import type { Place } from '../../cib/note-fields.ts';
+import { stripInstanceNumber } from '../../model/names.ts';
 import { findBooth } from '../../status/booth.ts';
 import type { ResourceStatus } from '../../status/cluster-status.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
@@ -18,11 +20,14 @@ export type DataRisk =
   | { readonly kind: 'outdated-replica' | 'ticket-constraint'; readonly constraint: string }
   | { readonly kind: 'ticket'; readonly ticket: string }
   | { readonly kind: 'confirmation'; readonly node: string }
+  | { readonly kind: 'failed-stop'; readonly resource: string; readonly node: string }
+  | { readonly kind: 'fenced-node'; readonly node: string }
+  | { readonly kind: 'stopped-service'; readonly resource: string }
   | { readonly kind: 'fencing' };
 
 /** The others are normal steps of an administrator who knows more than the cluster. */
 export const isRemovalOfProtection = (risk: DataRisk | undefined): boolean =>
-  risk !== undefined && risk.kind !== 'ticket' && risk.kind !== 'confirmation';
+  risk !== undefined && ('constraint' in risk || risk.kind === 'fencing');
 
 export function findDataRisk(cluster: Cluster, edit: Edit): DataRisk | undefined {
   // booth refuses a ticket that another site has.
@@ -30,6 +35,8 @@ export function findDataRisk(cluster: Cluster, edit: Edit): DataRisk | undefined
     return findBooth(cluster.status, edit.ticket) ? undefined : { kind: 'ticket', ticket: edit.ticket };
   if (edit.kind === 'confirm-fencing') return { kind: 'confirmation', node: edit.node };
   if (edit.kind === 'end-quorum-wait') return { kind: 'confirmation', node: edit.nodes.join(' or ') };
+  if (edit.kind === 'clear-failures' || edit.kind === 'install-software')
+    return findCleanupRisk(cluster, edit);
   if (edit.kind === 'set-option') return edit.name === 'fencing-enabled' ? { kind: 'fencing' } : undefined;
   if (edit.kind !== 'delete-constraint') return undefined;
   const { constraint } = edit;
@@ -44,6 +51,17 @@ export function findDataRisk(cluster: Cluster, edit: Edit): DataRisk | undefined
   // A clone whose `promotable=true` was forgotten has replicas, too.
   const resource = replica === undefined ? listNamedPrimaries(xml)[0] : getRootResource(replica).id;
   return resource === undefined ? undefined : { kind: 'primary', constraint, resource };
+}
+
+/** After the cleanup of a failed stop, the cluster trusts the next probe. */
+function findCleanupRisk({ status }: Cluster, { resource, node }: Place): DataRisk | undefined {
+  const hasFailedStop = status.failures.some(
+    failure =>
+      failure.record.operation === 'stop' &&
+      failure.node.name === node &&
+      stripInstanceNumber(failure.resource) === stripInstanceNumber(resource),
+  );
+  return hasFailedStop ? { kind: 'failed-stop', resource, node } : undefined;
 }
 
 const STORAGE_AGENT =

@@ -208,7 +208,7 @@ test('an action is explained by the rule that makes it necessary', () => {
     ['state-unknown'],
   );
   assert.equal(explanation.node, 'a');
-  assert.deepEqual(remedy, [{ kind: 'set-option', name: 'enable-startup-probes', value: 'false' }]);
+  assert.equal(remedy, undefined, 'the probes stay');
 });
 
 test('a question about an unknown resource, node or action names it', () => {

@@ -23,6 +23,7 @@ import {
   type OrderCause,
   type Reason,
 } from './reason.ts';
+import { hasDateRule } from './rule-end.ts';
 import { getScoreTable, type NodeScore } from './score-reasons.ts';
 import { isFencedGuest, isStalled } from './waits.ts';
 
@@ -47,8 +48,8 @@ export type Decision =
       readonly uncleanNode?: string;
       /** `self-heal` will make a further attempt. */
       readonly isRetried?: true;
-      /** It works on a resource that this one needs. */
-      readonly awaitsRetry?: true;
+      /** An obstacle can end without an administrator. */
+      readonly mayStartLater?: true;
     });
 
 /** The answer for one primitive, or for one action. */
@@ -116,24 +117,40 @@ function explainResource(cluster: Cluster, resource: Resource): Explanation {
       reasons.push(...explainAbsence(startInquiry(cluster), resource, current));
     reasons.push(...explainPlacement(startInquiry(cluster), resource, planned));
   }
-  const awaitsRetry =
-    planned === undefined &&
-    flattenReasons(reasons).some(reason => {
-      const failed =
-        reason.kind === 'failures' || reason.kind === 'failed-operation'
-          ? findResource(cluster, reason.resource)
-          : undefined;
-      return failed !== undefined && retryReasons(failed).length > 0;
-    });
+  const mayStartLater =
+    planned === undefined && flattenReasons(reasons).some(reason => mayEndByItself(cluster, reason));
   return {
     subject: id,
     ...(planned === undefined ? {} : { node: planned.name }),
-    decision: { ...decision, ...(awaitsRetry && { awaitsRetry }) },
+    decision: { ...decision, ...(mayStartLater && { mayStartLater }) },
     running: activeOn.length > 0,
     reasons: addReasons(reasons),
     scores: getScoreTable(resource),
     goal: decision.isBlocked ? 'unblocked' : planned === undefined ? 'runs' : 'different-plan',
   };
+}
+
+function mayEndByItself(cluster: Cluster, reason: Reason): boolean {
+  switch (reason.kind) {
+    case 'failures':
+    case 'failed-operation': {
+      const failed = findResource(cluster, reason.resource);
+      return failed !== undefined && (retryReasons(failed).length > 0 || failed.status.failureTimeout > 0);
+    }
+    case 'location':
+    case 'unsatisfied-rule':
+      return reason.rule !== undefined && hasDateRule(cluster.status, reason.rule);
+    case 'target-role':
+      return hasDateRule(cluster.status, reason.owner);
+    case 'connection-test':
+    case 'health':
+    case 'node-pending':
+    case 'not-promoted':
+    case 'shutdown-lock':
+      return true;
+    default:
+      return false;
+  }
 }
 
 function explainOnNode(cluster: Cluster, resource: Resource, node: Node): Explanation {

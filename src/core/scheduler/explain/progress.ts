@@ -1,4 +1,5 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
+import { hasLeftCleanly } from '../../cib/node-state.ts';
 import { isMigration, isPending } from '../../operation-history/operation-record.ts';
 import {
   endsWithFailure,
@@ -142,6 +143,14 @@ function hasOpenMigration(resource: Resource): boolean {
   );
 }
 
+/** A node that leaves during a maintenance keeps its last records, even if its host is off. */
+const isOnAbsentNode = ({ flags, activeOn }: Resource): boolean =>
+  !flags.managed &&
+  activeOn.some(
+    ({ kind, online, status: { nodeState } }) =>
+      !online || (kind === 'cluster' && nodeState !== undefined && hasLeftCleanly(nodeState)),
+  );
+
 /** The doubts about the state in the CIB. */
 function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
@@ -154,7 +163,7 @@ function getDoubts(resource: Resource): Progress {
     resource.activeOn.some(node => endsWithFailure(status, resource.status, node.status));
   return {
     ...(hasHiddenFailure && (failureIgnored ? { isFailureIgnored: true } : { isFailureExpired: true })),
-    ...(hasOpenMigration(resource) && { isUncertain: true }),
+    ...((hasOpenMigration(resource) || isOnAbsentNode(resource)) && { isUncertain: true }),
     ...(probing.length > 0 && { probing }),
     ...(unprobed.length > 0 && { unprobed }),
     ...(isInMinority && { isInMinority }),

@@ -1,5 +1,6 @@
 import type { FencedFailure } from '../../cib/healing-notes.ts';
 import type { OpenRetry } from '../../cib/retry-note.ts';
+import type { ZonedTime } from '../../model/calendar.ts';
 import type { AgentWords } from '../../model/operation-status-text.ts';
 import type { Role } from '../../model/role.ts';
 import type { SingleOrderOrigin } from '../model/origins.ts';
@@ -91,6 +92,7 @@ export interface Facts {
     readonly values: readonly AttributeValue[];
     /** The constraint holds only for the Promoted role. */
     readonly isForPromoted: boolean;
+    readonly end?: RuleEnd;
   };
   'unsatisfied-rule': OfResourceOnNode & {
     readonly constraint: string;
@@ -291,4 +293,10 @@ const factKey = ({ undo: _, because: __, ...fact }: Reason): string => JSON.stri
 /** All reasons of a list and below it, each before its own reasons. */
 export function flattenReasons(reasons: readonly Reason[]): readonly Reason[] {
   return reasons.flatMap(reason => [reason, ...flattenReasons(reason.because ?? [])]);
+}
+
+/** When a rule stops matching. */
+export interface RuleEnd extends ZonedTime {
+  /** The cluster sets no timer for a `date_spec`. */
+  readonly awaitsRecheck: boolean;
 }

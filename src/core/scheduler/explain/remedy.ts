@@ -16,7 +16,7 @@ export interface Advice {
 export interface Remedy {
   readonly changes: readonly Edit[];
   readonly outcome: Outcome;
-  /** Empty unless a change endangers data if its condition does not hold, which the cluster cannot check. */
+  /** Dangers to data that the cluster cannot check, and harm to nodes and other services. */
   readonly risks: readonly DataRisk[];
 }
 

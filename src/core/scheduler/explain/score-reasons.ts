@@ -9,6 +9,7 @@ import { historyReasons, removedReason, thresholdReasons } from './failure-reaso
 import { getAssignedNodes, getNames, getPromotedNodes, isWithin } from './plan-queries.ts';
 import { noQuorumReason, setMeta, targetRoleReasons } from './policy-reasons.ts';
 import type { Facts, Reason, ScorePart } from './reason.ts';
+import { findRuleEnd } from './rule-end.ts';
 import { getRuleValues } from './rule-values.ts';
 
 /** A resource, and a node that it has a score for. */
@@ -46,6 +47,7 @@ export function scoreReasons(place: Place, { origin, value }: ScoreAddend): read
 
 function locationReason(location: Location, node: Node, part: ScorePart): Reason {
   const { constraint, id, resource, role } = location;
+  const end = id !== constraint && part.score < 0 ? findRuleEnd(id, node) : undefined;
   return {
     kind: 'location',
     ...part,
@@ -54,6 +56,7 @@ function locationReason(location: Location, node: Node, part: ScorePart): Reason
     ...(id === constraint ? {} : { rule: id }),
     values: getRuleValues(location, node),
     isForPromoted: role === 'Promoted',
+    ...(end && { end }),
     undo: [{ kind: 'delete-constraint', constraint }],
   };
 }
