@@ -32,12 +32,19 @@ async function createCluster(hosts: Hosts): Promise<void> {
   await new Cluster(hosts, 2).enableFencing();
 }
 
+const writeMount = (name: string, ...lines: readonly string[]): string =>
+  `printf '%s\\n' '${lines.join("' '")}' "Where=$(systemd-escape -up '${name.split('.')[0]}')" '[Install]' WantedBy=local-fs.target >'/etc/systemd/system/${name}'`;
+
 /** These survive the loss. The program of `stored` is on a mount of the cluster. */
 const SOUND_SETUP = `install -D /bin/sleep /srv/source/run; mkdir -p /srv/mounted /srv/small; ln -s /srv/mounted /opt/current
 mount -t tmpfs -o size=1m tmpfs /srv/small; echo PASSWORD=hunter2 >/etc/sound; install /bin/true /opt/page
 ip link add front up type veth peer front-end; ip link set front-end up; ip address add 10.99.0.1/24 dev front
-${writeUnit('stored', 'ExecStart=/opt/current/run infinity')}
+${writeUnit('stored', 'ExecStart=/opt/current/run infinity', 'LogsDirectory=stored')}
 ${writeUnit('sound', SLEEP, 'EnvironmentFile=/etc/sound', 'WorkingDirectory=/srv/small')}
+${writeMount('srv-files.mount', '[Mount]', 'What=/dev/data')}
+${writeMount('srv-old\\x2ddata.mount', '[Mount]', 'What=/dev/data')}; ${writeMount('srv-old\\x2ddata.automount', '[Automount]')}
+${writeMount('srv-backup.mount', '[Mount]', 'What=/dev/data')}
+${writeUnit('backup', SLEEP, 'WorkingDirectory=/srv/backup', '[Install]', 'WantedBy=multi-user.target')}
 install -D /bin/sleep /opt/search/run; ${writeUnit('fetch', 'Type=oneshot', 'ExecStart=/bin/touch /etc/fetched')}
 ${writeUnit('prepared', 'ExecSearchPath=/opt/search', 'ExecStart=run infinity', 'EnvironmentFile=/etc/fetched', '[Unit]', 'Requires=fetch.service', 'After=fetch.service')}
 ${copyAgent('Slow')}; sed -i '1a [ $1 != meta-data ] || [ ! -e /run/hang ] || { touch /run/hanging; sleep 600; }' ${AGENTS}/Slow`;
@@ -96,7 +103,25 @@ async function checkSoundHosts(hosts: Hosts): Promise<void> {
 }
 
 const CONF = '/etc/corosync/corosync.conf';
+const enabling = (unit: string, text: string) => [
+  `systemctl enable '${unit}'`,
+  `systemctl disable '${unit}'`,
+  text,
+];
 const MISTAKES = [
+  enabling('srv-files.mount', 'srv-files.mount mounts /srv/files at boot'),
+  enabling('srv-old\\x2ddata.automount', "systemctl disable 'srv-old\\x2ddata.automount'"),
+  enabling('backup', 'delete that unit, which backup.service starts'),
+  [
+    'ip address add 10.88.0.9/32 dev lo',
+    'echo 1 >/proc/sys/net/ipv4/conf/back/arp_ignore',
+    'the address 10.88.0.9 on lo is active outside',
+  ],
+  [
+    'mount --mkdir -t tmpfs -o ro tmpfs /var/log/stored',
+    'umount /var/log/stored',
+    'the disk of /var/log/stored is read-only',
+  ],
   ['systemctl start sound', 'systemctl stop sound', 'the unit sound.service is active outside'],
   [
     'ip address add 10.77.0.100/32 dev back',

@@ -37,6 +37,10 @@ const unit = (
 const SITE = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=site -keyout /etc/ssl/site.key -out /etc/ssl/site.pem
 echo 'server { listen 10.77.0.100:443 ssl; ssl_certificate /etc/ssl/site.pem; ssl_certificate_key /etc/ssl/site.key; access_log /var/log/nginx/site.log; }' >/etc/nginx/sites-available/default`;
 
+/** The script `/opt/ID/run`, whose interpreter `/opt/ID/bin/shell` only a search path finds. */
+const installScript = (id: string): string =>
+  `mkdir -p /opt/${id}/bin; ln -s /bin/sh /opt/${id}/bin/shell; printf '#!/usr/bin/env shell\\nexec sleep infinity\\n' | install /dev/stdin /opt/${id}/run`;
+
 export const SERVICES: readonly BrokenService[] = [
   unit(
     'program',
@@ -72,6 +76,44 @@ export const SERVICES: readonly BrokenService[] = [
     `cp /bin/sh /opt/shell; printf '#!/opt/shell\\nexec sleep infinity\\n' >/opt/venv; chmod +x /opt/venv`,
     'rm /opt/shell',
     'the interpreter /opt/shell of /opt/venv is missing',
+  ),
+  unit(
+    'searched',
+    [
+      'ExecStart=/opt/searched/run',
+      'ExecStartPost=/bin/sleep 2',
+      'Environment=PATH=/bin',
+      'EnvironmentFile=/etc/searched',
+    ],
+    `${installScript('searched')}; echo 'PATH="/opt/searched/bin:/bin"' >/etc/searched`,
+    'rm /opt/searched/bin/shell',
+    'the interpreter shell of /opt/searched/run is missing',
+  ),
+  unit(
+    'hidden',
+    [
+      'ExecStart=/opt/hidden/run',
+      'ExecStartPost=/bin/sleep 2',
+      'User=nobody',
+      'Environment=PATH=/opt/hidden/bin:/bin "NOTE=no PATH=/x here"',
+    ],
+    installScript('hidden'),
+    'chmod 700 /opt/hidden/bin',
+    'the account nobody may not execute the interpreter shell of /opt/hidden/run',
+  ),
+  unit(
+    'settings',
+    [SLEEP, 'EnvironmentFile=/etc/settings'],
+    'touch /etc/settings',
+    'rm /etc/settings; mkdir /etc/settings',
+    '/etc/settings is a folder',
+  ),
+  unit(
+    'frozen',
+    [SLEEP, 'StandardOutput=append:/srv/frozen/log'],
+    'mkdir /srv/frozen',
+    'mount -t tmpfs -o ro tmpfs /srv/frozen',
+    '/srv/frozen/ is read-only',
   ),
   unit(
     'reader',

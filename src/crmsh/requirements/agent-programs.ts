@@ -4,6 +4,7 @@ import type { AgentName } from '../../core/status/cluster-status.ts';
 import { formatAgent } from '../../planning/agents/metadata-checks.ts';
 import { listAgentPaths } from '../../tools/shared/installed-agents.ts';
 import type { Inquiry } from './inquiry.ts';
+import { USUAL_PATH } from './question-scripts.ts';
 
 export type AgentState =
   /** It is a unit, or on the cluster's storage, or the host has not answered. */
@@ -42,7 +43,7 @@ export async function testAgent(
 
 /** A call would send an alert. */
 export async function examineAlertAgent(inquiry: Inquiry, path: string): Promise<readonly HostFinding[]> {
-  const reason = await inquiry.ask('program', path, 'hacluster', '', 'env');
+  const reason = await inquiry.ask('program', path, 'hacluster', '', USUAL_PATH);
   return reason === ''
     ? []
     : [{ level: 'warning', text: `its alerts are lost, because ${reason}`, alert: path }];

@@ -1,4 +1,4 @@
-/** The files, other than those of units, by which a boot starts a service behind the back of the cluster. */
+/** The files, other than those of units and mounts, by which a boot starts a service behind the back of the cluster. */
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { listValues, splitLines } from '../hosts/observe.ts';
 import {
@@ -10,51 +10,8 @@ import {
   warnOf,
 } from './services.ts';
 
-const selectServices = (services: readonly Service[], agents: RegExp): readonly Service[] =>
+export const selectServices = (services: readonly Service[], agents: RegExp): readonly Service[] =>
   services.filter(service => !service.runsEverywhere && hasAgent(service, agents));
-
-/** One disk has several names. This reads only links in /dev: a disk or a mount can hang. */
-const RESOLVE_DEVICE = `resolve() {
-  case $1 in
-    UUID=* | LABEL=* | PARTUUID=* | PARTLABEL=*) readlink -m "/dev/disk/by-$(echo "\${1%%=*}" | tr A-Z a-z)/$(echo "\${1#*=}" | tr -d '"')" ;;
-    /dev/*) readlink -m "$1" ;;
-    *) echo - ;;
-  esac
-}`;
-
-/** The options can have a password, so they stay on the host. */
-const LIST_BOOT_MOUNTS = `grep '^[[:space:]]*[^#[:space:]]' /etc/fstab | while read -r device folder _ options _; do
-  case ,$options, in *,x-systemd.automount,*) ;; *,noauto,*) continue ;; esac
-  printf 'mount %s %s\\n' "$(resolve "$device")" "$folder"
-done`;
-
-export function checkFstab(all: readonly Service[]): Check | undefined {
-  const services = selectServices(all, /^Filesystem$/);
-  if (services.length === 0) return undefined;
-  const names = services.map(({ parameters }) =>
-    quoteForShell((parameters.get('device') ?? '').replace(/^-U\s*/, 'UUID=').replace(/^-L\s*/, 'LABEL=')),
-  );
-  const read = (output: string): readonly ServiceResult[] => {
-    const devices = listValues(output, 'device');
-    const mounts = listValues(output, 'mount').map(line => line.split(' '));
-    return services.flatMap(({ id, parameters }, i) => {
-      const directory = normalizeFolder(parameters.get('directory') ?? '-');
-      return mounts
-        .filter(
-          ([device, folder]) =>
-            normalizeFolder(folder) === directory || (device !== '-' && device === devices[i]),
-        )
-        .map(([, folder]) =>
-          warnOf(
-            id,
-            `/etc/fstab mounts ${folder} at boot, so ${id} can be mounted on two hosts, which can destroy its data; delete that line`,
-          ),
-        );
-    });
-  };
-  const listDevices = `for device in ${names.join(' ')}; do printf 'device %s\\n' "$(resolve "$device")"; done`;
-  return { script: [RESOLVE_DEVICE, LIST_BOOT_MOUNTS, listDevices].join('\n'), read };
-}
 
 export function checkAutostart(all: readonly Service[]): Check | undefined {
   const services = selectServices(all, /^VirtualDomain$/);

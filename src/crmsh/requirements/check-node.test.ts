@@ -52,7 +52,9 @@ function createCluster(context, configuration, setup, { duringPause = '', change
     const limit = setup.includes('sleep') ? 'KILL 0.3' : '$&';
     return run(
       script,
-      input.replace(/\/etc\/corosync|\/var\/lib\/pacemaker\/lrm/g, root).replace('KILL 20', limit),
+      input
+        .replace(/\/etc\/corosync|\/var\/lib\/pacemaker\/lrm|\/proc\/sys\/net\/ipv4\/conf/g, root)
+        .replace('KILL 20', limit),
     ).stdout;
   });
   hosts.files.set(
@@ -97,6 +99,11 @@ const written = lines => `unit FragmentPath=@/file; printf '%s\\n' ${lines} >fil
 const AT_PROC = `touch sdb; script bin/stat "printf '%x %x block' $(cut -d ' ' -f 3,5 /proc/self/mountinfo | sed -n 's|:| |; s| /proc$||p' | tail -n 1)"`;
 const withVariables = line =>
   `starts @/run; echo "#!/usr/bin/env none9" >run; chmod +x run; echo ${line} >env; unit EnvironmentFiles=@/env`;
+const VENV = `${withVariables('A=1')}; mkdir venv; ln -s /bin/sh venv/none9`;
+const CLOSED_VENV = `${VENV}; unit User=nobody; script bin/setpriv 'case $7 in */venv/*) exit 77 ;; esac'`;
+const logsWith = options => `unit LogsDirectory=.; script bin/stat :; script bin/findmnt 'echo ${options}'`;
+const onLoopback = ignore => `script bin/ip 'echo 1: lo inet 10.0.0.9/32; echo 2: eth0 inet 10.0.0.2/24'
+mkdir all eth0; echo 0 >all/arp_ignore; echo ${ignore} >eth0/arp_ignore; script bin/nft :; script bin/arptables-save :`;
 const NONE = /^$/;
 
 for (const [title, configuration, setup, expected, options] of [
@@ -160,12 +167,6 @@ for (const [title, configuration, setup, expected, options] of [
     UNIT,
     'starts @/run; echo "#!/usr/bin/env none9" >run; chmod +x run',
     /interpreter none9 of/,
-  ],
-  [
-    'an interpreter in another search path',
-    UNIT,
-    'starts @/run; echo "#!/usr/bin/env none9" >run; chmod +x run; unit Environment=PATH=/x',
-    NONE,
   ],
   [
     'variables that a job fetches',
@@ -239,7 +240,62 @@ for (const [title, configuration, setup, expected, options] of [
     /the disk of @\/logs is full/,
   ],
   ['a missing interpreter beside other variables', UNIT, withVariables('PORT=1'), /interpreter none9/],
-  ['a search path in a file of variables', UNIT, withVariables('PATH=/x'), NONE],
+  [
+    'a search path without the interpreter',
+    UNIT,
+    `${VENV}; unit 'Environment=A=1 PATH=/x'`,
+    /interpreter none9 of @\/run is missing/,
+  ],
+  [
+    'a search path with the interpreter',
+    UNIT,
+    `${VENV}; unit 'Environment=PATH=/x:@/venv "A=b PATH=/x c"'`,
+    NONE,
+  ],
+  ['a search path with a blank', UNIT, `${VENV}; unit 'Environment="PATH=/x y"'`, NONE],
+  [
+    'a search path that a file replaces',
+    UNIT,
+    `${VENV}; unit Environment=PATH=@/venv; echo 'PATH="/x"' >env`,
+    /interpreter none9/,
+  ],
+  ['the last search path of a file', UNIT, `${VENV}; echo PATH=/x >env; echo PATH=@/venv >>env`, NONE],
+  ['a search path within another value', UNIT, `${VENV}; printf 'PATH=@/venv\nA="\nPATH=/x\n"' >env`, NONE],
+  ['a search path with a relative folder', UNIT, withVariables('PATH=/x:venv'), NONE],
+  ['a search path on the storage', STORED, withVariables('PATH=/x:@/data/bin'), NONE],
+  ['a search path that a command may fill', UNIT, `${withVariables('PATH=/x')}; starts /bin/sh "" Pre`, NONE],
+  ['a search path that PAM may replace', UNIT, `${withVariables('PATH=/x')}; unit PAMName=login`, NONE],
+  [
+    'a missing interpreter with options',
+    UNIT,
+    `${VENV}; echo '#!/usr/bin/env -S none9 -u' >run`,
+    /interpreter none9/,
+  ],
+  [
+    'a closed search path',
+    UNIT,
+    `${CLOSED_VENV}; unit ExecSearchPath=@/venv`,
+    /nobody may not execute the interpreter none9/,
+  ],
+  [
+    'a closed folder before an open one',
+    UNIT,
+    `${CLOSED_VENV}; script none9 :; echo PATH=@/venv:@ >env`,
+    NONE,
+  ],
+  [
+    'a closed interpreter',
+    UNIT,
+    `${CLOSED_VENV}; echo '#!@/venv/none9' >run`,
+    /may not execute the interpreter @\/venv/,
+  ],
+  ['a folder of variables', UNIT, 'unit "EnvironmentFiles=@/bin (ignore_errors=no)"', /@\/bin is a folder/],
+  ['an optional folder of variables', UNIT, 'unit "EnvironmentFiles=@/bin (ignore_errors=yes)"', NONE],
+  ['a file as the working folder', UNIT, 'unit WorkingDirectory=@/unit', /@\/unit is not a folder/],
+  ['a folder as the output', UNIT, written('StandardError=file:@/bin'), /@\/bin is a folder/],
+  ['an output that the start creates', UNIT, written('StandardOutput=append:@/out'), NONE],
+  ['a read-only log folder', UNIT, logsWith('ro,noatime'), /the disk of \/var\/log\S* is read-only/],
+  ['a writable log folder', UNIT, logsWith('rw,errors=remount-ro'), NONE],
   ['a full disk', UNIT, disk('4096 9000 3 50 9'), /the disk of @ is full/],
   ['a disk without free inodes', UNIT, disk('4096 9000 8000 50 0'), /is full/],
   ['a large disk with some gigabytes', UNIT, disk('4096 900000000 900000 0 0'), NONE],
@@ -252,7 +308,17 @@ for (const [title, configuration, setup, expected, options] of [
     NONE,
   ],
   ['a second address', VIP, 'script bin/ip "echo 2: eth0 inet 10.0.0.9/24"', /address 10.0.0.9 is active/],
-  ['an address for direct routing', VIP, 'script bin/ip "echo 1: lo inet 10.0.0.9/32"', NONE],
+  ['an address on lo', VIP, onLoopback(0), /address 10.0.0.9 on lo is active/],
+  ['an address on lo that ARP ignores', VIP, onLoopback(1), NONE],
+  [
+    'an address on lo behind a firewall',
+    VIP,
+    `${onLoopback(0)}; script bin/nft 'echo table arp filter'`,
+    NONE,
+  ],
+  ['an address on lo for direct routing', `${VIP} lvs_support=true`, onLoopback(0), NONE],
+  ['an address on lo beside a director', `${VIP}\nprimitive lvs systemd:ldirectord`, onLoopback(0), NONE],
+  ['a second address that belongs on lo', `${VIP} nic=lo`, onLoopback(1), /on lo is active/],
   ['a second mount', 'primitive files Filesystem directory=/proc/ device=proc', '', /mount \/proc is active/],
   ['an accepted finding', `${UNIT} meta accept-service-check=known`, ACTIVE, /^INFO: .*Accepted: known/],
 ])

@@ -22,6 +22,7 @@ const start = (text: string) =>
 
 const PROGRAMS = `timeout() { shift; "$@"; }; env() { shift 2; "$@"; }; ssh() { :; }; getent() { echo mysql:x:105:110; }
 systemctl() {
+  [ $1 = show ] || return
   shift 6
   for unit; do case $unit in
     mysql*) printf 'Id=mariadb.service\\nLoadState=loaded\\n\\n' ;;
@@ -94,6 +95,17 @@ const initScript = (mode, partOf = '') => ({
   '/etc/init.d/nfs': '',
   shell: `chmod ${mode} "$root/etc/init.d/nfs"; systemctl() { [ $3 = LoadState ] && echo loaded || echo ${partOf}; }`,
 });
+/** `starters` has the units that systemd names as wanting or triggering each one. */
+const mountUnit = (what, where, starters, state = 'static') => ({
+  shell: `systemctl() { case "$*" in
+    list-unit-files*) echo 'data.mount ${state} -' ;;
+    *What*) printf '%s\\n' LoadState=loaded "What=${what.replace('/dev', '$root/dev')}" 'Where=${where}' ;;
+    ${Object.entries(starters)
+      .map(([unit, others]) => `*' ${unit}') printf '%s\\n' '${others}' ;;`)
+      .join('\n')}
+  esac; }`,
+});
+const AT_BOOT = { 'data.mount': 'multi-user.target' };
 const NONE = /^$/;
 
 for (const [title, configuration, host, expected] of [
@@ -201,6 +213,53 @@ for (const [title, configuration, host, expected] of [
     FILES,
     { '/etc/fstab': '/dev/sdb /srv/data ext4 ro,noauto\n #/dev/sdb /srv/data\n/dev/sda / ext4\n' },
     NONE,
+  ],
+  [
+    'a mount unit for the folder',
+    FILES,
+    mountUnit('nas:/x', '/srv/data', AT_BOOT),
+    /data.mount mounts \/srv\/data at boot.*"systemctl disable data.mount"/,
+  ],
+  [
+    'a mount unit for the disk under another name',
+    FILES,
+    { ...mountUnit('UUID=12', '/my data', AT_BOOT), '/dev/disk/by-uuid/12': '->../../sdb' },
+    /mounts \/my data at boot/,
+  ],
+  [
+    'an automount unit',
+    FILES,
+    mountUnit('/dev/sdb', '/data', { 'data.automount': 'local-fs.target' }),
+    /disable data.automount/,
+  ],
+  [
+    'a mount unit whose link systemd has not loaded',
+    FILES,
+    { ...mountUnit('/dev/sdb', '/data', {}), ...enable('data.mount') },
+    /disable data.mount/,
+  ],
+  [
+    'a mount unit that an enabled service needs',
+    FILES,
+    mountUnit('/dev/sdb', '/data', {
+      'data.mount': '"a\\\\x2db.service"',
+      'a\\x2db.service': 'multi-user.target',
+    }),
+    /delete that unit, which a\\x2db.service starts/,
+  ],
+  [
+    'a mount unit that no boot starts',
+    FILES,
+    mountUnit('/dev/sdb', '/data', { 'data.mount': 'app.target', 'app.target': 'data.mount' }),
+    NONE,
+  ],
+  ['a mount unit for another disk', FILES, mountUnit('/dev/sdc', '/data', AT_BOOT), NONE],
+  ['the unit of a deleted line of fstab', FILES, mountUnit('/dev/sdb', '/data', AT_BOOT, 'generated'), NONE],
+  [
+    'an automount of a mount unit of the cluster',
+    'primitive srv systemd:srv.mount',
+    enable('srv.automount'),
+    /disable srv.automount/,
   ],
   ['an address beside a dead link', VIP, {}, NONE],
   [

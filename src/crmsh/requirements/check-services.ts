@@ -3,7 +3,8 @@ import type { HostFinding } from '../../core/cib/node-checks.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { GLANCE, observeHost } from '../hosts/observe.ts';
 import type { Session } from '../session/session.ts';
-import { checkAutostart, checkFstab, checkPostgresqlStart } from './boot-files.ts';
+import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
+import { checkBootMounts } from './boot-mounts.ts';
 import { checkAddresses } from './network.ts';
 import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
@@ -14,7 +15,7 @@ import { checkUnits } from './units.ts';
 /** Each returns nothing if no service needs it. */
 const CHECKS = {
   serviceUnits: checkUnits,
-  fstab: checkFstab,
+  bootMounts: checkBootMounts,
   autostart: checkAutostart,
   postgresql: checkPostgresqlStart,
   network: checkAddresses,

@@ -6,17 +6,28 @@ import type { Service } from './services.ts';
 /** An empty group is that of the user. */
 export type Account = readonly [user: string, group: string];
 
+/** Where `env` looks for the interpreter of a script. */
+export interface Search {
+  /** The value of `PATH`, or `USUAL_PATH`. Empty if it is unknown. */
+  readonly path: string;
+  /** Each can set another one. */
+  readonly variableFiles: readonly string[];
+  /** Nothing runs before the program that could write those files, or fill the folders of a search path of its own. */
+  readonly isFinal: boolean;
+}
+
+/** A `path` can be a file or a folder. An `output` is a file that need not exist, but must be writable. */
+type PathKind = 'path' | 'file' | 'folder' | 'output';
+
 export type Need =
   /** One of these paths or names is enough. */
   | {
       readonly kind: 'program';
       readonly paths: readonly string[];
       readonly account?: Account | undefined;
-      readonly hasUsualPath?: boolean;
-      /** Each can set another search path. */
-      readonly variableFiles?: readonly string[];
+      readonly search?: Search | undefined;
     }
-  | { readonly kind: 'path' | 'absence'; readonly path: string }
+  | { readonly kind: PathKind | 'absence'; readonly path: string }
   | { readonly kind: 'entry'; readonly path: string; readonly account: Account }
   | { readonly kind: 'account' | 'group' | 'unit'; readonly name: string }
   | { readonly kind: 'source'; readonly device: string; readonly type: string };
@@ -35,6 +46,8 @@ export interface Needs {
   readonly paths: readonly string[];
   /** Those of them that a start can do without, or may create. */
   readonly optional?: readonly string[];
+  /** Those of them in which it keeps its logs or its state. */
+  readonly ownFolders?: readonly string[];
   /** The files in the command line of a service that has only the rights of this account. */
   readonly inputs?: { readonly paths: readonly string[]; readonly account: Account } | undefined;
   /** The account that owns the data of a unit. */
@@ -53,8 +66,8 @@ export const needProgram = (
     ? [{ kind: 'program', paths }]
     : [];
 };
-export const needPath = (path: Value): readonly Need[] =>
-  path && /^\/[^*?[$]*$/.test(path) ? [{ kind: 'path', path }] : [];
+export const needPath = (path: Value, kind: PathKind = 'path'): readonly Need[] =>
+  path && /^\/[^*?[$]*$/.test(path) ? [{ kind, path }] : [];
 /** A number needs no entry. */
 export const needName = (kind: 'account' | 'group', name: Value): readonly Need[] =>
   name && /^[a-z_][\w.@-]*$/i.test(name) ? [{ kind, name }] : [];
@@ -82,7 +95,7 @@ const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => readonly 
   anything: ({ binfile, user, workdir }) => [
     needProgram(binfile?.match(/^\/.*/)?.[0]),
     needName('account', user),
-    needPath(workdir),
+    needPath(workdir, 'folder'),
   ],
   apache: ({ httpd, configfile }) => [needProgram(httpd, ...APACHE), needPath(configfile)],
   docker: () => [needProgram('docker')],

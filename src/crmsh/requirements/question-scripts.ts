@@ -27,37 +27,77 @@ as_account() { user=$1 group=\${2:-$(id -g -- "$1")}; shift 2; setpriv --reuid="
 answer() { printf '%s\\n' "$*"; exit; }
 name_failure() { answer failed "$(printf '%s\\n' "$1" | grep -Eo "[ \\"'[]/[A-Za-z0-9_./@+-]+" | head -n 1 | cut -c 2-)"; }`;
 
+/**
+ * `is_denied PATH [SCRIPT]` takes the path with its links, because the folder of a link can be closed, too.
+ *
+ * `read_search_path` puts the last `PATH` of the files `$variables` into `$search`. It ends the question if a file may yet change, or has
+ * a value of several lines, of which that line could be a part.
+ */
+const PROGRAM_HELPERS = `is_denied() {
+  [ -n "$account" ] || return 1
+  as_account "$account" "$account_group" '[ -x "$0" ] && { [ -z "$1" ] || [ -r "$0" ]; } || exit 77' "$1" "$2"; [ $? = 77 ]
+}
+read_search_path() {
+  for file in $variables; do
+    case $file in *[*?[]* | [!/]*) exit ;; esac
+    resolve "$file"; [ -f "$path" ] || { [ -n "$is_final" ] && continue; exit; }
+    line=$(grep -a '^[[:space:]]*PATH[[:space:]]*=' "$path" | tail -n 1); [ -n "$line" ] || continue
+    ! grep -av '^[[:space:]]*[#;]' "$path" | sed -E "s/\\"[^\\"]*\\"|'[^']*'//g" | grep -Eq "[\\"']|[\\\\]\\$" || exit
+    search=$(printf '%s\\n' "\${line#*=}" | sed -E "s/^[[:space:]]*[\\"']?//; s/[\\"']?[[:space:]]*\\$//")
+  done
+}`;
+
+/** The search path of a process for which nothing sets one. */
+export const USUAL_PATH = 'usual';
+
 /** An empty answer means that nothing is wrong, or that it cannot be known. */
 const QUESTIONS = {
-  /** PATH-OR-NAME [ACCOUNT GROUP [env [FILES]]]. With `env`, a script that begins with `#!/usr/bin/env NAME` gets the usual search path, unless a file of variables may set one. */
-  program: `file=$1 finder=$4 variables=$5
+  /** PATH-OR-NAME [ACCOUNT GROUP [SEARCH-PATH [FILES [final]]]]. The last three are a `Search`, for a script with `#!/usr/bin/env NAME`. */
+  program: `file=$1 account=$2 account_group=$3 search=$4 variables=$5 is_final=$6
 case $1 in /*) ;; *) file=$(command -v -- "$1") || answer "$1 is missing" ;; esac
 resolve "$file"
 [ -e "$path" ] || answer "$1 is missing"
 [ -f "$path" ] && [ -x "$path" ] || answer "$1 is not executable"
 [ -s "$path" ] || answer "$1 is empty"
 header=$(head -c 256 "$path" | sed -n '1s/^#![[:blank:]]*//p')
-if [ -n "$2" ]; then
-  as_account "$2" "$3" '[ -x "$0" ] && { [ -z "$1" ] || [ -r "$0" ]; } || exit 77' "$path" "$header"
-  [ $? != 77 ] || answer "the account $2 may not execute $1"
-fi
+! is_denied "$file" "$header" || answer "the account $account may not execute $1"
 set -- "$1" $header
 case $2 in /*) resolve "$2" ;; *) exit ;; esac
 case $2$3 in *"$(printf '\\r')") answer "$1 has Windows line ends" ;; esac
 [ -x "$path" ] || answer "the interpreter $2 of $1 is missing"
-case \${2##*/}:$#:$3 in "$finder":3:[a-z]*) ! command -v "$3" >/dev/null || exit ;; *) exit ;; esac
-for file in $variables; do resolve "$file"; grep -q '^[[:space:]]*PATH *=' "$path"; [ $? = 1 ] || exit; done
-answer "the interpreter $3 of $1 is missing"`,
+! is_denied "$2" || answer "the account $account may not execute the interpreter $2 of $1"
+case \${2##*/}:$#:$3 in env:*:-S) name=$4 ;; env:3:*) name=$3 ;; *) exit ;; esac
+case $name in '' | -* | *[!A-Za-z0-9_.+-]*) exit ;; esac
+read_search_path
+if [ "$search" = ${USUAL_PATH} ]; then search=$PATH
+else case $is_final:$search: in :* | *:[!/]* | *[!A-Za-z0-9_./@+:-]*) exit ;; esac; fi
+reason="the interpreter $name of $1 is missing"
+IFS=:; for folder in $search; do
+  resolve "$folder/$name"; [ -f "$path" ] && [ -x "$path" ] || continue
+  is_denied "$folder/$name" || exit
+  reason="the account $account may not execute the interpreter $name of $1"
+done
+answer "$reason"`,
+  /** PATH `file`|`folder` */
+  form: `resolve "$1"; [ -e "$path" ] || answer "$1 is missing"
+if [ -d "$path" ]; then [ $2 = folder ] || answer "$1 is a folder"; else [ $2 = file ] || answer "$1 is not a folder"; fi`,
+  /** FILE, which systemd opens or creates as root */
+  output: `resolve "$1"; [ ! -d "$path" ] || answer "$1 is a folder"
+[ -e "$path" ] || path=\${path%/*}/
+[ ! -e "$path" ] || [ -w "$path" ] || answer "$path is read-only"`,
+  /** FOLDER. By the options of its mount, because a file server can deny root what it allows the service. */
+  read_only: `resolve "$1"; [ -d "$path" ] || exit
+case ,$(findmnt -n -o OPTIONS -T "$path" | tail -n 1), in *,ro,*) answer yes ;; esac`,
   /** FOLDER ACCOUNT GROUP */
   enter: `resolve "$1"; [ -d "$path" ] || exit
-as_account "$2" "$3" '[ -x "$0" ] || echo "$1"' "$path" "the account $2 may not enter $1"`,
+as_account "$2" "$3" '[ -x "$0" ] || echo "$1"' "$1" "the account $2 may not enter $1"`,
   /** UNIT-FILE …. The arguments of a command can be passwords. */
   settings: `for file; do resolve "$file"; done
 grep -hE '^ *((Condition|Assert)((Path|File|Directory)[A-Za-z]*|[A-Za-z]* *= *$)|Standard(Output|Error))' "$@"
 grep -hoE '^ *ExecStart *= *[^ ]*' "$@"`,
   /** PATH ACCOUNT GROUP */
   readable: `resolve "$1"; [ -f "$path" ] || exit
-as_account "$2" "$3" '[ -r "$0" ] && echo passed || echo failed' "$path"`,
+as_account "$2" "$3" '[ -r "$0" ] && echo passed || echo failed' "$1"`,
   /** PATH …: the first one that exists, or `missing` */
   locate: `for file; do
   case $file in OCF_ROOT/*) file=$OCF_ROOT/\${file#*/} ;; esac
@@ -86,8 +126,8 @@ sum=$(sed -z 's/[[:space:]]*$//' "$1" | md5sum)
 [ "\${sum%% *}" = "$(tr -d '[:space:]' <"$1.sign" | tr A-F a-f)" ] || answer damaged`,
   /** LINK TAG. udev has no link to a file system that another host has created, so `mount` then reads the disks, too. */
   disk: `[ -e "$1" ] || blkid -c /dev/null -l -t "$2" >/dev/null; [ $? != 2 ] || answer missing`,
-  /** UNIT PROPERTIES. The values of `Environment` can be passwords. */
-  unit: `systemctl show -p "$2" -- "$1" | sed -E '/^Environment=/s/([= ]"?)((CONFIG=[^ ]*|PATH=)?)[^ ]*/\\1\\2/g'`,
+  /** UNIT PROPERTIES. The values of `Environment` can be passwords. systemd quotes one with special characters, which is left out. */
+  unit: `systemctl show -p "$2" -- "$1" | sed -E '/^Environment=/{s/"(PATH=)?([^"\\\\]|\\\\.)*"/\\1/g; s/([= ])((CONFIG|PATH)=[^ ]*)?[^ ]*/\\1\\2/g}'`,
   /** NAME FILE */
   variable: `resolve "$2"; ! grep -q "^[[:space:]]*$1=" "$path" || answer set`,
   mounts: `cut -d ' ' -f 2 /proc/self/mounts`,
@@ -95,6 +135,9 @@ sum=$(sed -z 's/[[:space:]]*$//' "$1" | md5sum)
   mount_point: `resolve "$1"; set -- $(stat -c '%t %T %F' "$path"); [ "$3" = block ] || exit
 cut -d ' ' -f 3,5 /proc/self/mountinfo | sed -n "s/^$((0x$1)):$((0x$2)) //p" | head -n 1`,
   addresses: `ip -o addr | while read -r _ device _ address _; do echo "$device $address"; done`,
+  /** INTERFACE: `yes` if it answers ARP requests for the addresses of other interfaces, and no firewall has a rule for ARP */
+  answers_arp: `for name in all "$1"; do [ "$(cat "/proc/sys/net/ipv4/conf/$name/arp_ignore")" = 0 ] || exit; done
+{ ip -o link show dev "$1"; nft list ruleset; arptables-save; } | grep -Eq 'NOARP|(^|[[:space:]])arp |^-A' || answer yes`,
   /** PATH PROVIDER TYPE, with the variables that the executor would set */
   metadata: `action=meta-data; [ -n "$2" ] || action=
 text=$(echo action=metadata | env -u KEY PYTHONDONTWRITEBYTECODE=1 OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=1 \\
@@ -126,6 +169,7 @@ export type Question = keyof typeof QUESTIONS;
 export const LIBRARY = [
   'set -f',
   HELPERS,
+  PROGRAM_HELPERS,
   ...Object.entries(QUESTIONS).map(([name, body]) => `ask_${name}() {\n${body}\n}`),
 ].join('\n');
 

@@ -53,7 +53,7 @@ export async function examineReadiness(inquiry: Inquiry, service: Service): Prom
       paths.flatMap(path =>
         SYSTEM_PATH.test(path) || path.startsWith('/dev/') || programs.includes(path)
           ? []
-          : examineRoom(inquiry, id, path),
+          : examineRoom(inquiry, id, path, needs),
       ),
     ),
     Promise.all([
@@ -104,22 +104,13 @@ const nameIfMissing = async (name: string, answer: Promise<string>): Promise<str
 /** Empty if the host has it, or if that cannot be known before the start. */
 async function findLack(inquiry: Inquiry, service: Service, need: Need): Promise<string> {
   switch (need.kind) {
-    case 'program': {
-      const answers = await Promise.all(
-        need.paths.map(path =>
-          isVisible(service, path)
-            ? inquiry.ask(
-                'program',
-                path,
-                ...(need.account ?? ['', '']),
-                need.hasUsualPath ? 'env' : '',
-                (need.variableFiles ?? []).join(' '),
-              )
-            : '',
-        ),
-      );
-      return answers.includes('') ? '' : (answers[0] ?? '');
-    }
+    case 'program':
+      return findProgramFault(inquiry, service, need);
+    case 'file':
+    case 'folder':
+      return isVisible(service, need.path) ? inquiry.ask('form', need.path, need.kind) : '';
+    case 'output':
+      return isVisible(service, need.path) ? inquiry.ask('output', need.path) : '';
     case 'entry':
       return isVisible(service, need.path) ? inquiry.ask('enter', need.path, ...need.account) : '';
     case 'absence': {
@@ -150,6 +141,20 @@ async function findLack(inquiry: Inquiry, service: Service, need: Need): Promise
   }
 }
 
+async function findProgramFault(
+  inquiry: Inquiry,
+  service: Service,
+  { paths, account = ['', ''], search }: Extract<Need, { kind: 'program' }>,
+): Promise<string> {
+  // Unknown storage can bring any folder of the search path.
+  const isFinal = search?.isFinal && service.storage !== 'unknown';
+  const words = search ? [search.path, search.variableFiles.join(' '), isFinal ? 'final' : ''] : [];
+  const answers = await Promise.all(
+    paths.map(path => (isVisible(service, path) ? inquiry.ask('program', path, ...account, ...words) : '')),
+  );
+  return answers.includes('') ? '' : (answers[0] ?? '');
+}
+
 async function findMissingSource(
   inquiry: Inquiry,
   { device, type }: Extract<Need, { kind: 'source' }>,
@@ -166,7 +171,14 @@ async function findMissingSource(
 }
 
 /** A large disk has room with less than 1 %, and a small one with a few megabytes. Some file systems count no inodes. */
-async function examineRoom(inquiry: Inquiry, id: string, path: string): Promise<readonly HostFinding[]> {
+async function examineRoom(
+  inquiry: Inquiry,
+  id: string,
+  path: string,
+  { ownFolders }: Needs,
+): Promise<readonly HostFinding[]> {
+  if (ownFolders?.includes(path) && (await inquiry.ask('read_only', path)) === 'yes')
+    return [{ level: 'warning', text: `the disk of ${path} is read-only, which ${id} uses` }];
   const [size = 0, blocks = 0, free = 0, inodes = 0, freeInodes] = (await inquiry.ask('room', path))
     .split(' ')
     .map(Number);

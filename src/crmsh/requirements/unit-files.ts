@@ -31,7 +31,8 @@ export async function listWrittenNeeds(inquiry: Inquiry, files: readonly string[
         ? [{ kind: 'absence', path: value.slice(1) }]
         : needPath(value);
     }),
-    ...folders.flatMap(needPath),
+    ...folders.flatMap(path => needPath(path, 'folder')),
+    ...outputs.flatMap(path => needPath(path, 'output')),
   ];
   return { required, paths: folders };
 }

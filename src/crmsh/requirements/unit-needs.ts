@@ -13,7 +13,9 @@ import {
   needPath,
   needProgram,
   type OwnTest,
+  type Search,
 } from './needs.ts';
+import { USUAL_PATH } from './question-scripts.ts';
 import { listWrittenNeeds } from './unit-files.ts';
 
 /** With these, the unit sees other files than the host does. */
@@ -25,7 +27,7 @@ const CREATED = ['StateDirectory', 'CacheDirectory', 'LogsDirectory', 'Configura
 const MORE_RIGHTS = ['SupplementaryGroups', 'AmbientCapabilities'];
 const PROPERTIES = [
   'Id,LoadState,ActiveState,FragmentPath,DropInPaths,Requires,ExecStartEx,ExecStartPreEx,Environment,EnvironmentFiles',
-  'User,Group,DynamicUser,WorkingDirectory,ReadWritePaths,ReadOnlyPaths,What,Type,Wants,ExecSearchPath',
+  'User,Group,DynamicUser,WorkingDirectory,ReadWritePaths,ReadOnlyPaths,What,Type,Wants,ExecSearchPath,PAMName,UnsetEnvironment',
   ...OWN_ROOT,
   ...BINDS,
   ...CREATED,
@@ -97,7 +99,8 @@ function listFolderNeeds(unit: Unit, [first]: readonly UnitCommand[]): readonly 
     ? []
     : ['ReadWritePaths', 'ReadOnlyPaths'].flatMap(name => listWords(unit, name));
   return [
-    ...[path, ...ofSandbox].flatMap(needPath),
+    ...needPath(path, 'folder'),
+    ...ofSandbox.flatMap(other => needPath(other)),
     ...(account && path.startsWith('/') ? [{ kind: 'entry', path, account } as const] : []),
   ];
 }
@@ -115,16 +118,20 @@ export async function listUnitNeeds(
     hasPreparation(inquiry, unit, earlier),
     listWrittenNeeds(inquiry, files),
   ]);
-  const inside = seesOtherFiles(unit) ? { required: [], paths: [] } : await listInnerNeeds(inquiry, unit);
+  const inside = seesOtherFiles(unit)
+    ? { required: [], paths: [] }
+    : await listInnerNeeds(inquiry, unit, isPrepared);
   const isCreated = (need: Need) =>
-    hasAny(unit, CREATED) && 'path' in need && /^\/(?:var|etc)\//.test(need.path);
+    hasAny(unit, CREATED) && 'path' in need && need.kind !== 'output' && /^\/(?:var|etc)\//.test(need.path);
   // The cluster reloads a changed unit before its start.
   const loaded = listCommands(unit, 'ExecStartEx').map(({ path }) => path);
   const isNew = (need: Need) =>
     need.kind !== 'program' || !(seesOtherFiles(unit) || loaded.includes(need.paths.join()));
   const required = [
     ...listNamedNeeds(unit),
-    ...unit('EnvironmentFiles').flatMap(line => (line.endsWith('=no)') ? needPath(toPath(line)) : [])),
+    ...unit('EnvironmentFiles').flatMap(line =>
+      line.endsWith('=no)') ? needPath(toPath(line), 'file') : [],
+    ),
     ...[...written.required.filter(isNew), ...inside.required].filter(need => !isCreated(need)),
   ];
   const variables = unit('EnvironmentFiles').map(toPath);
@@ -135,7 +142,7 @@ export async function listUnitNeeds(
 }
 
 /** Those of the unit's own processes. */
-async function listInnerNeeds(inquiry: Inquiry, unit: Unit): Promise<Needs> {
+async function listInnerNeeds(inquiry: Inquiry, unit: Unit, isPrepared: boolean): Promise<Needs> {
   const starts = listCommands(unit, 'ExecStartEx');
   const commands = [...listCommands(unit, 'ExecStartPreEx'), ...starts];
   // An earlier command that names a program may install it.
@@ -145,10 +152,16 @@ async function listInnerNeeds(inquiry: Inquiry, unit: Unit): Promise<Needs> {
   const [server] = commands.every(({ path }) => path === starts[0]?.path || basename(path) === 'rm')
     ? starts
     : [];
+  const ownFolders = [
+    ...listWords(unit, 'StateDirectory').map(name => `/var/lib/${name}`),
+    ...listWords(unit, 'LogsDirectory').map(name => `/var/log/${name}`),
+  ];
   return {
     required: [
       ...commands.flatMap((command, i) =>
-        isInstalled(command, i) ? [] : listCommandNeeds(unit, command, command === starts[0]),
+        isInstalled(command, i)
+          ? []
+          : listCommandNeeds(unit, command, command === starts[0], findSearch(unit, i === 0 && !isPrepared)),
       ),
       ...listFolderNeeds(unit, commands),
     ],
@@ -157,9 +170,9 @@ async function listInnerNeeds(inquiry: Inquiry, unit: Unit): Promise<Needs> {
       ...[...unit('WorkingDirectory'), ...listWords(unit, 'ReadWritePaths')].filter(path =>
         path.startsWith('/'),
       ),
-      ...listWords(unit, 'StateDirectory').map(name => `/var/lib/${name}`),
-      ...listWords(unit, 'LogsDirectory').map(name => `/var/log/${name}`),
+      ...ownFolders,
     ],
+    ownFolders,
     inputs: listInputs(unit, commands),
     user: findDataOwner(unit, commands),
     test: server && (await findOwnTest(inquiry, unit, server)),
@@ -188,14 +201,29 @@ function listInputs(unit: Unit, [command, ...others]: readonly UnitCommand[]): N
   return account && { account, paths: listPaths('', command.words.join(' ')) };
 }
 
+const listSearchFolders = (unit: Unit): readonly string[] =>
+  unit('ExecSearchPath').flatMap(line => line.split(/[ :]/));
+
+function findSearch(unit: Unit, isFinal: boolean): Search | undefined {
+  // These two take effect after all other settings.
+  if (hasAny(unit, ['PAMName']) || /\bPATH\b/.test(unit('UnsetEnvironment').join())) return undefined;
+  const own = listWords(unit, 'Environment').findLast(word => word.startsWith('PATH='));
+  const path = own?.slice('PATH='.length) ?? (listSearchFolders(unit).join(':') || USUAL_PATH);
+  return { path, variableFiles: unit('EnvironmentFiles').map(toPath), isFinal };
+}
+
 const INTERPRETER = /^(?:(?:ba|da)?sh|python[\d.]*|perl|ruby|php[\d.]*|node(?:js)?)$/;
 
-function listCommandNeeds(unit: Unit, command: UnitCommand, isMain: boolean): readonly Need[] {
+function listCommandNeeds(
+  unit: Unit,
+  command: UnitCommand,
+  isMain: boolean,
+  search: Search | undefined,
+): readonly Need[] {
   const { path, words, flags } = command;
   if (flags.includes('ignore-failure')) return [];
   const account = isMain ? findAccount(unit, command) : undefined;
-  const hasOwnPath = hasAny(unit, ['ExecSearchPath']) || unit('Environment').join().includes('PATH=');
-  const folders = path.startsWith('/') ? [] : unit('ExecSearchPath').flatMap(line => line.split(/[ :]/));
+  const folders = path.startsWith('/') ? [] : listSearchFolders(unit);
   const script = INTERPRETER.test(basename(path))
     ? words.find(word => word !== '-u')
     : listOperands(command, '-jar')[0];
@@ -203,8 +231,7 @@ function listCommandNeeds(unit: Unit, command: UnitCommand, isMain: boolean): re
     ...needProgram(...folders.map(folder => `${folder}/${path}`), path).map(need => ({
       ...need,
       account,
-      hasUsualPath: !hasOwnPath,
-      variableFiles: unit('EnvironmentFiles').map(toPath),
+      search,
     })),
     // systemd shows no quotes, so a path with a blank is cut. Its ending shows that it is whole.
     ...needPath(script?.match(/.*\.[a-z]+$/)?.[0]),

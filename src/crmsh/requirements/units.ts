@@ -41,7 +41,7 @@ const PACKAGED_SERVERS: readonly PackagedServer[] = [
 ];
 
 /** A unit that only another target wants does not count: the cluster may manage that target. */
-const BOOT_TARGETS =
+export const BOOT_TARGETS =
   'default graphical multi-user basic sysinit sockets timers paths local-fs remote-fs network-online machines';
 
 /** The second folder has the links for /etc/fstab, the third those for init scripts. */
@@ -94,6 +94,10 @@ export function checkUnits(services: readonly Service[]): Check | undefined {
   };
 }
 
+/** The name of a mount unit can have a backslash, which a shell would drop. */
+export const adviseDisabling = (unit: string): string =>
+  `"systemctl disable ${unit.includes('\\') ? quoteForShell(unit) : unit}" ends that`;
+
 function describeStarters(
   { id, runsEverywhere }: Service,
   unit: string,
@@ -101,13 +105,16 @@ function describeStarters(
 ): readonly ServiceResult[] {
   if (runsEverywhere) return [];
   const triggers = ['.socket', '.timer', '.path'].map(suffix => unit.replace(/\.service$/, suffix));
-  return [...new Set([unit, ...triggers])]
+  return [...new Set([unit, ...triggers, unit.replace(/\.mount$/, '.automount')])]
     .filter(name => links.has(name))
     .map(name => {
+      const option = name.endsWith('.automount')
+        ? 'delete its option x-systemd.automount'
+        : 'give it the option noauto';
       const remedy =
-        name.endsWith('.mount') && links.get(name)?.includes('/generator/')
-          ? 'give it the option noauto in /etc/fstab'
-          : `"systemctl disable ${name}" ends that`;
+        name.endsWith('mount') && links.get(name)?.includes('/generator/')
+          ? `${option} in /etc/fstab`
+          : adviseDisabling(name);
       return warnOf(
         id,
         `${name} is enabled, so a boot can start ${id} outside the cluster, and it would run twice; ${remedy}`,
