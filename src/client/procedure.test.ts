@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createClient, refuse, WRITE } from '../../test/support/clusters/answering-client.ts';
-import { performWrite } from './procedure.ts';
+import { measureDowntimes, performWrite } from './procedure.ts';
 
 for (const [refusal, kind] of [
   ['not-connected', 'unknown'],
@@ -10,3 +10,17 @@ for (const [refusal, kind] of [
 ] as const)
   test(`the result of a write with the reply ${refusal} is ${kind}`, async () =>
     assert.equal((await performWrite(createClient(refuse(refusal)).client, { request: WRITE })).kind, kind));
+
+test('a service that has not returned is not reported as uninterrupted', () => {
+  const stop = {
+    kind: 'result',
+    author: 'a',
+    resource: 'web',
+    operation: 'stop',
+    outcome: 'ok',
+    awaySince: 1000,
+    order: 2,
+  };
+  assert.equal(measureDowntimes([stop], 1), undefined);
+  assert.deepEqual(measureDowntimes([stop], 2), []);
+});

@@ -126,12 +126,14 @@ export async function queryDowntimes(
 ): Promise<Downtime[] | undefined> {
   await waitForRecorder(client);
   const events = await queryEvents(client);
-  return (
-    events &&
-    listAbsences(events).flatMap(({ resource, from, to, end, precision, hasUnknownBegin }) =>
-      to === undefined || hasUnknownBegin || (end?.order ?? 0) <= lastOrder
-        ? []
-        : { resource, durationMs: to - from, precision },
-    )
+  return events && measureDowntimes(events, lastOrder);
+}
+
+/** An empty list means that no service was interrupted, so an absence without a length gives none. */
+export function measureDowntimes(events: readonly ClusterEvent[], lastOrder: number): Downtime[] | undefined {
+  const absences = listAbsences(events).filter(({ cause, end = cause }) => end.order > lastOrder);
+  const downtimes = absences.flatMap(({ resource, from, to, precision, hasUnknownBegin }) =>
+    to === undefined || hasUnknownBegin ? [] : { resource, durationMs: to - from, precision },
   );
+  return downtimes.length === 0 && absences.length > 0 ? undefined : downtimes;
 }

@@ -3,7 +3,13 @@ import type { Precision } from '../core/events/absences.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { describeIncident } from '../core/events/story.ts';
-import { describeCause, describeCost, isResolved, listTroubles } from '../core/events/trouble.ts';
+import {
+  describeCause,
+  describeCost,
+  isResolved,
+  listAwaitedServices,
+  listTroubles,
+} from '../core/events/trouble.ts';
 
 /** `routine`: nothing has failed. `open`: the cluster is still at work, or a service or a node has not returned. */
 export const INCIDENT_STATES = ['routine', 'open', 'resolved'] as const;
@@ -38,6 +44,11 @@ export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly In
     .slice(-MAX_INCIDENTS)
     .map((incident): IncidentSummary => {
       const { causes, decisions, actions, absences } = describeIncident(incident);
+      // A deleted service never returns, but it is not down either.
+      const awaited = listAwaitedServices(incident.absences, events);
+      const costs = incident.absences.filter(
+        ({ resource, to }) => to !== undefined || awaited.includes(resource),
+      );
       return {
         id: incident.events[0]?.id ?? '',
         time: formatTime(incident.begin),
@@ -48,7 +59,7 @@ export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly In
               ? 'resolved'
               : 'open',
         title: describeCause(incident),
-        cost: describeCost(incident),
+        cost: describeCost({ ...incident, absences: costs }),
         causes,
         decisions,
         actions: actions.map(({ time, text, ok }) => ({

@@ -39,7 +39,7 @@ const FENCING = { kind: 'fencing', author: 'b', node: 'a', action: 'off', time: 
 test('a fencing ends a service whose start the CIB did not have yet', () => {
   const absences = listAbsences([
     result(1000, 'a', 'start', { isAvailable: true, isAlone: true }),
-    { kind: 'lost', author: 'b', node: 'a', part: 'pacemakerd', time: 3000, services: [] },
+    { kind: 'lost', author: 'b', node: 'a', part: 'pacemakerd', time: 3000, hasQuorum: true, services: [] },
     { ...FENCING, services: [] },
   ]);
   assert.deepEqual(
@@ -71,3 +71,38 @@ for (const [situation, cause, precision] of [
     const [absence] = listAbsences([cause, result(6000, 'b', 'start', { isAvailable: true, author: 'b' })]);
     assert.equal(absence.precision, precision);
   });
+
+const STOP = result(3000, 'a', 'stop', { awaySince: 2900 });
+const ISOLATION = { kind: 'lost', author: 'a', node: 'b', hasQuorum: false, observers: ['a'], services: [] };
+
+test('a clone that only a minority has stopped was not away', () => {
+  const count = (rest: object) =>
+    listAbsences([ISOLATION, STOP, result(9000, 'a', 'start', { isAvailable: true, ...rest })]).length;
+  assert.equal(count({}), 0);
+  assert.equal(count({ isAlone: true }), 1);
+});
+
+test('a service that a minority has stopped may run elsewhere, until the quorum is back', () => {
+  const isUncertain = (...later: object[]) => listAbsences([ISOLATION, STOP, ...later])[0].isUncertain;
+  assert.equal(isUncertain(), true);
+  assert.equal(isUncertain({ kind: 'settled', author: 'a', hasQuorum: true }), undefined);
+  assert.equal(isUncertain({ kind: 'joined', author: 'b', node: 'a' }), undefined);
+});
+
+test('a service that a probe finds has returned at some time before', () => {
+  const [{ precision }] = listAbsences([
+    STOP,
+    result(9000, 'a', 'probe', { outcome: 'active', isAvailable: true }),
+  ]);
+  assert.equal(precision, 'upper-limit');
+});
+
+test('the step of a clock is no downtime', () => {
+  const steps = ['a', 'b'].map(author => ({ kind: 'clock', author, stepMs: 60_000 }));
+  const [{ from, to, precision }] = listAbsences([
+    STOP,
+    ...steps,
+    result(64_900, 'a', 'start', { isAvailable: true }),
+  ]);
+  assert.deepEqual([to - from, precision], [2000, 'estimate']);
+});

@@ -21,7 +21,7 @@ export interface Absence {
   readonly to?: Instant;
   /** Present if the record has both the begin and the end. */
   readonly precision?: Precision;
-  /** The node of the service is lost and not fenced: the service may still run there. */
+  /** The node of the service is lost and not fenced, or has no quorum: the service may run where the author cannot see it. */
   readonly isUncertain?: boolean;
   /** The record has no end of the service, as after a power failure of all nodes. `from` is its previous start. */
   readonly hasUnknownBegin?: boolean;
@@ -42,6 +42,9 @@ interface OpenAbsence {
   hasRejoined?: boolean;
   /** By any of its events: a slow stop begins the absence before its result. */
   readonly isCutOff: boolean;
+  /** A node without quorum has ended its own copy, and could not see the others. */
+  readonly isOfMinority: boolean;
+  readonly hasClockStep?: boolean;
 }
 
 /** Nodes without quorum cannot distinguish the loss of others from their own isolation. */
@@ -58,7 +61,18 @@ const endsSeparation = (
   (loss.node === node ||
     (loss.observers.some(name => name === node) && !loss.observers.some(name => name === author)));
 
-function judgePrecision(cause: ClusterEvent): Precision {
+function judgePrecision(
+  { cause, isCutOff, hasClockStep }: OpenAbsence,
+  end: EventOfKind<'result'>,
+): Precision {
+  if (hasClockStep) return 'estimate';
+  const begin = isCutOff ? 'lower-limit' : judgeBegin(cause);
+  if (end.outcome !== 'active') return begin;
+  // A probe or monitor has found the service, which has returned at some time before.
+  return begin === 'exact' || begin === 'upper-limit' ? 'upper-limit' : 'estimate';
+}
+
+function judgeBegin(cause: ClusterEvent): Precision {
   if (cause.kind === 'lost' || cause.kind === 'fencing') return 'estimate';
   if (cause.kind === 'result' && cause.isHinted) return 'exact';
   // A service can serve until just before a failed monitor, and for as long as its stop hangs.
@@ -72,6 +86,8 @@ class AbsenceReader {
   readonly #lastReturns = new Map<string, EventOfKind<'result'>>();
   /** The one node on which a service has returned, until another event of the service or the node. */
   readonly #providers = new Map<string, string>();
+  /** The nodes that have lost the quorum, and have not regained it. */
+  readonly #minority = new Set<string>();
 
   get absences(): readonly RecordedAbsence[] {
     const open = [...this.#open]
@@ -80,18 +96,35 @@ class AbsenceReader {
         resource,
         from,
         cause,
-        ...(loss && { isUncertain: true }),
+        ...((loss || this.#minority.has(cause.author)) && { isUncertain: true }),
       }));
     return [...this.#ended, ...open].sort((left, right) => left.from - right.from);
   }
 
   read(event: ClusterEvent): void {
+    this.#followQuorum(event);
     if (event.kind === 'result' && this.#isSurplusStop(event)) return;
     if ('awaySince' in event && event.awaySince !== undefined)
       this.#begin(event.resource, event.awaySince, event);
     else if (event.kind === 'result' && event.isAvailable) this.#end(event);
     else if (event.kind === 'lost' || event.kind === 'fencing') this.#readLoss(event);
     else if (event.kind === 'joined' || event.kind === 'settled') this.#withdrawLosses(event);
+    else if (event.kind === 'clock') this.#followClock(event);
+  }
+
+  #followQuorum(event: ClusterEvent): void {
+    if (event.kind === 'lost' && !event.hasQuorum)
+      for (const node of event.observers) this.#minority.add(node);
+    if (event.kind === 'joined') this.#minority.delete(event.node);
+    if (event.kind === 'settled' && event.hasQuorum && this.#minority.has(event.author))
+      this.#minority.clear();
+  }
+
+  /** The step of a clock is no downtime. */
+  #followClock({ author, stepMs }: EventOfKind<'clock'>): void {
+    for (const [resource, absence] of this.#open)
+      if (absence.cause.author === author)
+        this.#open.set(resource, { ...absence, from: instant(absence.from + stepMs), hasClockStep: true });
   }
 
   /** A stop on another node than that of the service: after a failed probe, or sorted too late by the clock of its partition. */
@@ -112,7 +145,13 @@ class AbsenceReader {
     const from = isBounded ? lastReturn.time : since;
     const isCutOff = known?.isCutOff === true || (cause.kind === 'result' && cause.isCutOff === true);
     if (known === undefined || (isDoubtful(known) && loss?.hasQuorum !== false))
-      this.#open.set(resource, { from, cause, loss, isCutOff });
+      this.#open.set(resource, {
+        from,
+        cause,
+        loss,
+        isCutOff,
+        isOfMinority: this.#minority.has(cause.author),
+      });
     else if (loss === undefined) {
       // The author of a second loss can have missed the first one. The node has not joined between them.
       const isEarlier = cause.kind === 'fencing' && known.loss?.node === cause.node && from < known.from;
@@ -129,15 +168,18 @@ class AbsenceReader {
     // After a refresh, the copies on other nodes are unknown until their probes.
     const isFoundElsewhere =
       operation === 'probe' && open !== undefined && 'node' in open.cause && open.cause.node !== end.node;
+    // Another instance runs, and has not been started since: the majority has kept it.
+    const isKeptByMajority = open?.isOfMinority === true && !end.isAlone;
     const hasSurvived =
       isFoundElsewhere ||
+      isKeptByMajority ||
       (open?.loss !== undefined && (outcome === 'active' || (isDoubtful(open) && !open.hasRejoined)));
     if (open !== undefined && !hasSurvived)
       this.#ended.push({
         resource,
         from: instant(Math.min(open.from, time)),
         to: time,
-        precision: open.isCutOff ? 'lower-limit' : judgePrecision(open.cause),
+        precision: judgePrecision(open, end),
         cause: open.cause,
         end,
       });
@@ -193,7 +235,7 @@ const indexEvents = memoize((events: readonly ClusterEvent[]) => {
   for (const [i, event] of events.entries()) {
     const key = 'resource' in event ? event.resource : '';
     if (!positions.has(key)) positions.set(key, []);
-    if (key !== '' || /^(?:lost|fencing|joined|settled)$/.test(event.kind)) positions.get(key)?.push(i);
+    if (key !== '' || /^(?:lost|fencing|joined|settled|clock)$/.test(event.kind)) positions.get(key)?.push(i);
   }
   return positions;
 });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listRecordedIncidents } from './incidents.ts';
-import { describeCause, isResolved } from './trouble.ts';
+import { describeIncident } from './story.ts';
+import { describeCause, describeCost, isResolved } from './trouble.ts';
 
 const lose = (author, node) => ({
   kind: 'lost',
@@ -108,4 +109,31 @@ test('the cause of a split is the loss that the side with the quorum has seen', 
   const ofMajority = { ...ofMinority, node: 'b', hasQuorum: true, observers: ['a', 'c'] };
   assert.match(describeCause({ events: [ofMinority, ofMajority] }), /^b was lost/);
   assert.match(describeCause({ events: [ofMinority] }), /^a was lost: b cannot reach it/);
+});
+
+const STOP = {
+  kind: 'result',
+  resource: 'db',
+  node: 'n1',
+  operation: 'stop',
+  outcome: 'ok',
+  awaySince: 1000,
+  durationMs: 0,
+};
+
+test('a drain that was over before a fault is no cost of it', () => {
+  const standby = { kind: 'attribute', name: 'standby' };
+  const start = { kind: 'result', resource: 'db', operation: 'start', outcome: 'ok', isAvailable: true };
+  const readCost = (...facts) => describeCost(listRecordedIncidents(createEvents(facts))[0]);
+  assert.equal(readCost(standby, STOP, start, ...CRASH), '');
+  assert.match(readCost(standby, STOP, ...CRASH, start), /^db was away/);
+  assert.match(readCost(standby, STOP, start), /^db was away/);
+});
+
+test('in the story, a service whose stop has failed is only possibly away', () => {
+  const isUncertain = outcome =>
+    describeIncident(
+      listRecordedIncidents(createEvents([{ ...STOP, outcome, executionStatus: 0, exitStatus: 1 }]))[0],
+    ).absences[0].isUncertain;
+  assert.deepEqual(['failed', 'ok'].map(isUncertain), [true, undefined]);
 });

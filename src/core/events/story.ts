@@ -4,6 +4,7 @@ import type { Absence } from './absences.ts';
 import type { ClusterEvent } from './event.ts';
 import { isCause, isScore, type RecordedIncident } from './incidents.ts';
 import { describeEvent, formatPrecision } from './sentences.ts';
+import { isStopUnproven } from './trouble.ts';
 
 /** Something that the cluster has done or observed. Only an operation of a resource has the optional fields. */
 export interface Step {
@@ -47,7 +48,11 @@ export function describeIncident({ events, absences, ...times }: RecordedInciden
     causes: events.filter(isListedCause).flatMap(event => describeEvent(event)),
     decisions: events.flatMap(event => (event.kind === 'decision' ? describeEvent(event) : [])),
     actions: others.flatMap(describeSteps),
-    absences,
+    absences: absences.map(absence =>
+      absence.to === undefined && isStopUnproven({ events }, absence)
+        ? { ...absence, isUncertain: true }
+        : absence,
+    ),
     inputs: events.flatMap(event => (event.kind === 'input' ? `${event.author}/${event.file}` : [])),
   };
 }

@@ -145,9 +145,18 @@ function combinePrecisions(precisions: readonly (Precision | undefined)[]): Prec
   return second === undefined ? first : 'estimate';
 }
 
+/** A requested move that was over before the first fault is no cost of that fault. */
+function listCosts(incident: RecordedIncident): readonly RecordedAbsence[] {
+  const [request, fault] = [incident.events.find(isIntended), incident.events.find(isFault)];
+  if (request === undefined || fault === undefined) return listInterruptions(incident);
+  return listInterruptions(incident).filter(
+    ({ cause, end }) => cause.order < request.order || end === undefined || end.order > fault.order,
+  );
+}
+
 /** The ended downtime of each service. A run that crashes within the incident of its start may have served nobody, so it counts, too. */
 function sumDowntimes(incident: RecordedIncident) {
-  const ended = listInterruptions(incident).flatMap(({ to, ...absence }) =>
+  const ended = listCosts(incident).flatMap(({ to, ...absence }) =>
     to === undefined ? [] : { ...absence, to },
   );
   const byResource = [...Map.groupBy(ended, ({ resource }) => resource)];
@@ -169,7 +178,10 @@ function sumDowntimes(incident: RecordedIncident) {
 }
 
 /** The absence began with a stop, and neither a good stop nor a fencing has followed. */
-function isStopUnproven({ events }: RecordedIncident, { cause, resource }: RecordedAbsence): boolean {
+export function isStopUnproven(
+  { events }: Pick<RecordedIncident, 'events'>,
+  { cause, resource }: RecordedAbsence,
+): boolean {
   if (!('operation' in cause) || cause.operation !== 'stop') return false;
   return !events
     .slice(Math.max(0, events.indexOf(cause)))

@@ -14,7 +14,7 @@ import type { ClusterEvent } from '../../core/events/event.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { listServices } from '../../planning/procedures/copies.ts';
+import { describeUnmeasuredWrites, listServices } from '../../planning/procedures/copies.ts';
 import { type ActionResult, OK, type Past } from '../../planning/procedures/decision.ts';
 import {
   describeFault,
@@ -182,6 +182,8 @@ export class DrillRun {
         event.kind === 'result' && event.outcome === 'ok' && event.isAvailable && event.node !== drill.node,
     );
     const services = listServices(readClusterStatus(await this.#setting.client.readInput()));
+    if (events.some(({ kind }) => kind === 'fencing'))
+      for (const line of describeUnmeasuredWrites(services)) session.writeLine(line);
     const unmoved = listUnmovedServices(drill, services, events);
     if (!hasMoved && events.some(({ kind }) => kind === 'fencing'))
       session.warn('no service has started on another node: this has proven the fencing, but no failover');

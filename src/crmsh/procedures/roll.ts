@@ -17,7 +17,11 @@ import type { FailedOperation } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { type Write, writeChange } from '../../planning/procedures/aftermath.ts';
 import { takeCensus } from '../../planning/procedures/census.ts';
-import { describeLastReplicas, listServices } from '../../planning/procedures/copies.ts';
+import {
+  describeLastReplicas,
+  describeUnmeasuredWrites,
+  listServices,
+} from '../../planning/procedures/copies.ts';
 import { done, stop } from '../../planning/procedures/decision.ts';
 import { listFailureKeys } from '../../planning/procedures/outlook.ts';
 import {
@@ -211,6 +215,7 @@ async function carryOut(
   const services = listServices(readClusterStatus(result.end));
   const hasCautions = progress.nodes.some(name => describeLastReplicas(services, name).length > 0);
   reportResult(session, hasCautions && downtimes?.length === 0 ? result : { ...result, downtimes });
+  for (const line of describeUnmeasuredWrites(services)) session.writeLine(line);
   warnOfSkippedNodes(session, progress);
   return true;
 }

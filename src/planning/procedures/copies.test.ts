@@ -4,7 +4,13 @@ import { IDLE, lose, now, report, run } from '../../../test/support/clusters/dec
 import { load } from '../../../test/support/clusters/paper-cluster.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { findReplicaProblem, listBadPromotions, listLosses, listServices } from './copies.ts';
+import {
+  describeUnmeasuredWrites,
+  findReplicaProblem,
+  listBadPromotions,
+  listLosses,
+  listServices,
+} from './copies.ts';
 
 const readServices = (cib: XmlElement) => listServices(schedule({ cib, now }).status);
 
@@ -20,4 +26,10 @@ test('a copy that has failed, or whose node is lost, does not count', () => {
     listLosses(readServices(IDLE), readServices(lose('b'))).map(({ service }) => service),
     ['db', 'web'],
   );
+});
+
+test('only a primary has writes that a downtime omits', () => {
+  assert.deepEqual(describeUnmeasuredWrites(readServices(IDLE)), [
+    'Not measured: whether writes to db have waited for a replica.',
+  ]);
 });

@@ -146,3 +146,9 @@ export const describeLastReplicas = (services: readonly Service[], node: string)
       ? `without ${node}, ${nameService(service)} has no replica: if its replication is synchronous, writes wait until ${node} is back`
       : [];
   });
+
+/** Follows the downtimes after the absence of a node. They are the times of operations, and a primary that waits has none. */
+export const describeUnmeasuredWrites = (services: readonly Service[]): readonly string[] =>
+  services.flatMap(({ id, kind }) =>
+    kind === 'primary' ? `Not measured: whether writes to ${id} have waited for a replica.` : [],
+  );

@@ -215,3 +215,14 @@ for (const stopMs of [100, 15_000])
     );
     assert.match(listTexts(take(28_000))[0], /mail was away for [\d.]+ s \(at least\)$/);
   });
+
+test('a clone that the majority has kept was not away', () => {
+  const { cluster, take } = startCluster('primitive proxy ocf:heartbeat:nginx\nclone proxies proxy\n');
+  cluster.breakFencing();
+  cluster.world.network.partition([0, 0, 1]);
+  take(25_000);
+  cluster.world.network.partition([0, 0, 0]);
+  const texts = listTexts(take(200_000)).join('\n');
+  assert.match(texts, /mail.* away/);
+  assert.doesNotMatch(texts, /proxy/);
+});
