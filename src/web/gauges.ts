@@ -1,6 +1,7 @@
 /** The metrics that follow from the present state. */
 
 import { NODE_STATES } from '../core/health/overview.ts';
+import { listStalledDatabases } from '../core/health/postgresql.ts';
 import { selectFailures } from '../core/health/problems.ts';
 import { INFINITY } from '../core/model/score.ts';
 import { hideEmbedded, isSecret } from '../core/model/secrets.ts';
@@ -55,6 +56,8 @@ export function listGauges(
       service?.state === 'down' || service?.state === 'unstable' ? service.parts : [],
     ),
   );
+  const stalled = listStalledDatabases(state.status);
+  for (const { id, parent } of primitives) if (parent !== null && stalled.includes(parent)) downIds.add(id);
   // The container and the address of a bundle are no parts of its service.
   const down = primitives.map(
     ({ id, remark }): Sample => [{ resource: id }, downIds.has(id) || remark === 'not running'],

@@ -103,7 +103,7 @@ test('a service that has crashed twice is not well for the monitoring, although 
 
 for (const [statements, text] of [
   ['primitive shop Dummy meta target-role=Stopped', /^stopped on purpose: .*shop/],
-  ['primitive shop Dummy', /^all services run/],
+  ['primitive shop Dummy op monitor interval=5s', /^all services run/],
 ] as const)
   test(`a well cluster with "${statements}" answers ${text}`, async context => {
     const { app } = await startServer(context, startCluster(statements));

@@ -1,11 +1,11 @@
 /** Addresses for load balancers, without login. The status is 200 for yes and 503 for no. */
 import type { Context, Hono } from 'hono';
 import { lookUp } from '../core/base/table.ts';
-import { formatList } from '../core/base/text.ts';
 import { isIncompleteOn } from '../core/health/expectations.ts';
 import type { Overview } from '../core/health/overview.ts';
 import { selectFailures } from '../core/health/problems.ts';
-import type { CellState, ResourceRow } from '../core/health/rows.ts';
+import type { CellState } from '../core/health/rows.ts';
+import { describeWellCluster } from '../core/health/well-cluster.ts';
 import type { Cluster, LocalNode } from './cluster.ts';
 
 const ROLES: Readonly<Record<string, readonly CellState[]>> = {
@@ -37,10 +37,11 @@ export function addHealthAddresses(app: Hono, cluster: Cluster): void {
     return answer(context, isReady, isReady ? 'the node accepts resources' : 'the node accepts no resources');
   });
   app.on(METHODS, '/health/cluster', async context => {
-    const overview = (await cluster.readConfirmedState())?.overview;
-    if (overview === undefined) return answer(context, false, 'pacemakerd does not answer');
-    const [problem] = selectFailures(overview.problems);
-    if (problem === undefined) return answer(context, true, describeWellCluster(overview));
+    const state = await cluster.readConfirmedState();
+    if (state === undefined) return answer(context, false, 'pacemakerd does not answer');
+    const [problem] = selectFailures(state.overview.problems);
+    if (problem === undefined)
+      return answer(context, true, describeWellCluster(state.status, state.overview));
     return answer(
       context,
       false,
@@ -79,22 +80,3 @@ async function readAnsweringNode(cluster: Cluster): Promise<LocalNode | undefine
 
 const findNodeState = (overview: Overview | undefined, { name }: LocalNode) =>
   overview?.nodes.find(node => node.name === name)?.state;
-
-/** Only monitors prove that all services run. */
-function describeWellCluster({ resources, nodes }: Overview): string {
-  const select = (test: (row: ResourceRow) => boolean): string =>
-    formatList(resources.filter(row => row.parent === null && test(row)).map(({ id }) => id));
-  const isUnwatched = ({ remark, cells }: ResourceRow): boolean =>
-    remark === 'maintenance' || nodes.some(({ name, state }) => name in cells && state === 'maintenance');
-  const changing = select(({ service }) => service?.state === 'changing');
-  const unwatched = select(row => row.service?.state === 'unknown' || isUnwatched(row));
-  const off = formatList(
-    resources.flatMap(({ id, kind, state }) => (kind === 'primitive' && state === 'off' ? id : [])),
-  );
-  const exceptions = [
-    changing && `planned work on ${changing}`,
-    unwatched && `not monitored: ${unwatched}`,
-    off && `stopped on purpose: ${off}`,
-  ];
-  return exceptions.filter(Boolean).join('; ') || 'all services run';
-}

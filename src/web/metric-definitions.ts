@@ -39,7 +39,7 @@ export const METRICS = {
   pacemaker_resource_down: {
     type: 'gauge',
     labels: ['resource'],
-    help: 'Whether a resource that should run is down or unstable',
+    help: 'Whether a resource that should run is down, unstable, or down for writes',
   },
   pacemaker_fail_count: {
     type: 'gauge',

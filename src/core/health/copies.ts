@@ -83,9 +83,9 @@ export function findStartTime(status: ClusterStatus, copies: readonly Copy[]): I
   return ends.length === 0 ? undefined : instant(Math.max(...ends));
 }
 
-/** Nothing ends such a copy, and no monitor reports on it. */
+/** No monitor reports on such a copy. Only a person ends it, or a fencing, which can fail. */
 export const isBlockedByStop = (status: ClusterStatus, { resource, node }: Copy): boolean =>
-  resource.flags.blocked &&
+  (resource.flags.blocked || (node.unclean && node.online)) &&
   listRecords(status, resource, node).some(record => record.operation === 'stop' && isFailure(record));
 
 export function mayOutlastStop(status: ClusterStatus, id: string): boolean {

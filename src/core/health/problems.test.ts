@@ -189,3 +189,31 @@ test('a watchdog fences its nodes only with a timeout', () => {
   const resources = formatDevice('watchdog', { pcmk_host_list: 'n1 n2' }, 'fence_watchdog');
   assert.deepEqual(unfenceableOf({ options, resources }), ['n3']);
 });
+
+for (const [attributes, text] of [
+  ['id="cli-prefer-web" node="n1"', 'web is kept on n1'],
+  ['id="cli-prefer-web" node="n2"', 'web prefers n2'],
+  ['id="cli-ban-web-on-n1" node="n1" role="Promoted"', 'The primary of web is banned from n1'],
+  ['id="cli-ban-web-on-n1"', 'web has a constraint from an earlier ban'],
+])
+  test(`the note for a constraint with ${attributes} is "${text}"`, () => {
+    const status = readStatedCluster({
+      resources: formatPrimitive('web'),
+      constraints: `<rsc_location ${attributes} rsc="web"/>`,
+      history: ['n1 web start'],
+    });
+    assert.equal(createOverview(status).problems.find(({ kind }) => kind === 'move-constraint').text, text);
+  });
+
+test('a lost node may still run its instance of a clone', () => {
+  const status = readStatedCluster({
+    resources: `<clone id="c">${formatPrimitive('web')}</clone>`,
+    options: { 'stonith-enabled': 'true' },
+    nodes: { n1: 'online', n2: 'lost', n3: 'offline' },
+    history: ['n1 web start', 'n2 web start'],
+  });
+  assert.deepEqual(
+    createOverview(status).problems.flatMap(({ kind, text }) => (kind === 'lost-redundancy' ? text : [])),
+    ['c has no instance on n3'],
+  );
+});

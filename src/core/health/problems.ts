@@ -9,6 +9,7 @@ import { CERTIFICATE_EXPIRY, describeExpiry } from '../model/certificate-expiry.
 import { classifyId } from '../model/command-ids.ts';
 import { DROPPED_CHANGES } from '../model/dropped-changes.ts';
 import { stripInstanceNumber } from '../model/names.ts';
+import { parseRole } from '../model/role.ts';
 import { parseMissingSecret } from '../model/secrets.ts';
 import { STORAGE_PROBLEM } from '../model/storage-attributes.ts';
 import { formatSecretRepair } from '../report/explanation/edit-text.ts';
@@ -16,10 +17,11 @@ import { adviseOnQuorumWait } from '../report/explanation/quorum-text.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
 import type { FencingEvent } from '../report/status/fencing-history.ts';
 import { formatIsoTime, formatOutcome, getChangeTime } from '../report/status/operation-text.ts';
+import { getActiveNodes } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, FailedOperation, NodeStatus } from '../status/cluster-status.ts';
 import { isShownOnline } from '../status/node-state.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
-import { attribute, childrenNamed } from '../xml/element.ts';
+import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
 import { applyAcceptance } from './acceptance.ts';
 import { describeFencing, findFailedAttempt, findFailedUnfencings } from './fencing-attempts.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
@@ -34,6 +36,7 @@ import { findStalledActions } from './stalled-actions.ts';
 import { findStalls } from './stalls.ts';
 import { findTicketProblems } from './tickets.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
+import { findUnhealthyNodes } from './unhealthy-nodes.ts';
 import { findUnverifiedStops } from './unverified-stops.ts';
 import { findWeaknesses } from './weaknesses.ts';
 
@@ -70,6 +73,7 @@ export const PROBLEM_KINDS = [
   'node-unchecked',
   'node-storage',
   'node-stalled',
+  'node-unhealthy',
   'dropped-changes',
   'internal-error',
   'node-certificate',
@@ -131,6 +135,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...(input.isSimulated ? [] : findUnwatchedServices(input.status)),
     ...findFailedUnfencings(input.status, input.fencing),
     ...findStalls(input.status),
+    ...findUnhealthyNodes(input.status),
     ...findExpiringCertificates(input),
     ...findIgnoredOptions(input.status),
     ...findUnverifiedStops(input.status),
@@ -142,8 +147,8 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findStalledActions(input.status),
     ...(listUnreachable(input).length > 0 ? [] : findLostRedundancy(input.status)),
     ...(input.isSimulated ? (input.failovers ?? []) : findCheckProblems(input.status, input.failovers)),
-    ...(input.isSimulated ? [] : findWeaknesses(input.status)),
     ...(input.isSimulated ? [] : findDatabaseProblems(input.status)),
+    ...(input.isSimulated ? [] : findWeaknesses(input.status)),
     ...findFencingSettings(input),
     ...findForgottenSettings(input),
   ].map(problem => ({
@@ -358,6 +363,19 @@ function findFencingSettings({ status }: ProblemInput): readonly Finding[] {
   }));
 }
 
+function describeMove({ resourceById }: ClusterStatus, location: XmlElement, verb: 'ban' | 'prefer'): string {
+  const id = attribute(location, 'rsc') ?? '';
+  const node = attribute(location, 'node');
+  // Its rule has a lifetime, which may be over.
+  if (node === undefined) return `${id} has a constraint from an earlier ${verb === 'ban' ? 'ban' : 'move'}`;
+  if (parseRole(attribute(location, 'role') ?? '') === 'Promoted')
+    return `The primary of ${id} ${verb === 'ban' ? 'is banned from' : 'prefers'} ${node}`;
+  if (verb === 'ban') return `${id} is banned from ${node}`;
+  const resource = resourceById.get(id);
+  const isElsewhere = resource !== undefined && getActiveNodes(resource).some(({ name }) => name !== node);
+  return `${id} ${isElsewhere ? 'prefers' : 'is kept on'} ${node}`;
+}
+
 /** Settings for a limited time that are easily forgotten. */
 function findForgottenSettings({ status }: ProblemInput): readonly Finding[] {
   const constraints = sectionOf(status.cib, 'constraints');
@@ -366,14 +384,12 @@ function findForgottenSettings({ status }: ProblemInput): readonly Finding[] {
     const resource = attribute(location, 'rsc') ?? '';
     const verb = classifyId(attribute(location, 'id') ?? '');
     if (verb !== 'ban' && verb !== 'prefer') return [];
-    const node = attribute(location, 'node');
-    const place = node === undefined ? 'the node of an earlier move' : node;
     return [
       {
         kind: 'move-constraint',
         severity: 'note',
         subject: resource,
-        text: verb === 'ban' ? `${resource} is banned from ${place}` : `${resource} is kept on ${place}`,
+        text: describeMove(status, location, verb),
         details: 'The constraint remains from a command that moved the resource.',
         command: `crm resource clear ${resource}`,
       },

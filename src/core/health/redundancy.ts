@@ -20,10 +20,11 @@ export function findLostRedundancy(status: ClusterStatus): readonly Finding[] {
     return length > 0 && listServingInstances(clone).length < max && isService && !isStoppedOnPurpose(clone);
   });
   return status.nodes.flatMap(node => {
+    // A lost node may still run its instances.
+    if (node.unclean && !node.online) return [];
     // A node that has left during a maintenance can still run its instance.
     const absent = short.filter(
-      clone =>
-        !(node.online || node.unclean ? listServingNodes(clone) : getActiveNodes(clone)).includes(node),
+      clone => !(node.online ? listServingNodes(clone) : getActiveNodes(clone)).includes(node),
     );
     const state = describeUnavailability(node);
     if (state === undefined) {

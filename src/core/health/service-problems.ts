@@ -23,10 +23,11 @@ import {
   listSupplies,
   type ServiceState,
 } from './service-states.ts';
+import { LAST_KNOWN } from './summary.ts';
+import { indexResources } from './ties.ts';
 
 const UNSTABLE_REASON = 'It has failed again soon after a start, and has not run long enough since.';
-const MAINTENANCE_REASON =
-  'That is its last known state: in maintenance, the cluster neither monitors nor starts it.';
+const MAINTENANCE_REASON = 'In maintenance, the cluster neither monitors nor starts it.';
 
 export function findServiceProblems(status: ClusterStatus, rows: readonly ResourceRow[]): readonly Finding[] {
   const isDevice = ({ row }: TroubledRow): boolean => row.agent.startsWith('stonith:');
@@ -54,16 +55,23 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
     if (service.state === 'unknown') return [];
     if (service.state === 'unstable')
       return { ...common, kind: 'unstable', text: `${id} is unstable`, details: UNSTABLE_REASON };
+    const inaction = describeInaction(indexResources(status).get(id));
+    const mark = inaction === '' ? '' : LAST_KNOWN;
     if (!service.lacksPrimary)
       return {
         ...common,
         kind: 'not-running',
-        text: `${id} is ${Object.keys(cells).length === 0 || agent.startsWith('stonith:') ? 'not running' : 'down'}`,
-        details: describeInaction(status.resourceById.get(id)),
+        text: `${id} is ${Object.keys(cells).length === 0 || agent.startsWith('stonith:') ? 'not running' : 'down'}${mark}`,
+        details: inaction,
       };
     const details =
       'No instance works in the promoted role. A promotion needs a score from the agent; crm_mon -A shows the scores.';
-    return { ...common, kind: 'no-primary', text: `${id} has no primary`, details };
+    return {
+      ...common,
+      kind: 'no-primary',
+      text: `${id} has no primary${mark}`,
+      details: inaction || details,
+    };
   });
 }
 

@@ -19,6 +19,7 @@ import { noteDeletedCrashes } from '../daemons/controller/dc/service-notes.ts';
 import { followServices } from '../healing/follow-services.ts';
 import { simpleStatus } from '../report/status/simple-status.ts';
 import { schedule } from '../scheduler/schedule.ts';
+import { isFailureOld } from '../status/history/doubts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { element, idOf, withAttribute, withChildren, type XmlElement } from '../xml/element.ts';
 import { createOverview } from './overview.ts';
@@ -39,8 +40,8 @@ class Shop {
   #failures = 0;
   readonly #records = new Map<string, XmlElement>();
 
-  constructor(resources = formatShop()) {
-    this.#cib = readStatedCluster({ resources, nodes: { n1: 'online' } }).cib;
+  constructor(resources = formatShop(), options = {}) {
+    this.#cib = readStatedCluster({ resources, options, nodes: { n1: 'online' } }).cib;
     this.report('start');
   }
 
@@ -298,7 +299,17 @@ test('the line for monitoring begins with the outage, whatever else is wrong', (
 
 test('the state of a service in maintenance is marked as old', () => {
   const status = readStatedCluster({ resources: formatPrimitive('shop', { maintenance: 'true' }) });
-  assert.match(createOverview(status).problems[0].details, /last known state/);
+  assert.equal(createOverview(status).problems[0].text, 'shop is not running (last known state)');
+  const readOutage = (facts: ClusterFacts) =>
+    listLineProblems(createOverview(readStatedCluster(facts))).outage;
+  assert.equal(
+    readOutage({ resources: formatShop(), options: { 'maintenance-mode': 'true' } }),
+    'shop is down (last known state)',
+  );
+  assert.equal(
+    readOutage({ resources: formatShop() + formatPrimitive('web', { 'is-managed': 'false' }) }),
+    'shop is down; web is down (last known state)',
+  );
 });
 
 test('the begin of an outage is not claimed for a service that has failed later', () => {
@@ -333,4 +344,31 @@ test('a clone in maintenance that has lost its history is down only if it had fa
 test('a service that is down comes before a fence device', () => {
   const status = readStatedCluster({ resources: formatDevice('power', {}) + formatShop() });
   assert.equal(createOverview(status).problems[0].text, 'shop is not running');
+});
+
+test('until the fencing for its failed stop, a service may still run, unless it had crashed', () => {
+  const start = () =>
+    new Shop(formatShop() + formatDevice('power', {}), { 'stonith-enabled': 'true' }).writeNotes();
+  const failStop = (shop: Shop) =>
+    listLineProblems(createOverview(shop.wait(5).report('stop', 'failed').writeNotes().status)).outage;
+  assert.equal(failStop(start()), 'shop may be down');
+  assert.equal(failStop(start().report('monitor', 'failed').writeNotes()), 'shop is down');
+});
+
+test('only the notes of the present DC show that a failure is old', () => {
+  const isOld = (dc: string) => {
+    const { status } = new Shop().crashAndRestart().wait(100).report('migrate_to', 'pending').writeNotes(dc);
+    return isFailureOld(status, status.resourceById.get('shop'));
+  };
+  assert.deepEqual(['n1', 'n2'].map(isOld), [true, false]);
+});
+
+test('a service whose target-role has a date rule is off during those hours', () => {
+  const readState = (hours: string) => {
+    const rule = `<rule id="r" score="0"><date_expression id="d" operation="date_spec"><date_spec id="s" hours="${hours}"/></date_expression></rule>`;
+    const meta = `<meta_attributes id="night">${rule}<nvpair id="p" name="target-role" value="Stopped"/></meta_attributes>`;
+    return judgeServices(readStatedCluster({ resources: formatPrimitive('shop', {}, meta) })).get('shop')
+      .state;
+  };
+  assert.deepEqual(['22-23', '1-2'].map(readState), ['off', 'down']);
 });

@@ -16,7 +16,12 @@ export interface DownService {
   /** `unknown`: it is on a lost node that is not fenced yet, or may run in another partition. */
   readonly state: RowService['state'];
   readonly since: string | null;
+  /** It is down and not managed, so a person may have started it unseen. */
+  readonly isLastKnown: boolean;
 }
+
+/** Ends the text of the problem for such a service. */
+export const LAST_KNOWN = ' (last known state)';
 
 /** One line, which can stand for several problems. */
 export interface Cause extends Problem {
@@ -30,35 +35,43 @@ export interface Cause extends Problem {
 const isDevice = ({ agent }: ResourceRow): boolean => agent.startsWith('stonith:');
 
 /** Also those that are unstable, or may be down. A resource in maintenance that is only not probed is none of these. */
-export const listDownServices = memoize(({ resources, nodes, cluster }: Overview): readonly DownService[] => {
-  const lacksNode = !cluster.quorate || cluster.dc === null || nodes.some(({ state }) => state === 'lost');
-  const isOnAbsentNode = ({ cells }: ResourceRow): boolean =>
-    nodes.some(({ name, state }) => ['offline', 'pending', 'leaving'].includes(state) && name in cells);
-  return listTroubledRows(resources)
-    .filter(
-      ({ service, parts }) =>
-        !parts.every(isDevice) &&
-        (service.state !== 'unknown' ||
-          lacksNode ||
-          parts.some(part => part.state === 'failed' || isOnAbsentNode(part))),
-    )
-    .map(({ row, service: { state, since }, parts }) => ({
-      id: row.id,
-      parts: parts.map(({ id }) => id),
-      state,
-      since,
-    }));
-});
+export const listDownServices = memoize(
+  ({ resources, nodes, cluster, problems }: Overview): readonly DownService[] => {
+    const lacksNode = !cluster.quorate || cluster.dc === null || nodes.some(({ state }) => state === 'lost');
+    const isOnAbsentNode = ({ cells }: ResourceRow): boolean =>
+      nodes.some(({ name, state }) => ['offline', 'pending', 'leaving'].includes(state) && name in cells);
+    const lastKnown = new Set(
+      problems.flatMap(({ subject, text }) => (text.endsWith(LAST_KNOWN) ? subject : [])),
+    );
+    return listTroubledRows(resources)
+      .filter(
+        ({ service, parts }) =>
+          !parts.every(isDevice) &&
+          (service.state !== 'unknown' ||
+            lacksNode ||
+            parts.some(part => part.state === 'failed' || isOnAbsentNode(part))),
+      )
+      .map(({ row, service: { state, since }, parts }) => ({
+        id: row.id,
+        parts: parts.map(({ id }) => id),
+        state,
+        since,
+        isLastKnown: lastKnown.has(row.id),
+      }));
+  },
+);
 
 /** `web, shop are down; mail is unstable; db may be down`. The plugin for Nagios matches these words. */
 export const formatDownServices = (services: readonly DownService[]): string =>
   ['down', 'unstable', 'unknown']
     .flatMap(state => {
-      const ids = services.flatMap(service => (service.state === state ? service.id : []));
-      const verb = ids.length === 1 ? 'is' : 'are';
-      return ids.length === 0
-        ? []
-        : `${formatList(ids)} ${state === 'unknown' ? 'may be down' : `${verb} ${state}`}`;
+      const same = services.filter(service => service.state === state);
+      return [...Map.groupBy(same, ({ isLastKnown }) => (isLastKnown ? LAST_KNOWN : ''))].map(
+        ([mark, group]) => {
+          const verb = group.length === 1 ? 'is' : 'are';
+          return `${formatList(group.map(({ id }) => id))} ${state === 'unknown' ? 'may be down' : `${verb} ${state}`}${mark}`;
+        },
+      );
     })
     .join('; ');
 
@@ -110,11 +123,8 @@ export const listCauses = memoize((overview: Overview): readonly Cause[] => {
       service: isCause ? tops.map(top => down.get(top)).find(Boolean) : undefined,
     };
   });
-  const isLost = (node: string): boolean =>
-    byTop.get(node)?.some(({ kind }) => kind === 'node-lost') ?? false;
   const others = problems
     .filter(problem => !merged.has(problem))
-    .filter(({ kind, subject }) => kind !== 'lost-redundancy' || !isLost(subject))
     .map(
       (problem): Cause => ({
         ...problem,

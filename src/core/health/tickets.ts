@@ -50,7 +50,7 @@ export function judgeTicket(status: ClusterStatus, ticket: TicketStatus): Findin
       severity: granted ? 'failed' : 'attention',
       text: `Ticket ${id} is in standby`,
       details: granted
-        ? 'This site has it, so its services run at no site.'
+        ? 'This site has it, so no site starts or promotes the services that need it.'
         : 'Its services will not start when this site gets it.',
       command: `crm site ticket activate ${id}`,
     };

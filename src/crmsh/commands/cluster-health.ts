@@ -88,8 +88,12 @@ async function reportOutage(session: Session, overview: Overview): Promise<void>
   session.writeLine(
     `${formatDownServices(services)}${since === undefined ? '' : ` since ${formatLocalTime(since)}${qualifyOutageBegin(services)}`}`,
   );
-  for (const { kind, severity, text, details, outlook, commands } of listCauses(overview)) {
-    if (severity !== 'failed' || details === '') continue;
+  const causes = listCauses(overview).filter(
+    ({ severity, details }) => severity === 'failed' && details !== '',
+  );
+  if (causes.length === 0)
+    session.writeLine(`  * "crm_resource --why -r ${services[0]?.id}" has the reasons.`);
+  for (const { kind, text, details, outlook, commands } of causes) {
     const condition = kind === 'failed-operation' ? ' (after you have corrected that cause)' : '';
     const next = commands.length > 0 && `Next: ${commands.join('; ')}${condition}`;
     session.writeLine(

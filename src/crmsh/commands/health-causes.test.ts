@@ -28,3 +28,11 @@ test('a site that waits for its ticket gets no warning', async context => {
   const { output, errors } = await crm('cluster health');
   assert.match(output + errors, /^INFO: This site does not have ticket east/m);
 });
+
+test('an outage without a failure has a next step', async context => {
+  const { crm } = createProcedureBench(
+    context,
+    'primitive web ocf:pacemaker:Dummy; location nowhere web rule -inf: defined #uname',
+  );
+  assert.match((await crm('cluster health')).output, /^web is down.*\n {2}\* "crm_resource --why -r web"/);
+});

@@ -1,0 +1,32 @@
+import { formatList } from '../base/text.ts';
+import { getDisplayId, hasPart } from '../report/status/resource-properties.ts';
+import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
+import type { Overview } from './overview.ts';
+import type { ResourceRow } from './rows.ts';
+import { listMissingMonitors } from './settings.ts';
+
+/** A cluster without a failure, in words. Only monitors prove that all services run. */
+export function describeWellCluster(status: ClusterStatus, { resources }: Overview): string {
+  const select = (test: (row: ResourceRow) => boolean): string =>
+    formatList(resources.filter(test).map(({ id }) => id));
+  const withoutMonitor = new Set(listMissingMonitors(status).map(({ object }) => object));
+  const isUnwatched = (part: ResourceStatus): boolean =>
+    part.activeOn.some(
+      node => node.maintenance || part.flags.maintenance || withoutMonitor.has(getDisplayId(part)),
+    );
+  const unwatchedIds = new Set(status.resources.flatMap(top => (hasPart(top, isUnwatched) ? top.id : [])));
+  const changing = select(
+    ({ service, state }) => service?.state === 'changing' || (service?.state === 'off' && state === 'busy'),
+  );
+  const unwatched = select(({ id, service }) => service?.state === 'unknown' || unwatchedIds.has(id));
+  // A failure can have stopped the replica of a bundle.
+  const off = select(
+    ({ kind, state, remark }) => kind === 'primitive' && state === 'off' && remark !== 'stopped replica',
+  );
+  const exceptions = [
+    changing && `planned work on ${changing}`,
+    unwatched && `not monitored: ${unwatched}`,
+    off && `stopped on purpose: ${off}`,
+  ];
+  return exceptions.filter(Boolean).join('; ') || 'all services run';
+}
