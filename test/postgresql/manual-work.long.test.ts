@@ -207,3 +207,19 @@ test('a standby from a backup without WAL follows the primary', REQUIRES_POSTGRE
     assert.equal(readRows(b), '1');
   });
 });
+
+test('a backup with WAL and without history holds up no promotion', REQUIRES_POSTGRESQL, async context => {
+  const site = await createSite(context, ['a', 'b']);
+  const [a, b] = site.hosts as Hosts;
+  b.shell(`pg_basebackup ${a.address} -N -c fast -X fetch -D backup; rm backup/pg_wal/*.history`);
+  insert(a, 1);
+  for (const host of site.hosts) await host.perform('stop');
+  assert.equal(site.recorded, 'a b');
+  b.shell('rm -r data; mv backup data; touch data/standby.signal');
+  for (const host of [b, a]) await host.perform('start');
+  assert.doesNotMatch(a.state, /b has changes/);
+  await site.promote(a);
+  await site.settle();
+  await awaitRows(b, '1');
+  assert.equal(listKinds(b).length, 1, 'the new copy keeps the restored data');
+});

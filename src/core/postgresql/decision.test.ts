@@ -229,3 +229,24 @@ for (const [title, local, expected] of [
     });
     assert.match(`${kind}: ${reason}`, expected);
   });
+
+for (const [title, id, lsn, view, expected] of [
+  ['is older', 2, 300, {}, /^write 6 a/],
+  ['is newer', 2, 301, {}, /b has changes/],
+  ['is from before that timeline', 2, 255, {}, /b has changes/],
+  ['is on another timeline', 3, 300, {}, /b has changes/],
+  ['is older, without a record', 2, 300, { record: undefined }, /b has changes/],
+] as const)
+  test(`promotion: beside a backup without history that ${title}`, () => {
+    const peers = [copy('b', { isAtEnd: true, position: { system: '7', ...parseHistory(id, ''), lsn } })];
+    const local = copy('a', { position: second(300) });
+    assert.match(describe(planPromotion(look({ local, peers, ...view }))), expected);
+  });
+
+test('promotion: a standby with the history of a twin timeline is no older backup', () => {
+  const peers = [copy('b', { position: second(290, 'y') })];
+  assert.match(
+    describe(planPromotion(look({ local: copy('a', { position: second(300) }), peers }))),
+    /b has changes/,
+  );
+});

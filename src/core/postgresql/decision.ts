@@ -16,8 +16,8 @@ import {
   findFork,
   hasAmbiguousTimeline,
   holds,
+  holdsByNumber,
   lacksHistory,
-  listTimelines,
   type Mark,
   type Position,
   toMark,
@@ -143,7 +143,13 @@ function findMissingData({ record, local, peers, absent }: View, position: Posit
   } else if (record.system !== position.system) return `${local.node} has another database than the cluster`;
   // A standby has more than its primary only after a restore. Its mark can lack the last seconds.
   const rivals = peers.filter(({ node }) => record === undefined || node === record.standby);
-  const newer = rivals.find(peer => !holds(position, peer.position));
+  // The record and the marks vouch for this copy. If the backup is from a twin timeline, its repair keeps its whole folder.
+  const isOlderBackup = ({ position: other }: Report): boolean =>
+    record !== undefined &&
+    other !== undefined &&
+    lacksHistory(other.timeline) &&
+    holdsByNumber(position, other);
+  const newer = rivals.find(peer => !holds(position, peer.position) && !isOlderBackup(peer));
   return newer && `${newer.node} has changes that ${local.node} lacks`;
 }
 
@@ -228,10 +234,7 @@ export function chooseCourse(view: View): Course {
 function chooseForBackup({ isAtEnd }: Report, { start, reached }: BareBackup, primary: PlacedReport): Course {
   const copy = (reason: string): Repair => ({ kind: 'copy', reason, primary });
   // The number is enough here: the server opens only after it has found the backup's checkpoint and its end in the primary's WAL.
-  const timeline = listTimelines(primary.position).find(
-    ({ id, begin }) => id === reached.timeline.id && begin <= reached.lsn,
-  );
-  if (timeline === undefined || !holds(withoutEnd(primary.position), { ...reached, timeline }))
+  if (!holdsByNumber(withoutEnd(primary.position), reached))
     return copy(`it is a backup from outside of the history of ${primary.node}`);
   // No standby reads the archive.
   if (start < (primary.oldestLsn ?? 0))

@@ -58,6 +58,14 @@ function findEnd(position: Position, timeline: Timeline): number {
 export const holds = (position: Position, mark: Mark | undefined): boolean =>
   mark === undefined || (position.system === mark.system && findEnd(position, mark.timeline) >= mark.lsn);
 
+/** For a backup, which knows only the number of its timeline. That can also be the number of a twin. */
+export function holdsByNumber(position: Position, mark: Mark): boolean {
+  const timeline = listTimelines(position).find(
+    ({ id, begin }) => id === mark.timeline.id && begin <= mark.lsn,
+  );
+  return timeline !== undefined && holds(position, { ...mark, timeline });
+}
+
 /** A running primary has all WAL of its timeline, also that after its last report. */
 export const withoutEnd = (position: Position): Position => ({ ...position, lsn: Number.POSITIVE_INFINITY });
 
