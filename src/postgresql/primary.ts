@@ -187,7 +187,7 @@ export async function tendPrimary(
     });
     if (mayRepair) await attempt(() => tendBacklog(context, facts.position, { isFinal: true }));
     await attempt(() => rememberTaken(instance, reading.peers));
-    await publishConsumers(context, reading.peers, facts);
+    await publishConsumers(context, reading, facts);
     return steps.length === 0;
   }
 }

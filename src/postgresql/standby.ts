@@ -143,7 +143,7 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   const report = { ...local, mark: received.mark, backlog: reportBacklog(instance) };
   await attempt(() => rememberArchiver(instance, primary, reading.peers));
   await attempt(() => rememberTaken(instance, [local, ...reading.peers]));
-  await publishConsumers(context, reading.peers);
+  await publishConsumers(context, reading);
   if (course.kind === 'rewind' || course.kind === 'copy') {
     await cluster.publish({ report, score: SCORES.never });
     if (mayRepair && (await cluster.isManaged())) await beginRepair(context, course);

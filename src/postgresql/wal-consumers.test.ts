@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { utimesSync } from 'node:fs';
 import { test } from 'node:test';
 import { createCopy, onFirstTimeline, SUCCESSOR } from '../../test/support/hosts/fake-postgresql.ts';
+import type { Report } from '../core/postgresql/decision.ts';
 import type { ServerFacts } from './queries.ts';
 import { publishConsumers, rememberArchiver, takeOverArchive } from './wal-consumers.ts';
 
@@ -12,6 +13,11 @@ const FACTS = {
   failedFile: null,
   logicalSlots: ['feed'],
 } as Partial<ServerFacts> as ServerFacts;
+
+const beside = (peers: readonly Report[]) => ({
+  peers,
+  record: { system: '7', generation: 2, primary: 'b' },
+});
 
 for (const [title, archivedLsn, report, expected] of [
   ['had archived all', 200, undefined, undefined],
@@ -46,7 +52,7 @@ for (const [title, archivedLsn, report, expected] of [
     const db = createCopy(context);
     rememberArchiver(db.context.instance, { ...SUCCESSOR, position: onFirstTimeline(200), archivedLsn }, []);
     takeOverArchive(db.context, FACTS);
-    await publishConsumers(db.context, report ? [{ node: 'b', ...report }] : [], FACTS);
+    await publishConsumers(db.context, beside(report ? [{ node: 'b', ...report }] : []), FACTS);
     assert.equal(db.attributes.get('db-wal-archive')?.split(':')[0], expected);
   });
 
@@ -64,14 +70,14 @@ for (const [title, change, expected] of [
       { node: 'b', state: 'standby', backlog: { timeline: 1, end: 200, count: 0, ...change } },
     ]);
     takeOverArchive(db.context, FACTS);
-    await publishConsumers(db.context, [], FACTS);
+    await publishConsumers(db.context, beside([]), FACTS);
     assert.equal(db.attributes.get('db-wal-archive')?.split(':')[0], expected);
   });
 
 test('an archiver is reported while a file waits after a failure, or for a minute', async context => {
   const db = createCopy(context);
   const judge = async (failedFile: string) => {
-    await publishConsumers(db.context, [], { ...FACTS, failedFile });
+    await publishConsumers(db.context, beside([]), { ...FACTS, failedFile });
     return db.attributes.get('db-wal-archiver')?.split(':')[0];
   };
   db.write('data/pg_wal/archive_status/2.ready', '');
@@ -83,10 +89,33 @@ test('an archiver is reported while a file waits after a failure, or for a minut
 
 test('a former primary names its logical slots until the next one has them', async context => {
   const db = createCopy(context);
-  await publishConsumers(db.context, [], FACTS);
+  await publishConsumers(db.context, beside([]), FACTS);
   assert.equal(db.attributes.get('db-wal-slots'), 'held: feed');
-  await publishConsumers(db.context, [SUCCESSOR]);
+  await publishConsumers(db.context, beside([SUCCESSOR]));
   assert.match(db.attributes.get('db-wal-slots') ?? '', /^left: .* feed;/);
-  await publishConsumers(db.context, [{ ...SUCCESSOR, logicalSlots: ['feed'] }]);
+  await publishConsumers(db.context, beside([{ ...SUCCESSOR, logicalSlots: ['feed'] }]));
   assert.equal(db.attributes.get('db-wal-slots'), undefined);
+});
+
+for (const [title, ends, peers, expected] of [
+  ['ends at the fork', [200, 300], [SUCCESSOR], /^pending: its WAL up to file-200 /],
+  ['is none after the fork', [300], [SUCCESSOR], /^$/],
+  ['is none while the recorded primary waits', [300], [{ ...SUCCESSOR, state: 'standby' }], /^$/],
+  ['has all files without the recorded primary', [300], [{ ...SUCCESSOR, node: 'c' }], /file-300/],
+] as const)
+  test(`the hole of a backlog ${title}`, async context => {
+    const db = createCopy(context);
+    const files = ends.map(lsn => ({ name: `file-${lsn}`, end: onFirstTimeline(lsn) }));
+    db.write('side/unarchived', JSON.stringify({ files }));
+    await publishConsumers(db.context, beside(peers));
+    assert.match(db.attributes.get('db-wal-archive') ?? '', expected);
+  });
+
+test('an absent primary of an abandoned timeline leaves no hole', async context => {
+  const db = createCopy(context);
+  db.write('side/archive-debts', JSON.stringify([{ node: 'c', timeline: 3, end: 400 }]));
+  await publishConsumers(db.context, beside([]));
+  assert.match(db.attributes.get('db-wal-archive') ?? '', /^pending: the copy on c/);
+  await publishConsumers(db.context, beside([SUCCESSOR]));
+  assert.equal(db.attributes.get('db-wal-archive'), undefined);
 });

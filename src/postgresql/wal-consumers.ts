@@ -2,8 +2,8 @@
 import { statSync } from 'node:fs';
 import { describeError } from '../core/base/failure.ts';
 import { belongsInArchive } from '../core/postgresql/archive.ts';
-import type { PlacedReport, Report } from '../core/postgresql/decision.ts';
-import type { Position } from '../core/postgresql/position.ts';
+import type { PlacedReport, Report, View } from '../core/postgresql/decision.ts';
+import { listTimelines, type Position } from '../core/postgresql/position.ts';
 import { beginArchiving, isArchiving } from './background.ts';
 import { dropUnarchived, listUnarchived, readBacklog, recordHole, returnToServer } from './backlog.ts';
 import type { Context } from './context.ts';
@@ -135,15 +135,24 @@ function settleDebts(instance: Instance, peers: readonly Report[]): readonly Deb
   return open;
 }
 
-function describeHole({ instance, run }: Context, peers: readonly Report[]): string | undefined {
+/** No restore of the database needs WAL outside of `history`. While that is unknown, all WAL counts. */
+function describeHole(
+  { instance, run }: Context,
+  peers: readonly Report[],
+  history: Position | undefined,
+): string | undefined {
+  const isNeeded = ({ timeline }: Debt): boolean =>
+    history === undefined || listTimelines(history).some(({ id }) => id === timeline);
   // A running copy reports its own backlog.
-  const debt = settleDebts(instance, peers).find(
-    ({ node }) => !peers.some(peer => peer.node === node && peer.state !== 'stopped'),
-  );
+  const debt = settleDebts(instance, peers)
+    .filter(isNeeded)
+    .find(({ node }) => !peers.some(peer => peer.node === node && peer.state !== 'stopped'));
   const hole = readSideFile(instance, 'archive-hole');
   if (hole !== undefined)
     return `lost: ${hole}; make a new backup, and then delete ${getSidePath(instance, 'archive-hole')}`;
-  const last = readBacklog(instance)?.files.at(-1);
+  const last = readBacklog(instance)?.files.findLast(
+    file => history === undefined || belongsInArchive(file, history),
+  );
   if (last !== undefined)
     return `pending: its WAL up to ${last.name} is not archived yet; ${run.read('archive-problem') ?? 'the agent sends it in the background'}`;
   if (debt === undefined) return undefined;
@@ -188,14 +197,15 @@ function describeSlots(
 /** `asPrimary`: the facts of the local server, if it is the primary. */
 export function publishConsumers(
   context: Context,
-  peers: readonly Report[],
+  { peers, record }: Pick<View, 'peers' | 'record'>,
   asPrimary?: ServerFacts,
 ): Promise<void> {
   const { instance, cluster } = context;
+  const history = (asPrimary ?? peers.find(({ node }) => node === record?.primary))?.position;
   let archive: string | undefined;
   try {
     // A new backup helps against a hole only after the fork has ended.
-    archive = (asPrimary && describeRival(instance, asPrimary)) ?? describeHole(context, peers);
+    archive = (asPrimary && describeRival(instance, asPrimary)) ?? describeHole(context, peers, history);
   } catch (error) {
     archive = `pending: ${describeError(error)}`;
   }

@@ -92,7 +92,7 @@ export const describeUnarchived = (
     .filter(({ unarchivedFiles = 0 }) => unarchivedFiles > 0)
     .map(
       ({ name, unarchivedFiles, unarchivedFolders = [] }) =>
-        `${name} has not archived ${unarchivedFiles} of the files in ${formatList(unarchivedFolders)}. A recovery ends at the first missing one: save them, and add them to the restored pg_wal on ${node}.`,
+        `${name} has not archived ${unarchivedFiles} of the files in ${formatList(unarchivedFolders)}. Unless they are of an abandoned timeline, a recovery ends at the first missing one: save them, and add them to the restored pg_wal on ${node}.`,
     );
 
 /** A recovery without a target is meant to lose nothing. But the archive lacks the last WAL file, and can have a hole. */
