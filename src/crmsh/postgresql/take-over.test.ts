@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AUDIT, DatabaseHosts } from '../../../test/support/hosts/database-hosts.ts';
+import { onFirstTimeline } from '../../../test/support/hosts/fake-postgresql.ts';
 
 const TAKEOVER = 'script run postgresql-takeover primary=c';
 
@@ -37,3 +38,18 @@ test('a takeover advises no restore over a copy with all commits', async () => {
   assert.match(output, /b becomes the primary/);
   assert.doesNotMatch(output, /postgresql-restore/);
 });
+
+for (const [title, node, change, expected] of [
+  ['no loss', 'a', {}, /No confirmed commit is known that it lacks/],
+  ['the commits of a conflict', 'c', { mark: onFirstTimeline(101) }, /confirmed on c, and that a lacks/],
+  ["the commits of a person's copy", 'c', { isManual: true }, /confirmed on c, and that a lacks/],
+  ['a standby with more WAL', 'b', { position: onFirstTimeline(101) }, /confirmed on b, and that a lacks/],
+  ['the loss by its restore', 'a', { isManual: true }, /its present data lack is lost/],
+  ['the loss by its snapshot', 'a', { mark: onFirstTimeline(101) }, /its present data lack is lost/],
+] as const)
+  test(`a takeover by the recorded primary names ${title}`, async () => {
+    const hosts = losePrimary({ archives: false });
+    Object.assign(hosts.copies[node], change);
+    const { output } = await hosts.crm('script run postgresql-takeover primary=a replace=c --plan');
+    assert.match(output, expected);
+  });

@@ -32,6 +32,33 @@ function describeReplay(id: string, { name, pgdata, audit, isManual }: Copy): re
   ];
 }
 
+/** Nothing if the record names the target, and no disk contradicts it. */
+function describeLoss({ record }: Database, target: Copy, copies: readonly Copy[]): string | undefined {
+  const { name, position } = target;
+  const describe = (holders: readonly string[]): string =>
+    `Each commit that was confirmed on ${holders.join(' or ')}, and that ${name} lacks, is lost.`;
+  if (record === undefined || position === undefined) return describe(['another node']);
+  const recorded = listRecordedNodes(record);
+  if (!recorded.includes(name)) return describe(recorded);
+  // The record is about the former data of this node.
+  if (target.isManual || !holds(position, target.mark))
+    return 'Each confirmed commit that its present data lack is lost.';
+  const ahead = copies.filter(
+    copy => copy.isManual || !holds(position, copy.mark) || !holds(position, copy.position),
+  );
+  // If the target is from a snapshot, only these disks would show that.
+  const absent = recorded.filter(node => !copies.some(copy => copy.name === node));
+  const holders = [...ahead.map(copy => copy.name), ...absent];
+  return holders.length > 0 ? describe(holders) : undefined;
+}
+
+async function askForConsent(session: Session, loss: string | undefined): Promise<Failure | undefined> {
+  const [question, effect] =
+    loss === undefined ? ['Continue', 'confirms the plan'] : ['Accept that loss', 'accepts the loss'];
+  if (await session.confirm(question)) return undefined;
+  return failWith(`nothing was changed; "crm --force" ${effect}`);
+}
+
 export async function takeOver(
   session: Session,
   database: Database,
@@ -54,9 +81,9 @@ export async function takeOver(
   if (target === undefined || offline !== undefined) return failWith(`${offline ?? primary} is offline`);
   const refusal = failWithAny(listTakeoverObstacles(database, target, copies));
   if (refusal !== undefined) return refusal;
-  const holders = record === undefined ? 'another node' : listRecordedNodes(record).join(' or ');
+  const loss = describeLoss(database, target, copies);
   session.writeLine(
-    `${primary} becomes the primary. Each commit that was confirmed on ${holders}, and that ${primary} lacks, is lost.`,
+    `${primary} becomes the primary. ${loss ?? 'No confirmed commit is known that it lacks.'}`,
   );
   if (target.lastCommit)
     session.writeLine(`The last commit that ${primary} has applied is from ${target.lastCommit}.`);
@@ -70,8 +97,8 @@ export async function takeOver(
   if (!hasAllCommits) for (const line of describeReplay(id, target)) session.writeLine(line);
   warnOfArchive(session, target);
   if (isPlan) return true;
-  if (!(await session.confirm('Accept that loss')))
-    return failWith('nothing was changed; "crm --force" accepts the loss');
+  const refused = await askForConsent(session, loss);
+  if (refused !== undefined) return refused;
   // The promotion can follow the record at once.
   const prepared = await runSetup(session, [target], () => ({ ...parameters, seeksFreeTimeline: true }));
   if (isExpectedFailure(prepared)) return prepared;
