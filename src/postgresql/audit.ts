@@ -2,11 +2,13 @@
 import { createHash } from 'node:crypto';
 import { findRestoreCommand } from './archive-commands.ts';
 import { listCronJobs } from './cron-jobs.ts';
+import { hasUsableData } from './data-folder.ts';
 import { readServerEnvironment, selectUnsaved } from './environment.ts';
 import type { Instance } from './instance.ts';
 import { readConfigured } from './programs.ts';
 import { query } from './queries.ts';
 import { unlessUnreadable } from './settings-file.ts';
+import { listMissingTablespaces } from './tablespaces.ts';
 import { findVariables, listStarters, type Starter } from './units.ts';
 import { listUnloggedTables } from './unlogged-tables.ts';
 
@@ -16,6 +18,7 @@ export interface Audit {
   /** The names of the variables that the set-up would save. */
   readonly unsavedVariables: readonly string[];
   readonly unloggedTables: readonly string[];
+  readonly missingTablespaces: readonly string[];
   readonly archives: boolean;
   /** The server archives, and no command is known that fetches a file. */
   readonly cannotReadArchive: boolean;
@@ -56,6 +59,7 @@ export function auditHost(instance: Instance): Audit {
     cronJobs: listCronJobs(instance),
     unsavedVariables: Object.keys(selectUnsaved(instance, findVariables(instance, starters))),
     unloggedTables: listUnloggedTables(instance),
+    missingTablespaces: hasUsableData(instance) ? listMissingTablespaces(instance) : [],
     archives,
     cannotReadArchive: archives && !unlessUnreadable(() => findRestoreCommand(instance)),
     settings: Object.fromEntries(values.map(([name, value]) => [name, digest(value)])),

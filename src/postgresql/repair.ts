@@ -8,6 +8,7 @@ import { checkUntouched, copyPrimary } from './copy.ts';
 import {
   deleteSideFiles,
   getSidePath,
+  hasSideFile,
   listReady,
   listSegments,
   markDone,
@@ -30,6 +31,7 @@ import {
 } from './queries.ts';
 import { RunFolder } from './run-state.ts';
 import { stopServer, writeStandbySignal } from './server.ts';
+import { checkTablespaces } from './tablespaces.ts';
 import { type RepairJob, transfer } from './transfer.ts';
 
 const STOP_PATIENCE_MS = 600_000;
@@ -65,6 +67,8 @@ const getSource = ({ instance, repair }: RepairJob): string => formatRepairSourc
 function preparePrimary(job: RepairJob): void {
   const { instance, node, repair } = job;
   checkPrimary(instance, repair.primary);
+  // If that disk is gone for good, a person can still give this copy up.
+  if (!hasSideFile(instance, 'replace')) checkTablespaces(instance, repair.primary);
   queryPrimary(instance, repair.primary, formatSlotDeletion(nameSlot(node)));
   // pg_rewind of PostgreSQL 15 reads the timeline from the last checkpoint. It also needs an ordinary connection, like this one.
   if (repair.kind === 'rewind')

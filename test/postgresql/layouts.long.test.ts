@@ -58,6 +58,24 @@ test('a copy with a tablespace and a linked pg_wal', REQUIRES_POSTGRESQL, async 
     assert.equal(readLinks('data'), 'wal\nfast');
     assert.deepEqual(listKinds(b), ['replaced']);
   });
+
+  await context.test('is not rewound from a primary that has lost the disk of that tablespace', async () => {
+    for (const host of [a, b]) host.sql('CHECKPOINT');
+    await b.perform('stop');
+    a.sql('SET synchronous_commit = local; CREATE TABLE unconfirmed (); CHECKPOINT');
+    await a.losePower();
+    await b.perform('start');
+    await site.promote(b);
+    b.sql('CHECKPOINT');
+    b.shell('mv fast unmounted; mkdir fast');
+    await a.perform('start');
+    await site.monitorUntil(() => /b lacks the files of the tablespace/.test(a.state));
+    await awaitRows(a, '1 2');
+    b.shell('rmdir fast; mv unmounted fast');
+    await site.settle();
+    await awaitRows(a, '1 2');
+    assert.deepEqual(listKinds(a), ['wal']);
+  });
 });
 
 const canMount = isRoot() && spawnSync('unshare', ['-m', 'true']).status === 0;

@@ -89,6 +89,10 @@ const auditCopy = (session: Session, host: ClusterHost, { xml }: ResourceStatus)
 
 const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => [
   ...problems,
+  ...(audit?.missingTablespaces ?? []).map(
+    link =>
+      `the files of the tablespace ${link} are missing, so this copy cannot read its tables: mount its disk`,
+  ),
   ...(audit?.starters ?? []).flatMap(describeStarter),
   ...(audit?.cronJobs ?? []).map(describeCronJob),
   ...(audit?.pendingSettings ?? []).map(name => `the new value of ${name} does not apply before a restart`),

@@ -30,6 +30,7 @@ export const AUDIT: Audit = {
   archives: false,
   unsavedVariables: [],
   unloggedTables: [],
+  missingTablespaces: [],
   cannotReadArchive: false,
   settings: { archive_mode: 'on' },
   pendingSettings: [],
