@@ -67,6 +67,18 @@ test('the plan after an interruption shows the end of the recovery', async () =>
   assert.match((await hosts.crm(`${FINISH} --plan`)).output, /^a has replayed little/);
 });
 
+test('the plan says that it cannot check a recovery by hand', async () => {
+  for (const [copy, isUnchecked] of [
+    [{ isManual: true }, true],
+    [{ isManual: true, recoveryEnd: AT_TARGET }, false],
+    [RESTORED, false],
+    [{}, false],
+  ] as const) {
+    const { output } = await (await beginRestore(copy)).crm(`${FINISH} --plan`);
+    assert.equal(output.includes('cannot check where its data end'), isUnchecked);
+  }
+});
+
 test('the plan names the node with all commits, and the commands that keep them', async () => {
   const hosts = await beginRestore();
   const { output } = await hosts.crm(`${FINISH} --plan`);

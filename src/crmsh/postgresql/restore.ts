@@ -7,6 +7,7 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import {
   describeOldData,
   describeShortfall,
+  describeUncheckedRecovery,
   describeWayBack,
   type RestoreGoal,
 } from '../../planning/procedures/database-copies.ts';
@@ -87,6 +88,7 @@ function listPlanLines(goal: RestoreGoal, facts: Observation): readonly string[]
   if (step === 'finish')
     return [
       ...describeRecovery(goal, facts),
+      ...describeUncheckedRecovery(goal, facts),
       ...describeShortfall(goal, facts),
       `With ${id} stopped on all nodes:`,
       ...finish,

@@ -95,6 +95,18 @@ export const describeUnarchived = (
         `${name} has not archived ${unarchivedFiles} of the files in ${formatList(unarchivedFolders)}. Unless they are of an abandoned timeline, a recovery ends at the first missing one: save them, and add them to the restored pg_wal on ${node}.`,
     );
 
+/** Without the log of a recovery, its target and an error of the archive look the same. */
+export function describeUncheckedRecovery(
+  { node }: RestoreGoal,
+  { copies }: RestoreFacts,
+): readonly string[] {
+  const { isManual, needsRecovery, recoveryEnd } = copies.find(({ name }) => name === node) ?? {};
+  if (!isManual || needsRecovery || recoveryEnd !== undefined) return [];
+  return [
+    `This script has not recovered ${node}, so it cannot check where its data end. An error of restore_command ends a recovery early: look for one in the log of PostgreSQL, and for your latest rows.`,
+  ];
+}
+
 /** A recovery without a target is meant to lose nothing. But the archive lacks the last WAL file, and can have a hole. */
 export function describeShortfall(goal: RestoreGoal, { copies }: RestoreFacts): readonly string[] {
   const { node } = goal;
