@@ -63,6 +63,16 @@ for (const [title, view, expected] of [
   ['beside work that was found beside a primary', { peers: [copy('c', byHand(true))] }, /^write 6 a/],
   ['a node outside the record', { local: copy('c') }, /only a or b/],
   ['a node without the mark of a peer', { peers: [copy('c', { mark: first(201) })] }, /confirmed on c/],
+  [
+    'a recovery before a mark',
+    { local: copy('a', { state: 'starting', mark: first(201) }) },
+    /not recovered/,
+  ],
+  [
+    'a recovery that is stuck before a mark',
+    { local: copy('a', { state: 'starting', isAtEnd: true, mark: first(201) }) },
+    /confirmed on a/,
+  ],
   ['a node without its own mark', { local: copy('a', { mark: first(201) }) }, /confirmed on a/],
   [
     'a primary that has less than its standby',

@@ -116,9 +116,12 @@ export function planPromotion(view: View): readonly Step[] | Failure {
   // No disk shows that it lacks the last commits, so only the record can.
   if (record !== undefined && !listRecordedNodes(record).includes(local.node))
     return failWith(`only ${listRecordedNodes(record).join(' or ')} is known to have all commits`);
-  if (local.position === undefined) return failWith(`${local.node} has not recovered its data yet`);
+  const unrecovered = `${local.node} has not recovered its data yet`;
+  if (local.position === undefined) return failWith(unrecovered);
   const obstacle = findMissingData(view, local.position);
-  if (obstacle !== undefined) return failWith(obstacle);
+  // The position of a starting server is that of its control file. Its WAL can have all that it seems to lack.
+  const isRecovering = local.state === 'starting' && !local.isAtEnd;
+  if (obstacle !== undefined) return failWith(isRecovering ? unrecovered : obstacle);
   assert(holds(local.position, local.mark), 'a promoted copy has all commits that it has held');
   const generation = (record?.generation ?? 0) + 1;
   return [
