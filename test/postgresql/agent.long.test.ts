@@ -112,6 +112,7 @@ test(
       await b.perform('stop');
       site.cib = oldCib;
       await a.perform('start');
+      await site.monitorUntil(() => a.state.includes('lacks commits'));
       await assert.rejects(a.run('promote'), /a lacks commits that were confirmed on b/);
       b.attributes.clear();
       await site.promote(a);

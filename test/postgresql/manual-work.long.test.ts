@@ -135,6 +135,7 @@ test('a start without standby.signal loses no commit', REQUIRES_POSTGRESQL, asyn
     for (const host of site.hosts) await host.perform('stop');
     await runOutside(a, 1);
     await b.perform('start');
+    await site.monitorUntil(() => b.state.includes('lacks commits'));
     await assert.rejects(b.run('promote'), /lacks commits that were confirmed on a/);
     await site.promote(a);
     await site.settle();
