@@ -8,6 +8,7 @@ import { findRunBegin } from '../operation-history/runs.ts';
 import { getParts } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { endsWithFailure, listRecords } from '../status/history/doubts.ts';
+import { attribute } from '../xml/element.ts';
 
 export interface Copy {
   readonly resource: ResourceStatus;
@@ -39,6 +40,8 @@ function judgeCopy(
 ): Copy['condition'] {
   const { flags, activeOn, failureTimeout } = resource;
   if (node.unclean && !node.online) return 'lost';
+  // No stop is recorded for an unmanaged service that ends with its guest.
+  if (!flags.managed && isEndedGuest(node)) return 'failed';
   // A pending record replaces that of the last good start, so an old failure looks new. The notes have one that really is.
   if (pending !== 'monitor') return pending === 'start' || pending === 'stop' ? 'busy' : 'working';
   if (flags.failed && activeOn.length === 1) return 'failed';
@@ -50,6 +53,12 @@ function judgeCopy(
     : flags.failed || failureTimeout > 0 || node.unclean;
   return isSuspect && endsWithFailure(status, resource, node) ? 'failed' : 'working';
 }
+
+/** A refresh also leaves the virtual machine or container inactive for a moment, but its guest stays connected. */
+const isEndedGuest = ({ connection, nodeState }: NodeStatus): boolean =>
+  connection?.launcher?.activeOn.length === 0 &&
+  nodeState !== undefined &&
+  attribute(nodeState, 'in_ccm') === 'false';
 
 const listFailedRuns = memoize(
   ({ cib }: ClusterStatus): ReadonlySet<string> =>
