@@ -21,3 +21,19 @@ test('in maintenance, a service is down when its guest is disconnected and runs 
   assert.equal(judge(true, []), 'running', 'during a refresh');
   assert.equal(judge(false, ['n1 vm start']), 'running', 'only the connection has ended');
 });
+
+test('in maintenance, the resource of a bundle is unknown only while a guest runs and has not probed it', () => {
+  const judge = (history: readonly string[]) => {
+    const status = readStatedCluster({
+      resources: `<bundle id="box"><podman image="web"/><network control-port="3121"/>${formatPrimitive('web')}</bundle>`,
+      options: { 'maintenance-mode': 'true' },
+      guests: ['box-0'],
+      history,
+    });
+    return judgeServices(status).get('box')?.state;
+  };
+  const started = ['n1 box-podman-0 start', 'n1 box-0 start'];
+  assert.equal(judge([]), 'down');
+  assert.equal(judge(started), 'unknown');
+  assert.equal(judge([...started, 'box-0 web stop']), 'down');
+});

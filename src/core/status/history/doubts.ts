@@ -48,5 +48,9 @@ export function listUnprobedNodes(status: ClusterStatus, resource: ResourceStatu
   const id = stripInstanceNumber(resource.id);
   const hasHistory = ({ name }: NodeStatus) =>
     status.nodeHistories.get(name)?.resources.some(other => stripInstanceNumber(other.id) === id);
-  return status.nodes.filter(node => node.online && node.kind === 'cluster' && !hasHistory(node));
+  // The resource of a bundle runs only in the guest of its replica, so no cluster node ever probes it.
+  const guest = resource.parent?.parent?.bundle?.replicas.find(({ child }) => child === resource)?.remote;
+  const mayHost = (node: NodeStatus) =>
+    guest === undefined ? node.kind === 'cluster' : node.connection === guest;
+  return status.nodes.filter(node => node.online && mayHost(node) && !hasHistory(node));
 }
