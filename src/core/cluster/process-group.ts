@@ -176,8 +176,17 @@ function greetIfDue<Payload>(turn: Turn<Payload>): void {
   const number = turn.state.greetingCount + 1;
   updateState(turn, { greetingCount: number, announced: quorum });
   transmit(turn, {
-    ...{ kind: 'greeting', node, incarnation, number, boot, protocol, configuredNodes, previous },
-    ...{ ring, quorate: quorum.quorate, isEstablished: view.quorate },
+    kind: 'greeting',
+    node,
+    incarnation,
+    number,
+    boot,
+    protocol,
+    configuredNodes,
+    previous,
+    ring,
+    quorate: quorum.quorate,
+    isEstablished: view.quorate,
     absentNodes: listAbsences(turn.state.absentNodes, turn.env.now),
   });
 }

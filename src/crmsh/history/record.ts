@@ -56,7 +56,9 @@ export function describeRecord(events: readonly ClusterEvent[], { from, to }: Pe
       .filter(({ time }) => overlaps(time, time))
       .flatMap(event =>
         describeEvent(event, absences.get(event)).map(text => ({
-          ...{ time: event.time, node: findNode(event), text },
+          time: event.time,
+          node: findNode(event),
+          text,
           subjects: listSubjects(event),
         })),
       ),

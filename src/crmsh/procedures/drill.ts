@@ -33,7 +33,10 @@ const FLAG = { type: 'boolean' } as const;
 const OPTIONS = { ...WAIT_OPTIONS, ...MAY_STOP_OPTION, stay: FLAG, yes: { ...FLAG, short: 'y' } } as const;
 const CRASH_TEST_OPTIONS = {
   ...OPTIONS,
-  ...{ 'kill-sbd': FLAG, 'kill-corosync': FLAG, 'kill-pacemakerd': FLAG, 'split-brain-iptables': FLAG },
+  'kill-sbd': FLAG,
+  'kill-corosync': FLAG,
+  'kill-pacemakerd': FLAG,
+  'split-brain-iptables': FLAG,
   'fence-node': { type: 'string' },
   'kill-loop': { ...FLAG, short: 'l' },
   force: { ...FLAG, short: 'f' },

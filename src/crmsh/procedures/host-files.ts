@@ -26,7 +26,10 @@ export async function readFiles(session: Session, host: ClusterHost) {
   if (result.status !== 0) return { failure: { ...result, output: '' } };
   const files = [...result.output.matchAll(/^(\d+) (\S+) (\S+) (\S+) (.+)$/gm)].map(
     ([, mode = '', user = '', group = '', content = '', path = '']): SavedFile => ({
-      ...{ path, mode, user, group },
+      path,
+      mode,
+      user,
+      group,
       ...(content === '-' ? {} : { content: content.slice(1) }),
     }),
   );

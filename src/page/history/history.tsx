@@ -33,7 +33,8 @@ const reveal = (element: HTMLElement | null): void =>
   element?.firstElementChild?.scrollIntoView({ block: 'nearest' });
 
 export function HistoryPage(): ReactNode {
-  const [{ view, filter, event }, { time, revision }] = [useSelection(), useLive()];
+  const { view, filter, event } = useSelection();
+  const { time, revision } = useLive();
   const { entries: all, error } = useEntries(SPANS.get(view) ?? Number.POSITIVE_INFINITY);
   const incidents = useRequest<readonly IncidentSummary[]>('GET incidents', revision);
   if (all === undefined || incidents.answer === undefined)

@@ -110,13 +110,15 @@ export const EventList = ({
 );
 
 export function useEntries(spanMs: number) {
-  const [{ answer, error }, { time }] = [useHistory(), useLive()];
+  const { answer, error } = useHistory();
+  const { time } = useLive();
   return { entries: answer?.filter(entry => Date.parse(entry.time) >= time - spanMs), error };
 }
 
 /** Says so if the history is shorter than the span that the page shows. */
 export function HistoryBegin({ spanMs }: { readonly spanMs: number }): ReactNode {
-  const [{ answer }, { time }] = [useHistory(), useLive()];
+  const { answer } = useHistory();
+  const { time } = useLive();
   const begin = answer?.[0]?.time;
   if (answer === undefined || (begin !== undefined && Date.parse(begin) <= time - spanMs)) return null;
   return (

@@ -374,8 +374,12 @@ export class Network {
     }
     const number = 4 + Math.max(...stations.map(({ ring }) => ring?.number ?? 0));
     const ring: Ring = {
-      ...{ number, stations, origins },
-      ...{ phase: 'synchronizing', stalledAt: undefined, leavers: new Set() },
+      number,
+      stations,
+      origins,
+      phase: 'synchronizing',
+      stalledAt: undefined,
+      leavers: new Set(),
     };
     for (const station of stations) station.ring = ring;
     this.#parts.note(`ring ${number}: ${stations.map(({ node }) => node.name).join(' ')}`);

@@ -59,8 +59,12 @@ function createSettings({ remote, seed = 1 }: Layout): Settings {
     remoteNodes: remote === 'r1' ? [remote] : [],
     hasGuest: remote === 'guest',
     replicas: remote === 'cell-0' ? 2 : 0,
-    ...{ isGuestMigratable: false, reconnectInterval: 0, release: '3.0', clockOffset: 0 },
-    ...{ isHarmless: false, faults: {} },
+    isGuestMigratable: false,
+    reconnectInterval: 0,
+    release: '3.0',
+    clockOffset: 0,
+    isHarmless: false,
+    faults: {},
   };
   const calm = createCalmSettings(seed, MEMBERS.length);
   return { ...calm, remotes, resources: [], constraints: [], unfencing: false, noQuorumPolicy: 'stop' };

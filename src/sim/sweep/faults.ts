@@ -31,8 +31,11 @@ const CLUSTER_FAULTS = {
   'move-connection': ({ cluster }: Scene): void => cluster.move('r1', 'n1'),
   'agent-fails': ({ cluster }: Scene): void => {
     cluster.nextRun = {
-      ...{ startFailureShare: 1, stopFailureShare: 1, promoteFailureShare: 1 },
-      ...{ monitorFailureShare: 1, migrateFailureShare: 1 },
+      startFailureShare: 1,
+      stopFailureShare: 1,
+      promoteFailureShare: 1,
+      monitorFailureShare: 1,
+      migrateFailureShare: 1,
     };
   },
   'agent-hangs': ({ cluster }: Scene): void => {

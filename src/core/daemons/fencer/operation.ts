@@ -132,7 +132,12 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
   }
   // This node may have joined after the request. It still has to send the result if the coordinator leaves.
   const { runResult: _, ...operation }: FencingOperation = turn.state.operations.get(id) ?? {
-    ...{ id, target, action, client, coordinator, origin: coordinator },
+    id,
+    target,
+    action,
+    client,
+    coordinator,
+    origin: coordinator,
     mergedRequests: [],
   };
   const targetIncarnation =

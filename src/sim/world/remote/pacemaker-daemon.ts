@@ -70,9 +70,15 @@ export class PacemakerDaemon extends RemoteDaemon {
     const seconds = Math.floor(this.clock / 1000);
     for (const client of this.clients.keys()) {
       client.receive({
-        ...{ kind: 'result', call: number, action, isResourceDeleted: false, ...outcome },
-        ...{ startedAtSeconds: seconds, changedAtSeconds: seconds },
-        ...{ runTime: milliseconds(0), queueTime: milliseconds(0) },
+        kind: 'result',
+        call: number,
+        action,
+        isResourceDeleted: false,
+        ...outcome,
+        startedAtSeconds: seconds,
+        changedAtSeconds: seconds,
+        runTime: milliseconds(0),
+        queueTime: milliseconds(0),
       });
     }
   }

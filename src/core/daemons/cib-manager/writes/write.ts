@@ -64,7 +64,9 @@ export function handleRequest(turn: Turn, request: Request): void {
 }
 
 function answerQuery(turn: Turn, request: Request): ClientReply {
-  const [{ cib }, { body, identity }, now] = [turn.state, request, hostNow(turn.env)];
+  const { cib } = turn.state;
+  const { body, identity } = request;
+  const now = hostNow(turn.env);
   if (cib === undefined)
     return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
   if (body.input?.name === TRIAL) return answerTrial(turn, request);
