@@ -1,4 +1,4 @@
-/** The words that make Pacemaker's "is running" and "is not running" true. Scripts match these, so they stay. */
+/** The words that make Pacemaker's "is running" and "is not running" true. Scripts match that whole line, so the words follow it, after "but". */
 
 import { listCutOffAddresses } from '../../core/health/carriers.ts';
 import { isBlockedByStop, isWorkingCopy, listCopies, listLeaves } from '../../core/health/copies.ts';
@@ -9,7 +9,7 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/statu
 import { getServiceId } from '../../core/status/healing-settings.ts';
 import { isMinority } from '../../core/status/unreachable-nodes.ts';
 
-const UNWATCHED = 'by its last known state: no monitor runs in maintenance';
+const UNWATCHED = 'only by its last known state: no monitor runs in maintenance';
 
 /** Continues "is running". For Pacemaker, one member of a group is enough, or the last record of a lost node. */
 export function findReservation(
@@ -39,11 +39,11 @@ function judgeCopies(
   const missing = resource.kind === 'bundle' ? [] : leaves.map(getDisplayId).filter(id => !working.has(id));
   const others = copies.filter(copy => missing.includes(getDisplayId(copy.resource)));
   // A service can serve until its stop has succeeded.
-  if (others.some(copy => isBlockedByStop(status, copy))) return 'or partly stopped: a stop has failed';
+  if (others.some(copy => isBlockedByStop(status, copy))) return 'may be partly stopped: a stop has failed';
   if (working.size === 0)
     return 'only for the scheduler, which also counts a resource that has failed, starts or stops';
   if (others.some(copy => copy.resource.pendingAction === 'stop'))
-    return 'or partly stopped: a stop has begun';
+    return 'may be partly stopped: a stop has begun';
   if (missing.length > 0) return formatMissing(missing);
   if (copies.every(copy => copy.resource.flags.maintenance)) return UNWATCHED;
   const id = getServiceId(resource);
@@ -60,6 +60,7 @@ function judgeCopies(
 
 /** Continues "is not running". */
 export function findDoubt(status: ClusterStatus, resource: ResourceStatus): string | undefined {
-  if (isMinority(status) || isBeforeJoin(status)) return 'as far as this partition can tell';
+  if (!status.hasOwnStatus) return undefined;
+  if (isMinority(status) || isBeforeJoin(status)) return 'only as far as this partition can tell';
   return resource.flags.maintenance ? UNWATCHED : undefined;
 }

@@ -27,23 +27,26 @@ const markAsOwn = (xml: string) => xml.replaceAll('<node_state ', '<node_state i
 
 for (const [words, scenario] of [
   ['running', {}],
-  ['running only in part, without web', { event: { operations: ['web_monitor_10000@n1=7'] } }],
+  ['running, but only in part, without web', { event: { operations: ['web_monitor_10000@n1=7'] } }],
   [
-    'running or partly stopped: a stop has failed',
+    'running, but may be partly stopped: a stop has failed',
     { change: 'property stonith-enabled=false', event: { operations: ['web_stop_0@n1=1'] } },
   ],
   [
-    'running by its last known state: no monitor runs in maintenance',
+    'running, but only by its last known state: no monitor runs in maintenance',
     { change: 'property maintenance-mode=true' },
   ],
-  ['running without a primary', { running: 'primitive db Dummy; clone site db meta promotable=true' }],
+  ['running, but without a primary', { running: 'primitive db Dummy; clone site db meta promotable=true' }],
   [
-    'not running as far as this partition can tell',
+    'not running, but only as far as this partition can tell',
     { running: '', change: SITE, event: { quorum: false, nodesFailed: ['n2'] } },
   ],
 ] as const)
-  test(`the first line for a status of this product is "Resource site is ${words}"`, async () => {
+  test(`the answer for a status of this product begins with "Resource site is ${words}"`, async () => {
     const { status } = runScenario({ running: SITE, ...scenario, edit: markAsOwn });
     const { out } = await runToolOnCib(tool, formatXml(status.cib), '--why', '-r', 'site');
-    assert.equal(out.split('\n')[0], `Resource site is ${words}`);
+    assert.equal(
+      /^.*(?:\n {2}but .*)?/.exec(out)[0],
+      `Resource site is ${words.replace(', but', '\n  but')}`,
+    );
   });

@@ -113,16 +113,12 @@ function printCheck(
   const activeNodes = getActiveNodes(resource);
   const running = node === undefined ? activeNodes.length > 0 : activeNodes.includes(node);
   const nodeText = node === undefined ? '' : ` on host ${node.name}`;
-  const statement = `Resource ${resource.id} is ${running ? '' : 'not '}running${nodeText}`;
+  report.line(`Resource ${resource.id} is ${running ? '' : 'not '}running${nodeText}`);
   const { lines, xml } = checkResource(status, resource, node);
-  const reservation = running ? findReservation(status, resource, node ? [node] : activeNodes) : undefined;
-  // A status that Pacemaker has written gets Pacemaker's exact line. Otherwise the line begins with its words, and is true as a whole.
-  if (status.hasOwnStatus)
-    report.line([statement, (running ? reservation : findDoubt(status, resource)) ?? []].flat().join(' '));
-  else {
-    report.line(statement);
-    if (reservation !== undefined) report.line(`  but ${reservation}`);
-  }
+  const reservation = running
+    ? findReservation(status, resource, node ? [node] : activeNodes)
+    : findDoubt(status, resource);
+  if (reservation !== undefined) report.line(`  but ${reservation}`);
   for (const line of lines) report.line(line);
   return { id: resource.id, running, checkElement: xml };
 }
