@@ -1,4 +1,5 @@
 /** The actions of the agent. Each returns an exit status of OCF, or throws the reason of its failure. */
+
 import { uptime } from 'node:os';
 import { describeError } from '../core/base/failure.ts';
 import { OCF } from '../core/model/operation-status.ts';
@@ -32,6 +33,7 @@ import {
   writeStandbySignal,
 } from './server.ts';
 import { observeStandby, setSource, tendStandby } from './standby.ts';
+import { describeLostTablespace, rememberTablespaces } from './tablespaces.ts';
 
 /** A server that neither answers nor refuses a connection for this time has failed. */
 const HANG_SECONDS = 60;
@@ -40,6 +42,9 @@ const LEAVING_SECONDS = 60;
 
 const hasSuccessor = ({ peers, record }: Reading): boolean =>
   peers.some(({ node, hasRoom }) => node === record?.standby && hasRoom);
+
+const findDiskFault = ({ instance }: Context): string | undefined =>
+  isDiskFull(instance) ? `the disk of ${instance.data} is full` : describeLostTablespace(instance);
 
 const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
 
@@ -50,6 +55,7 @@ const isPromoted = ({ run }: Context): boolean => run.state?.generation !== unde
 async function tend(context: Context, occasion: Occasion = {}): Promise<boolean> {
   const { instance, run, cluster } = context;
   await attempt(() => addAccepted(instance, []));
+  await attempt(() => rememberTablespaces(instance));
   try {
     let isSettled = false;
     if (isRepairing(context)) {
@@ -100,7 +106,8 @@ async function launch(context: Context): Promise<void> {
   if (isManual) await publishStop(context);
   if ((reading.record?.system ?? control.position.system) !== control.position.system)
     throw new Error(`${instance.data} has another database than the cluster`);
-  if (isDiskFull(instance)) throw new Error(`the disk of ${instance.data} is full`);
+  const fault = findDiskFault(context);
+  if (fault !== undefined) throw new Error(fault);
   // A copy that a person has promoted has reached its target.
   const target = isManual ? undefined : findNewTarget(instance);
   if (target !== undefined)
@@ -177,7 +184,7 @@ async function promote(context: Context): Promise<number> {
 /** A primary becomes a standby only by a restart. After a failure, a stop follows in its place. */
 async function demote(context: Context): Promise<number> {
   const { instance } = context;
-  if (findPostmaster(instance) === undefined || isDiskFull(instance)) return stop(context);
+  if (findPostmaster(instance) === undefined || findDiskFault(context) !== undefined) return stop(context);
   if (isPromoted(context) || !hasStandbySignal(instance)) await shutDown(context);
   return start(context);
 }
@@ -233,10 +240,13 @@ async function findFailure(context: Context, isPrimary: boolean): Promise<string
     return 'PostgreSQL was promoted outside of the cluster, or its standby.signal was deleted';
   if (uptime() > (state.silentSince ?? uptime()) + HANG_SECONDS)
     return `PostgreSQL has not answered for ${HANG_SECONDS} s`;
-  if (!isPrimary || !isDiskFull(instance)) return undefined;
+  // A standby with a full disk can recover without a restart.
+  if (!isPrimary) return isRepairing(context) ? undefined : describeLostTablespace(instance);
+  const fault = findDiskFault(context);
+  if (fault === undefined) return undefined;
   // Without a successor, a primary that can still read is better than none.
   const reading = await cluster.read().catch(() => undefined);
-  return reading !== undefined && hasSuccessor(reading) ? `the disk of ${instance.data} is full` : undefined;
+  return reading !== undefined && hasSuccessor(reading) ? fault : undefined;
 }
 
 async function notify(context: Context): Promise<number> {

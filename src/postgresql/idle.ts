@@ -4,6 +4,7 @@
  *
  * The stored inputs are from before the last full monitor, so a change during that monitor causes another.
  */
+
 import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { LIVE_FILE } from '../core/cib/files/store.ts';
@@ -14,6 +15,7 @@ import type { Context } from './context.ts';
 import { FULL_DISK_BYTES, listReady } from './data-folder.ts';
 import { prepareProgram } from './programs.ts';
 import { FACTS, formatLocalConnection, PSQL } from './queries.ts';
+import { listTablespaceFolders } from './tablespaces.ts';
 
 /** Some inputs are not printed: the time of a rule, or a change that `pacemakerd` cannot save. */
 const MAX_IDLE_SECONDS = 60;
@@ -37,6 +39,7 @@ function formatLook({ instance }: Context): string {
     data,
     side,
     join(data, 'pg_wal/archive_status'),
+    ...listTablespaceFolders(instance),
   ];
   return `set -e
 stat -c '%i %z' ${quoteAll(watched)}

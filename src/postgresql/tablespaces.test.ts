@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { createCopy, repair } from '../../test/support/hosts/fake-postgresql.ts';
-import { listMissingTablespaces } from './tablespaces.ts';
+import { describeLostTablespace, listMissingTablespaces, rememberTablespaces } from './tablespaces.ts';
 
 const ROWS = 'data/pg_tblspc/9/PG_15_1/5/rows';
 
@@ -29,4 +30,21 @@ for (const [kind, title, files, answer, isRefused] of [
       /b lacks the files of the tablespace/.test(db.context.run.read('progress') ?? ''),
       isRefused,
     );
+  });
+
+for (const [title, file, removed, isLost] of [
+  ['with a table is lost without its folder', '5/123', '9/PG_15_1', true],
+  ['with a temporary table is not lost', '5/t3_123', '9/PG_15_1', false],
+  ['that was dropped is not lost', '5/123', '9', false],
+] as const)
+  test(`a tablespace ${title}`, context => {
+    const db = createCopy(context);
+    const { instance } = db.context;
+    db.write('data/PG_VERSION', '15\n');
+    db.write(`data/pg_tblspc/9/PG_15_1/${file}`, '');
+    rememberTablespaces(instance);
+    assert.equal(describeLostTablespace(instance), undefined);
+    rmSync(db.locate(`data/pg_tblspc/${removed}`), { recursive: true });
+    rememberTablespaces(instance);
+    assert.equal(describeLostTablespace(instance) !== undefined, isLost);
   });

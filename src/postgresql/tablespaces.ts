@@ -1,6 +1,8 @@
 /** PostgreSQL runs without the disk of a tablespace. Only the queries that need its files fail. */
+
 import { join } from 'node:path';
 import type { PlacedReport } from '../core/postgresql/decision.ts';
+import { hasUsableData, readSideFile, updateSideFile } from './data-folder.ts';
 import { listFolder, readText } from './files.ts';
 import type { Instance } from './instance.ts';
 import { queryPrimary } from './queries.ts';
@@ -27,6 +29,36 @@ export const listMissingTablespaces = (instance: Instance): readonly string[] =>
   listTablespaces(instance).flatMap(({ link, folder }) =>
     folder === undefined ? join(instance.data, link) : [],
   );
+
+export const listTablespaceFolders = (instance: Instance): readonly string[] =>
+  listTablespaces(instance).flatMap(({ folder }) =>
+    folder === undefined ? [] : join(instance.data, folder),
+  );
+
+const readFilledLinks = (instance: Instance): readonly string[] =>
+  readSideFile(instance, 'tablespaces')?.split('\n') ?? [];
+
+/** A tablespace for temporary files can be on a disk that each boot empties. The name of a temporary table is no number. */
+const hasTables = (folder: string): boolean =>
+  listReadable(folder).some(database => isOid(database) && listReadable(join(folder, database)).some(isOid));
+
+export function rememberTablespaces(instance: Instance): void {
+  if (!hasUsableData(instance)) return;
+  const filled = listTablespaces(instance).filter(({ link, folder }) =>
+    folder === undefined ? readFilledLinks(instance).includes(link) : hasTables(join(instance.data, folder)),
+  );
+  updateSideFile(instance, 'tablespaces', filled.map(({ link }) => link).join('\n'));
+}
+
+/** Such a standby would confirm commits, and take over without those tables. Its replay would create the folders anew, and hide the loss. */
+export function describeLostTablespace(instance: Instance): string | undefined {
+  const filled = readFilledLinks(instance);
+  if (filled.length === 0) return undefined;
+  const lost = listTablespaces(instance).find(
+    ({ link, folder }) => folder === undefined && filled.includes(link),
+  );
+  return lost && `the files of the tablespace ${join(instance.data, lost.link)} are missing: mount its disk`;
+}
 
 /** A repair removes each file that the primary lacks. Throws if that would be a whole tablespace which nobody has dropped. */
 export function checkTablespaces(instance: Instance, primary: PlacedReport): void {

@@ -59,6 +59,18 @@ test('a copy with a tablespace and a linked pg_wal', REQUIRES_POSTGRESQL, async 
     assert.deepEqual(listKinds(b), ['replaced']);
   });
 
+  await context.test('fails without the disk of that tablespace, and starts when it is back', async () => {
+    for (const host of [a, b]) host.sql('CHECKPOINT');
+    b.shell('mv fast unmounted; mkdir fast');
+    assert.equal(await b.monitor(), 1);
+    await b.perform('stop');
+    await assert.rejects(b.perform('start'), /the files of the tablespace \S+ are missing/);
+    b.shell('rmdir fast; mv unmounted fast');
+    await b.perform('start');
+    await site.settle();
+    await awaitRows(b, '1 2');
+  });
+
   await context.test('is not rewound from a primary that has lost the disk of that tablespace', async () => {
     for (const host of [a, b]) host.sql('CHECKPOINT');
     await b.perform('stop');
