@@ -20,7 +20,7 @@ import {
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isLastChoice, listAttemptClearings, listChoices } from './choices.ts';
-import { findMissingSetting } from './coverage.ts';
+import { findMissingSetting, isDisruptive } from './coverage.ts';
 import { digestSituation } from './pauses.ts';
 import { hasMissedCopy, listOutstanding, listPlaces } from './probes.ts';
 import { type Rehearsal, rehearseRetry } from './rehearse.ts';
@@ -152,7 +152,7 @@ export function rehearseOutage(plan: Schedule, retry: Waiting): ClusterStatus | 
 
 type Verdict =
   | { readonly isHarmless: true; readonly rehearsal: Rehearsal; readonly clearings: readonly Clearing[] }
-  /** Without an objection, the attempt would start nothing, or a second copy. */
+  /** Without an objection, the attempt would start nothing, a second copy, or a unit outside of the cluster. */
   | { readonly isHarmless: false; readonly objection?: Objection };
 
 function judgeWave(
@@ -183,10 +183,9 @@ function judgeWave(
       failure => failure.isBarring && clearings.some(place => isSamePlace(place, failure)),
     );
   const unasked = candidates.filter(candidate => !candidate.retry.isRequested && liftsBar(candidate));
-  const objection = findMissingSetting(
-    plan,
-    unasked.flatMap(candidate => selectStarts(status, rehearsal, candidate, candidates)),
-  );
+  const starts = unasked.flatMap(candidate => selectStarts(status, rehearsal, candidate, candidates));
+  if (isProbed && starts.some(place => isDisruptive(status, place))) return { isHarmless: false };
+  const objection = findMissingSetting(plan, starts);
   return objection === undefined
     ? { isHarmless: true, rehearsal, clearings }
     : { isHarmless: false, objection };

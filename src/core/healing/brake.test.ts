@@ -20,6 +20,7 @@ import {
 import { OUTDATED_PEERS, withHealingNotes } from '../cib/healing-notes.ts';
 import { formatPlace } from '../cib/note-fields.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
+import { retryOutline } from '../report/status/retries.ts';
 import { healsItself } from '../status/healing-settings.ts';
 import { withAttribute, type XmlElement } from '../xml/element.ts';
 import { listAttemptClearings } from './choices.ts';
@@ -208,4 +209,11 @@ test('a fencing does not wait if a resource would stop under the blocked group',
   const failed = afterFencings(failStop(inject(ordered, { nodesDown: ['b'] }, now), 'a'), ['b']);
   assert.deepEqual(listActions(failed, 'stonith'), []);
   assert.deepEqual(listActions(load(failed, 'location near mail -inf: a'), 'stonith'), ['a']);
+});
+
+test('the status names a barred node while the service runs on another', () => {
+  const { status } = healAfter(afterFencings(RUNNING, ['b', 'b', 'c'])).plan;
+  assert.deepEqual(JSON.stringify(retryOutline(status, {})).match(/does not start on \w+/g), [
+    'does not start on b',
+  ]);
 });

@@ -156,3 +156,15 @@ test('an address that a host has on another link is not started, and is probed a
   );
   assert.equal(readHealingNotes(step(waiting, HOUR_MS)).retries[0].state, 'probing');
 });
+
+test('a unit whose start would change another one is probed again, unless it has its own setting', () => {
+  const found = setAll(PROBED, 'lrm_rsc_op', 'unit-trait', 'disruptive');
+  assert.deepEqual(listClearings(found), []);
+  assert.notDeepEqual(listClearings(load(found, define('web', 'meta self-heal=true'))), []);
+  const waiting = step(found, PAUSE_MS);
+  assert.match(
+    JSON.stringify(retryOutline(healAfter(waiting).plan.status, {})),
+    /No attempt starts web on a while/,
+  );
+  assert.equal(readHealingNotes(step(waiting, HOUR_MS)).retries[0].state, 'probing');
+});

@@ -42,7 +42,15 @@ function isCovered(plan: Schedule, place: Place): boolean {
   if (status.nodes.some(({ name }) => readTrait(name) === 'storage')) return false;
   if (isSafeToRetry(resource.agent)) return true;
   // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
-  return readTrait(place.node) === 'endless' && !mayUseStorage(status, resource.id);
+  const trait = readTrait(place.node);
+  return (trait === 'endless' || trait === 'disruptive') && !mayUseStorage(status, resource.id);
+}
+
+/** systemd would also start a database that a person has stopped, or stop an emergency page. Only a new probe shows whether that still holds. */
+export function isDisruptive(status: ClusterStatus, place: Place): boolean {
+  if (findLastRecord(status, place)?.unitTrait !== 'disruptive') return false;
+  const resource = findPlacedResource(status, place.resource);
+  return resource === undefined || !hasOwnSetting(status, resource);
 }
 
 /** Without `self-heal`, a failed promotion is repeated, too, and without a pause. */

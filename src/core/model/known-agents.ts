@@ -12,6 +12,7 @@ interface Agent {
  * `endless`: systemd alone would restart the unit without end. `storage`: its start may attach a disk. `lingering`: its stop leaves its workers.
  * `halted`: a command outside of the cluster has stopped it. `beside-used-storage`: a process outside of the cluster uses a
  * file system of the cluster on its host. `plain`: none of these. A unit without a trait was not examined.
+ * `disruptive`: a web server or an endless unit whose start would now start or stop another unit.
  * `run-by-hand`: the host has a copy that the probe has missed. An OCF agent has no other trait, except after an early crash.
  */
 const UNIT_TRAITS = [
@@ -21,6 +22,7 @@ const UNIT_TRAITS = [
   'halted',
   'beside-used-storage',
   'run-by-hand',
+  'disruptive',
   'plain',
 ] as const;
 export type UnitTrait = (typeof UNIT_TRAITS)[number];

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasCompanion } from './related-units.ts';
+import { hasCompanion, wouldChangeOthers } from './related-units.ts';
 
 /** Each unit is active, unless its name begins with `off`. */
 const createUnit = (units, name) => ({
   name,
   selectOther: other => createUnit(units, other),
   readState: async () => ({ activeState: name.startsWith('off') ? 'inactive' : 'active' }),
-  readProperty: async (_state, property) => units[name]?.[property.slice('Unit.'.length)] ?? [],
+  readProperty: async (_state, property) => units[name]?.[property.split('.')[1]] ?? [],
 });
 
 for (const [title, app, expected] of [
@@ -27,4 +27,23 @@ for (const [title, app, expected] of [
       'job.service': { TriggeredBy: ['job.timer'] },
     };
     assert.equal(await hasCompanion(createUnit(units, 'app'), {}), expected);
+  });
+
+const WANTS = { Wants: ['off.service'] };
+
+for (const [title, app, off, expected] of [
+  ['a stopped database', WANTS, {}, true],
+  ['a stopped database behind a running unit', { Requires: ['all.service'] }, {}, true],
+  ['a running rival', { ConflictedBy: ['sorry.service'] }, {}, true],
+  ['a stopped rival', { Conflicts: ['off.service'] }, {}, false],
+  ['a running database', { Requires: ['db.service'] }, {}, false],
+  ['a missing unit', WANTS, { LoadState: 'not-found' }, false],
+  ['a job', WANTS, { Type: 'oneshot' }, false],
+  ['its own part', WANTS, { PartOf: ['app'] }, false],
+  ['a unit that stops when it is unneeded', WANTS, { StopWhenUnneeded: true }, false],
+  ['a unit whose condition has failed', WANTS, { ConditionResult: false, ConditionTimestamp: 1 }, false],
+])
+  test(`an attempt ${expected ? 'waits' : 'does not wait'} for ${title}`, async () => {
+    const units = { app, 'all.service': WANTS, 'off.service': { LoadState: 'loaded', ...off } };
+    assert.equal(await wouldChangeOthers(createUnit(units, 'app')), expected);
   });

@@ -51,3 +51,35 @@ export async function hasCompanion(unit: Unit, state: UnitState): Promise<boolea
     if ((await isActive(other)) && !(await startsAtBoot(other))) return true;
   return false;
 }
+
+/** Whether this unit would run if another one pulled it in. A person may have stopped it, to restore its data. */
+async function isHalted(unit: Unit, state: UnitState, owner: string): Promise<boolean> {
+  if (isRunning(state) || !/\.(?:service|mount|socket)$/.test(unit.name)) return false;
+  if ((await unit.readProperty(state, 'Unit.LoadState')) !== 'loaded') return false;
+  // These end by themselves, or with their owner.
+  if (unit.name.endsWith('.service') && (await unit.readProperty(state, 'Service.Type')) === 'oneshot')
+    return false;
+  if ((await readNames(unit, state, ['PartOf', 'BindsTo'])).includes(owner)) return false;
+  if ((await unit.readProperty(state, 'Unit.StopWhenUnneeded')) === true) return false;
+  const isSkipped =
+    (await unit.readProperty(state, 'Unit.ConditionResult')) === false &&
+    Number(await unit.readProperty(state, 'Unit.ConditionTimestamp')) > 0;
+  return !isSkipped;
+}
+
+/** Whether a start would now also start a stopped unit, or stop one that conflicts with it. */
+export async function wouldChangeOthers(owner: Unit): Promise<boolean> {
+  const names = new Set([owner.name]);
+  // The loop also visits the names that it adds.
+  for (const name of names) {
+    const unit = owner.selectOther(name);
+    const state = await unit.readState();
+    if (state === undefined) continue;
+    if (name !== owner.name && (await isHalted(unit, state, owner.name))) return true;
+    for (const rival of await readNames(unit, state, ['Conflicts', 'ConflictedBy']))
+      if (rival !== 'shutdown.target' && (await isActive(owner.selectOther(rival)))) return true;
+    for (const pulled of await readNames(unit, state, ['Wants', 'Requires', 'BindsTo']))
+      if (!UNIT_OF_HOST.test(pulled)) names.add(pulled);
+  }
+  return false;
+}

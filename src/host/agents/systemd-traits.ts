@@ -1,7 +1,7 @@
 /** The trait of a unit for `self-heal`: whether systemd alone would restart it without end, and whether it attaches a disk. */
 
 import { isSafeToRetry, type UnitTrait } from '../../core/model/known-agents.ts';
-import { hasCompanion, requiresOwnUnit } from './related-units.ts';
+import { hasCompanion, requiresOwnUnit, wouldChangeOthers } from './related-units.ts';
 import { readCommands, START_SETTINGS, STOP_SETTINGS, type UnitCommand } from './systemd-commands.ts';
 import type { SystemdConnection } from './systemd-connection.ts';
 import { type JournalLine, readJournal } from './systemd-journal.ts';
@@ -121,7 +121,17 @@ export class UnitTraits {
   }
 
   /** For a stopped unit. */
-  async readTrait(
+  async readTrait(name: string, inactivity: Inactivity, signal: AbortSignal): Promise<UnitTrait | undefined> {
+    const trait = await this.#readOwnTrait(name, inactivity, signal);
+    // Each attempt begins with a probe. A recovery must not wait for the search of the other units.
+    const isProbe = !inactivity.hasStopped && this.#starts.get(name)?.isEnded !== false;
+    const isRetried =
+      trait === 'endless' || (trait !== 'storage' && isSafeToRetry({ standard: 'systemd', type: name }));
+    if (!isProbe || !isRetried) return trait;
+    return (await wouldChangeOthers(new Unit(this.#systemd, name, signal))) ? 'disruptive' : trait;
+  }
+
+  async #readOwnTrait(
     name: string,
     { hasStopped, journal }: Inactivity,
     signal: AbortSignal,

@@ -44,10 +44,16 @@ async function startFake(context, intercept = (_message, _bus) => false) {
           [...START_SETTINGS, ...STOP_SETTINGS].map(name => [name, new Variant('a(sasbttttuii)', [])]),
         ),
         ...Object.fromEntries(
-          ['Requires', 'Wants', 'TriggeredBy', 'BindsTo', 'RequiredBy', 'WantedBy'].map(name => [
-            name,
-            new Variant('as', []),
-          ]),
+          [
+            'Requires',
+            'Wants',
+            'TriggeredBy',
+            'BindsTo',
+            'RequiredBy',
+            'WantedBy',
+            'Conflicts',
+            'ConflictedBy',
+          ].map(name => [name, new Variant('as', [])]),
         ),
         KillMode: new Variant('s', 'control-group'),
         RestartUSec: new Variant('t', 5_000_000n),

@@ -16,8 +16,14 @@ import { formatTimestamp } from '../../model/iso8601.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { findResourceHistory } from '../../operation-history/node-history.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
-import type { ClusterStatus } from '../../status/cluster-status.ts';
-import { findPlacedResource, getServiceId } from '../../status/healing-settings.ts';
+import type { ClusterStatus, ResourceStatus } from '../../status/cluster-status.ts';
+import { isBraked, listFencedFailures } from '../../status/fenced-failures.ts';
+import {
+  findPlacedResource,
+  getPlaceId,
+  getServiceId,
+  hasOwnSetting,
+} from '../../status/healing-settings.ts';
 import { type Outline, section } from '../outline.ts';
 import { formatOutcome } from './operation-text.ts';
 import { isRequested, type View } from './view.ts';
@@ -150,19 +156,39 @@ function listStopsWithoutOutage(status: ClusterStatus): readonly Place[] {
   });
 }
 
+function describeProbeFinding(status: ClusterStatus, part: ResourceStatus, node: string): readonly string[] {
+  const resource = getPlaceId(part);
+  const records = findResourceHistory(status.nodeHistories.get(node), resource)?.records ?? [];
+  if (records.some(({ unitTrait }) => unitTrait === 'run-by-hand'))
+    return [`No attempt starts ${resource} while ${node} has a copy that the cluster cannot take over.`];
+  const isWaiting = part.activeOn.length === 0 && !hasOwnSetting(status, part);
+  if (!isWaiting || !records.some(({ unitTrait }) => unitTrait === 'disruptive')) return [];
+  return [
+    `No attempt starts ${resource} on ${node} while that would start or stop another unit there. "crm resource retry ${getServiceId(part)}" accepts that.`,
+  ];
+}
+
 /** The attempts end after their probes while this lasts. */
-function listMissedCopies(status: ClusterStatus): readonly Place[] {
+function listProbeFindings(status: ClusterStatus, view: View): readonly string[] {
   const outages = new Set(listOutages(status).map(({ id }) => id));
-  const parts =
-    outages.size === 0
-      ? []
-      : [...status.resourceById.values()].filter(part => outages.has(getServiceId(part)));
-  return parts.flatMap(({ id: resource }) =>
-    status.nodes.flatMap(({ name: node, online }) => {
-      const records = findResourceHistory(status.nodeHistories.get(node), resource)?.records ?? [];
-      return online && records.some(({ unitTrait }) => unitTrait === 'run-by-hand') ? { resource, node } : [];
-    }),
-  );
+  if (outages.size === 0) return [];
+  const lines = [...status.resourceById.values()]
+    .filter(part => outages.has(getServiceId(part)) && isRequested(status, part.id, view))
+    .flatMap(part =>
+      status.nodes.flatMap(({ name, online }) => (online ? describeProbeFinding(status, part, name) : [])),
+    );
+  return [...new Set(lines)];
+}
+
+/** While the resource runs elsewhere, nothing else shows that it has lost a spare node. */
+function listBars(status: ClusterStatus, view: View): readonly string[] {
+  const lines = readHealingNotes(status.cib).fenced.flatMap(({ resource, node }) => {
+    const part = findPlacedResource(status, resource);
+    return part && isRequested(status, resource, view) && isBraked(listFencedFailures(status, part), node)
+      ? `${resource} does not start on ${node}, even as the last node. After the repair, run "crm resource cleanup ${resource} ${node}".`
+      : [];
+  });
+  return [...new Set(lines)];
 }
 
 export function retryOutline(status: ClusterStatus, view: View): readonly Outline[] {
@@ -172,12 +198,7 @@ export function retryOutline(status: ClusterStatus, view: View): readonly Outlin
       .map(retry =>
         `${retry.id} ${formatOutlook(retry, status.timeZone(status.now))}. ${formatAdvice(retry)}`.trim(),
       ),
-    ...listMissedCopies(status)
-      .filter(({ resource }) => isRequested(status, resource, view))
-      .map(
-        ({ resource, node }) =>
-          `No attempt starts ${resource} while ${node} has a copy that the cluster cannot take over.`,
-      ),
+    ...listProbeFindings(status, view),
     ...listStopsWithoutOutage(status)
       .filter(({ resource }) => isRequested(status, resource, view))
       .map(({ resource, node }) => `The stop of ${resource} has failed on ${node}. ${REPEATED_STOP}`),
@@ -186,6 +207,7 @@ export function retryOutline(status: ClusterStatus, view: View): readonly Outlin
         ({ resource, node }) => isRequested(status, resource, view) && !status.nodeByName.get(node)?.unclean,
       )
       .map(formatFencedFailure),
+    ...listBars(status, view),
     ...readHealingNotes(status.cib)
       .loops.filter(({ resource }) => isRequested(status, resource, view))
       .flatMap(({ resource, avoided }) =>
