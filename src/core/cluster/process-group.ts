@@ -29,12 +29,12 @@ import { updateState } from '../base/turn.ts';
 import { isSameNodeName, type NodeId, type NodeName, nodeId } from '../model/names.ts';
 import {
   addAbsences,
-  listAbsences,
   recordDepartures,
   removeOverdueNodes,
   returnDeadline,
   updateAbsentNodes,
 } from './absent-nodes.ts';
+import { greetAgain, greetIfDue, hasUnsupportedProcess } from './greetings.ts';
 import { checkLiveness, joinSignOfLife, livenessDeadline, transmitExclusion } from './liveness.ts';
 import { fillNames, identifyNodes, isNamed, selectUniqueNames } from './node-identity.ts';
 import type { Greeting, Node, ProcessFrame, ProcessKey } from './process-frames.ts';
@@ -157,42 +157,6 @@ function sendPayload<Payload>(turn: Turn<Payload>, payload: Payload, to: NodeNam
   if (phase === 'isolated') turn.effects.push({ kind: 'message', from: name, payload });
   else updateState(turn, { pending: [...pending, payload] });
 }
-
-function greetAgain<Payload>(turn: Turn<Payload>): void {
-  updateState(turn, { announced: NO_REPORT });
-  greetIfDue(turn);
-}
-
-/** Sends a greeting if the last one does not have the present ring and quorum. */
-function greetIfDue<Payload>(turn: Turn<Payload>): void {
-  const { ring, quorum, announced, incarnation, previous, view } = turn.state;
-  if (ring === 0 || quorum.ring !== ring) return;
-  if (announced.ring === ring && announced.quorate === quorum.quorate) return;
-  const { node, boot } = turn.env;
-  // Beside a process of 0.1.0, a peer of 0.4.0 or 0.5.0 forms no membership until each greeting has only one version.
-  const { version, oldest } = turn.env.protocol;
-  const protocol = { version, oldest: hasUnsupportedProcess(turn.state) ? version : oldest };
-  const configuredNodes = fillNames(turn.env.configuredNodes, turn.state.names);
-  const number = turn.state.greetingCount + 1;
-  updateState(turn, { greetingCount: number, announced: quorum });
-  transmit(turn, {
-    kind: 'greeting',
-    node,
-    incarnation,
-    number,
-    boot,
-    protocol,
-    configuredNodes,
-    previous,
-    ring,
-    quorate: quorum.quorate,
-    isEstablished: view.quorate,
-    absentNodes: listAbsences(turn.state.absentNodes, turn.env.now),
-  });
-}
-
-const hasUnsupportedProcess = <Payload>({ processes }: State<Payload>): boolean =>
-  [...processes.values()].some(({ isUnsupported }) => isUnsupported);
 
 // The ordered stream
 
