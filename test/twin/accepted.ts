@@ -43,8 +43,18 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
   },
   { row: 'environment of agents', fact: /^call .* PATH$/, ours: /^\/usr\/lib\/pacemaker-ts\/bin:/ },
   { row: 'environment of agents', fact: /^call .* HA_LOGFILE$/, pacemaker: ABSENT },
+  {
+    row: 'environment of agents',
+    fact: /^call .* HA_LOGFILE$/,
+    ours: /^\/run\/resource-agents\/agents\.log$/,
+  },
   // An agent with a secret logs through the executor.
   { row: 'log settings of agents', fact: /^call .* HA_LOGFACILITY$/, ours: /^$/ },
+  {
+    row: 'log settings of agents',
+    fact: /^call .* HA_(?:LOGFILE|DEBUGLOG)$/,
+    ours: /^\/run\/resource-agents\/agent-[0-9a-f]{32}\.log$/,
+  },
   { row: 'environment of agents', fact: /^call .* NOTIFY_SOCKET$/, ours: ABSENT },
   {
     row: 'environment of agents',
@@ -54,6 +64,13 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
   {
     row: '`node_state` of a member',
     fact: /node_state\[\w+\] (?:incarnation|stalled_actions)$/,
+    pacemaker: ABSENT,
+  },
+  // Two nodes remain, without `two_node`.
+  {
+    row: 'the node attribute `#quorum`',
+    step: /^node-removal\/[23]$/,
+    fact: /^cib .*nvpair\[status-\d-\.quorum\]$/,
     pacemaker: ABSENT,
   },
   { row: '`service_states`', fact: /^cib status\/service_states/, pacemaker: ABSENT },

@@ -121,6 +121,12 @@ export const accepted: readonly AcceptedDifference[] = [
     fact: /^command 0 errors$/,
     ours: /^WARNING: \S+ it has no monitor.*\n(?:INFO: waiting for the stop of address\n)?$/,
   },
+  {
+    row: 'New findings of the health',
+    step: /^shell-sets-standby\/1$/,
+    fact: /^command 0 errors$/,
+    ours: /^WARNING: with this, shop would stay down after the loss of node2\nWARNING: this interrupts database, address, disk\n$/,
+  },
   // 0.4.0 has stopped services that 0.3.0 left alone, and has left `target-role=Stopped` behind.
   {
     row: 'What stops',
