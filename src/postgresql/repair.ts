@@ -8,7 +8,6 @@ import { checkUntouched, copyPrimary } from './copy.ts';
 import {
   deleteSideFiles,
   getSidePath,
-  hasSideFile,
   listReady,
   listSegments,
   markDone,
@@ -67,8 +66,8 @@ const getSource = ({ instance, repair }: RepairJob): string => formatRepairSourc
 function preparePrimary(job: RepairJob): void {
   const { instance, node, repair } = job;
   checkPrimary(instance, repair.primary);
-  // If that disk is gone for good, a person can still give this copy up.
-  if (!hasSideFile(instance, 'replace')) checkTablespaces(instance, repair.primary);
+  // Also after `replace=`: the person has taken the primary for whole.
+  checkTablespaces(instance, repair.primary);
   queryPrimary(instance, repair.primary, formatSlotDeletion(nameSlot(node)));
   // pg_rewind of PostgreSQL 15 reads the timeline from the last checkpoint. It also needs an ordinary connection, like this one.
   if (repair.kind === 'rewind')

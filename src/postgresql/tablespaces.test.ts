@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { createCopy, repair } from '../../test/support/hosts/fake-postgresql.ts';
 import { describeLostTablespace, listMissingTablespaces, rememberTablespaces } from './tablespaces.ts';
 
-const ROWS = 'data/pg_tblspc/9/PG_15_1/5/rows';
+const ROWS = 'data/pg_tblspc/9/PG_15_1/5/123';
 
 test('a tablespace is missing without the folder of its version', context => {
   const db = createCopy(context);
@@ -17,7 +17,8 @@ for (const [kind, title, files, answer, isRefused] of [
   ['rewind', 'that the primary lacks', [ROWS], 'missing', true],
   ['copy', 'that the primary lacks', [ROWS], 'missing', true],
   ['rewind', 'that the primary has', [ROWS], '', false],
-  ['copy', 'that a person has given up', [ROWS, 'side/replace'], 'missing', false],
+  ['copy', 'that a person has given up', [ROWS, 'side/replace'], 'missing', true],
+  ['copy', 'for unlogged tables', [ROWS, `${ROWS}_init`], 'missing', false],
   ['rewind', 'for temporary files', ['data/pg_tblspc/9/PG_15_1/pgsql_tmp/sort'], 'missing', false],
 ] as const)
   test(`a ${kind} ${isRefused ? 'waits' : 'does not wait'} for a tablespace ${title}`, async context => {

@@ -1,5 +1,6 @@
 /** PostgreSQL runs without the disk of a tablespace. Only the queries that need its files fail. */
 
+import { lstatSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PlacedReport } from '../core/postgresql/decision.ts';
 import { hasUsableData, readSideFile, updateSideFile } from './data-folder.ts';
@@ -25,9 +26,15 @@ function listTablespaces({ data }: Instance) {
     });
 }
 
+/** The folder that a person mounts. It need not exist. */
+function locate({ data }: Instance, link: string): string {
+  const path = join(data, link);
+  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() ? readlinkSync(path) : path;
+}
+
 export const listMissingTablespaces = (instance: Instance): readonly string[] =>
   listTablespaces(instance).flatMap(({ link, folder }) =>
-    folder === undefined ? join(instance.data, link) : [],
+    folder === undefined ? locate(instance, link) : [],
   );
 
 export const listTablespaceFolders = (instance: Instance): readonly string[] =>
@@ -38,9 +45,14 @@ export const listTablespaceFolders = (instance: Instance): readonly string[] =>
 const readFilledLinks = (instance: Instance): readonly string[] =>
   readSideFile(instance, 'tablespaces')?.split('\n') ?? [];
 
-/** A tablespace for temporary files can be on a disk that each boot empties. The name of a temporary table is no number. */
+/** Temporary and unlogged tables can be on a disk that each boot empties. The first have no number as their name, the others a fork `init`. */
 const hasTables = (folder: string): boolean =>
-  listReadable(folder).some(database => isOid(database) && listReadable(join(folder, database)).some(isOid));
+  listReadable(folder)
+    .filter(isOid)
+    .some(database => {
+      const names = new Set(listReadable(join(folder, database)));
+      return names.values().some(name => isOid(name) && !names.has(`${name}_init`));
+    });
 
 export function rememberTablespaces(instance: Instance): void {
   if (!hasUsableData(instance)) return;
@@ -57,14 +69,13 @@ export function describeLostTablespace(instance: Instance): string | undefined {
   const lost = listTablespaces(instance).find(
     ({ link, folder }) => folder === undefined && filled.includes(link),
   );
-  return lost && `the files of the tablespace ${join(instance.data, lost.link)} are missing: mount its disk`;
+  return lost && `the files of the tablespace ${locate(instance, lost.link)} are missing: mount its disk`;
 }
 
 /** A repair removes each file that the primary lacks. Throws if that would be a whole tablespace which nobody has dropped. */
 export function checkTablespaces(instance: Instance, primary: PlacedReport): void {
   for (const { oid, link, folder } of listTablespaces(instance)) {
-    // Without the folder of a database, this copy has no table to lose there.
-    if (folder === undefined || !listReadable(join(instance.data, folder)).some(isOid)) continue;
+    if (folder === undefined || !hasTables(join(instance.data, folder))) continue;
     const answer = queryPrimary(
       instance,
       primary,
@@ -72,7 +83,7 @@ export function checkTablespaces(instance: Instance, primary: PlacedReport): voi
     );
     if (answer.includes('missing'))
       throw new Error(
-        `${primary.node} lacks the files of the tablespace ${link}, and this copy has them: mount its disk on ${primary.node}`,
+        `${primary.node} lacks the files of the tablespace ${locate(instance, link)}, and this copy has them: mount its disk on ${primary.node}`,
       );
   }
 }

@@ -91,7 +91,7 @@ const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => 
   ...problems,
   ...(audit?.missingTablespaces ?? []).map(
     link =>
-      `the files of the tablespace ${link} are missing, so this copy cannot read its tables: mount its disk`,
+      `the files of the tablespace ${link} are missing: if it has tables, mount its disk, or keep the primary on another node`,
   ),
   ...(audit?.starters ?? []).flatMap(describeStarter),
   ...(audit?.cronJobs ?? []).map(describeCronJob),

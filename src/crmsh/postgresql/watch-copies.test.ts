@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { inject } from '../../../test/support/clusters/paper-cluster.ts';
 import { DatabaseHosts } from '../../../test/support/hosts/database-hosts.ts';
 
 const STUCK = /^ERROR: b does not stream/;
@@ -34,4 +35,15 @@ test('a takeover does not wait for a database that is stopped on purpose', async
   await hosts.crm('resource stop postgresql');
   hosts.settle();
   assert.match((await hosts.crm('script run postgresql-takeover primary=b')).output, /stays stopped/);
+});
+
+test('the failed start of a copy is cleared after its data were given up, and no other', async () => {
+  const hosts = new DatabaseHosts();
+  const operations = ['b', 'c'].map(node => `postgresql-server_start_0@${node}=1`);
+  hosts.cib = inject(hosts.cib, { operations }, hosts.status.now);
+  await hosts.crm('script run postgresql replace=b');
+  assert.deepEqual(
+    hosts.changes.filter(change => !change.includes('admit')),
+    ['b: give up data', 'b: clean up'],
+  );
 });

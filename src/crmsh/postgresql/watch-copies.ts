@@ -3,6 +3,7 @@
 import type { RunContext } from '../../client/procedure-runner.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
+import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
 import { nameAttributes, parseState } from '../../core/postgresql/attributes.ts';
 import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
 import { attribute } from '../../core/xml/element.ts';
@@ -95,6 +96,26 @@ function makesProgress(checks: Checks, name: string): boolean {
   return signs.size > 1 && !signs.has(undefined);
 }
 
+/** Only a started instance makes its copy. A start that has failed on the old data would delay that until an attempt, or for ever. */
+async function clearFailedStarts(session: Session, { status, server, replaced }: Database): Promise<void> {
+  for (const { resource, node, record } of status.failures) {
+    if (
+      stripInstanceNumber(resource) !== server ||
+      record.operation !== 'start' ||
+      !replaced.includes(node.name)
+    )
+      continue;
+    const reply = await session.request({
+      kind: 'controller',
+      operation: 'refresh',
+      failuresOnly: true,
+      resource: resourceId(server),
+      node: nodeName(node.name),
+    });
+    if (!reply.ok) session.warn(`run "crm resource cleanup ${server} ${node.name}" (${reply.message})`);
+  }
+}
+
 async function watch(session: Session, database: Database, context: RunContext): Promise<true | Failure> {
   const serving = database.status.nodes.filter(
     ({ kind, online, standby }) => kind === 'cluster' && online && !standby,
@@ -139,6 +160,7 @@ async function watch(session: Session, database: Database, context: RunContext):
 /** Prints the states of the copies until all are ready. A long copy continues after the command. */
 export async function watchCopies(session: Session, database: Database): Promise<true | Failure> {
   const { id, status } = database;
+  await clearFailedStarts(session, database);
   const clone = status.resourceById.get(id);
   const isStopped = (clone && isStoppedOnPurpose(clone)) || findRestoredNode(status.cib, id) !== undefined;
   if (!isStopped) return withRunContext(session, context => watch(session, database, context));

@@ -154,6 +154,7 @@ export class DatabaseHosts {
       return outcome;
     }
     if (call.kind === 'attribute' && call.operation === 'delete') this.#change(`${call.node}: delete report`);
+    if (call.kind === 'controller' && call.operation === 'refresh') this.#change(`${call.node}: clean up`);
     const states = Object.entries(this.copies).map(([host, { state, role }]) =>
       element('attribute', { host, value: state ?? role }),
     );
