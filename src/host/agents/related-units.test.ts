@@ -15,7 +15,8 @@ for (const [title, app, expected] of [
   ['a stopped socket', { TriggeredBy: ['off.socket'] }, false],
   ['a worker', { Wants: ['worker.service'] }, true],
   ['a worker that has ended', { Wants: ['off.service'] }, false],
-  ['a service of the boot', { Wants: ['mail.service'] }, false],
+  ['a service of the boot', { Wants: ['mail.service'] }, true],
+  ['a mount of the boot', { Requires: ['opt.mount'] }, false],
   ['a part of the host', { Wants: ['network-online.target'], Requires: ['system.slice'] }, false],
   ['the job of a timer', { RequiredBy: ['job.service'] }, true],
   ['another user', { RequiredBy: ['mail.service'] }, false],
@@ -24,6 +25,7 @@ for (const [title, app, expected] of [
     const units = {
       app,
       'mail.service': { WantedBy: ['multi-user.target'] },
+      'opt.mount': { RequiredBy: ['local-fs.target'] },
       'job.service': { TriggeredBy: ['job.timer'] },
     };
     assert.equal(await hasCompanion(createUnit(units, 'app'), {}), expected);
@@ -38,7 +40,7 @@ for (const [title, app, off, expected] of [
   ['a stopped rival', { Conflicts: ['off.service'] }, {}, false],
   ['a running database', { Requires: ['db.service'] }, {}, false],
   ['a missing unit', WANTS, { LoadState: 'not-found' }, false],
-  ['a job', WANTS, { Type: 'oneshot' }, false],
+  ['a running part', { ConsistsOf: ['worker.service'] }, {}, true],
   ['its own part', WANTS, { PartOf: ['app'] }, false],
   ['a unit that stops when it is unneeded', WANTS, { StopWhenUnneeded: true }, false],
   ['a unit whose condition has failed', WANTS, { ConditionResult: false, ConditionTimestamp: 1 }, false],

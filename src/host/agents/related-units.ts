@@ -47,18 +47,18 @@ export async function hasCompanion(unit: Unit, state: UnitState): Promise<boolea
   );
   for (const name of [unit.name, ...users]) if (await hasActiveTrigger(unit.selectOther(name))) return true;
   const pulled = await readNames(unit, state, ['Wants', 'Requires']);
+  // A service of the boot can be a local database. Its data would stay behind, and a person may be restoring those of the next host.
   for (const other of pulled.filter(name => !UNIT_OF_HOST.test(name)).map(name => unit.selectOther(name)))
-    if ((await isActive(other)) && !(await startsAtBoot(other))) return true;
+    if ((await isActive(other)) && (other.name.endsWith('.service') || !(await startsAtBoot(other))))
+      return true;
   return false;
 }
 
-/** Whether this unit would run if another one pulled it in. A person may have stopped it, to restore its data. */
+/** Whether this unit would run if another one pulled it in. A person may have stopped it, to restore its data. A repeated job can replace the last good backup. */
 async function isHalted(unit: Unit, state: UnitState, owner: string): Promise<boolean> {
   if (isRunning(state) || !/\.(?:service|mount|socket)$/.test(unit.name)) return false;
   if ((await unit.readProperty(state, 'Unit.LoadState')) !== 'loaded') return false;
-  // These end by themselves, or with their owner.
-  if (unit.name.endsWith('.service') && (await unit.readProperty(state, 'Service.Type')) === 'oneshot')
-    return false;
+  // These end with their owner.
   if ((await readNames(unit, state, ['PartOf', 'BindsTo'])).includes(owner)) return false;
   if ((await unit.readProperty(state, 'Unit.StopWhenUnneeded')) === true) return false;
   const isSkipped =
@@ -67,7 +67,9 @@ async function isHalted(unit: Unit, state: UnitState, owner: string): Promise<bo
   return !isSkipped;
 }
 
-/** Whether a start would now also start a stopped unit, or stop one that conflicts with it. */
+const CONFLICTS = ['Conflicts', 'ConflictedBy'];
+
+/** Whether a start would now also start a stopped unit, or stop one: by a conflict, or by the stop after its failure. */
 export async function wouldChangeOthers(owner: Unit): Promise<boolean> {
   const names = new Set([owner.name]);
   // The loop also visits the names that it adds.
@@ -76,7 +78,8 @@ export async function wouldChangeOthers(owner: Unit): Promise<boolean> {
     const state = await unit.readState();
     if (state === undefined) continue;
     if (name !== owner.name && (await isHalted(unit, state, owner.name))) return true;
-    for (const rival of await readNames(unit, state, ['Conflicts', 'ConflictedBy']))
+    const ties = name === owner.name ? [...CONFLICTS, 'ConsistsOf', 'RequiredBy'] : CONFLICTS;
+    for (const rival of await readNames(unit, state, ties))
       if (rival !== 'shutdown.target' && (await isActive(owner.selectOther(rival)))) return true;
     for (const pulled of await readNames(unit, state, ['Wants', 'Requires', 'BindsTo']))
       if (!UNIT_OF_HOST.test(pulled)) names.add(pulled);

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import {
   attachesStorage,
   isEndless,
+  mayControlService,
   mayDetachWorker,
   mayHoldClaim,
   mayScriptMount,
@@ -62,4 +63,16 @@ test('a command may leave a worker if it opens a session, or starts a unit or a 
     assert.ok(mayDetachWorker(line), line);
   for (const line of ['runuser -u app work', 'systemctl is-active db', '/usr/bin/gosu app work'])
     assert.ok(!mayDetachWorker(line), line);
+});
+
+test('a command controls another service if it starts or stops one', () => {
+  for (const line of [
+    '/bin/systemctl start db',
+    'service db restart',
+    '/etc/init.d/page stop',
+    'pg_ctlcluster 15 main start',
+  ])
+    assert.ok(mayControlService(line), line);
+  for (const line of ['systemctl is-active db', 'npm start', 'start-stop-daemon --stop'])
+    assert.ok(!mayControlService(line), line);
 });

@@ -48,6 +48,12 @@ export const mayDetachWorker = (text: string): boolean =>
     text,
   );
 
+/** systemd has no list of the services that such a command starts or stops. */
+export const mayControlService = (text: string): boolean =>
+  /(?:^|[\s/'";&|(])(?:systemctl|service|invoke-rc\.d|init\.d\/\S+|pg_ctl\w*)\s.*\b(?:(?:re)?start|stop)\b/.test(
+    text,
+  );
+
 const isOwnStop = ({ setting, line }: UnitCommand): boolean =>
   setting === 'ExecStop' && !SIGNAL_PROGRAM.test(line);
 
@@ -128,7 +134,20 @@ export class UnitTraits {
     const isRetried =
       trait === 'endless' || (trait !== 'storage' && isSafeToRetry({ standard: 'systemd', type: name }));
     if (!isProbe || !isRetried) return trait;
-    return (await wouldChangeOthers(new Unit(this.#systemd, name, signal))) ? 'disruptive' : trait;
+    const unit = new Unit(this.#systemd, name, signal);
+    return (await wouldChangeOthers(unit)) || (await this.#controlsService(unit, signal))
+      ? 'disruptive'
+      : trait;
+  }
+
+  async #controlsService(unit: Unit, signal: AbortSignal): Promise<boolean> {
+    const state = await unit.readState();
+    if (state === undefined) return false;
+    const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
+    if (commands.some(({ line }) => mayControlService(line))) return true;
+    // Debian's apachectl starts its own unit if a person calls it.
+    if (isSafeToRetry({ standard: 'systemd', type: unit.name })) return false;
+    return (await readScripts(this.#starts.get(unit.name), commands, signal)).some(mayControlService);
   }
 
   async #readOwnTrait(

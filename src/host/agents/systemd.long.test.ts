@@ -53,6 +53,7 @@ async function startFake(context, intercept = (_message, _bus) => false) {
             'WantedBy',
             'Conflicts',
             'ConflictedBy',
+            'ConsistsOf',
           ].map(name => [name, new Variant('as', [])]),
         ),
         KillMode: new Variant('s', 'control-group'),
