@@ -34,7 +34,7 @@ groups:
         expr: max without (instance) (pacemaker_problem{kind="no-failover",severity!="note"}) == 1
         for: 1h
       - alert: PacemakerWeakness
-        expr: max without (instance) (pacemaker_problem{kind=~"replica-not-ready|missing-vote|lost-carrier|unfinished-procedure|no-monitor|unsafe-setting|unfencing-failed|unchecked|service-check|node-check|node-unchecked",severity!="note"}) == 1
+        expr: max without (instance) (pacemaker_problem{kind=~"replica-not-ready|missing-vote|lost-carrier|failure-standby|unfinished-procedure|no-monitor|unsafe-setting|unfencing-failed|unchecked|service-check|node-check|node-unchecked",severity!="note"}) == 1
         for: 5m
       - alert: PacemakerFencingDisabled
         expr: max without (instance) (pacemaker_problem{kind="fencing-disabled"}) == 1

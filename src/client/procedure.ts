@@ -56,10 +56,21 @@ export async function runProcedure(
     request: client.request,
     now: () => client.elapsedMs() + clockOffset,
   };
-  const events = await queryEvents(client);
-  const result = await withMark(client, mark, marked =>
-    runSteps(marked, createMoveSteps(marked, { request, timeoutMs, watchMs }), { timeoutMs }),
-  );
+  let events = await queryEvents(client);
+  let hasMoved = false;
+  const result = await withMark(client, mark, marked => {
+    const steps = createMoveSteps(marked, { request, timeoutMs, watchMs });
+    const perform = async (action: MoveAction): Promise<ActionResult> => {
+      // The first move waits for an idle cluster. An outage that has ended meanwhile is not its downtime.
+      if (!hasMoved && action.text !== undefined) {
+        hasMoved = true;
+        await waitForRecorder(marked);
+        events = await queryEvents(client);
+      }
+      return steps.perform(action);
+    };
+    return runSteps(marked, { ...steps, perform }, { timeoutMs });
+  });
   if (result.outcome !== 'done' || events === undefined) return result;
   const downtimes = await queryDowntimes(client, events.at(-1)?.order ?? 0);
   // The further lines of a drain name services that may be interrupted right now.

@@ -126,7 +126,13 @@ export class Cluster extends EventEmitter<ClusterEvents> {
 
   /** For monitoring: a `pacemakerd` that hangs keeps its connection open, so `state` stays as it was. */
   async readConfirmedState(): Promise<ClusterState | undefined> {
-    return (await this.readLocalNode(CONFIRMATION_TIMEOUT_MS)) && this.state;
+    // The fencer notifies only of the end of a fencing, and one that a person has requested is not in the CIB.
+    const fencing = Promise.race([
+      this.#readFencing(),
+      wait(CONFIRMATION_TIMEOUT_MS, undefined, { ref: false }),
+    ]);
+    const [node] = await Promise.all([this.readLocalNode(CONFIRMATION_TIMEOUT_MS), fencing]);
+    return node && this.state;
   }
 
   /** The part that the ACLs permit a user to read, by the function that `pacemakerd` uses for its queries. */
@@ -216,7 +222,9 @@ export class Cluster extends EventEmitter<ClusterEvents> {
   }
 
   async #readFencing(): Promise<void> {
-    this.#fencing = readFencingHistory(await this.query({ kind: 'fencer', operation: 'history' }));
+    const fencing = readFencingHistory(await this.query({ kind: 'fencer', operation: 'history' }));
+    if (isDeepStrictEqual(fencing, this.#fencing)) return;
+    this.#fencing = fencing;
     this.#changeState();
   }
 

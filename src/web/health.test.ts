@@ -109,3 +109,16 @@ for (const [statements, text] of [
     const { app } = await startServer(context, startCluster(statements));
     assert.match(await (await app.request('/health/cluster')).text(), text);
   });
+
+test('the cluster is not well during a fencing that a person has requested', async context => {
+  const { app, simulation, node } = await startServer(context);
+  const target = simulation.world.nodes[3].member.name;
+  assert.equal((await app.request('/health/cluster')).status, 200);
+  node.supervisor.request(
+    { kind: 'fencer', operation: 'fence', target, action: 'reboot' },
+    'crm',
+    () => undefined,
+  );
+  simulation.run(20);
+  assert.equal(await (await app.request('/health/cluster')).text(), `${target} is being fenced\n`);
+});

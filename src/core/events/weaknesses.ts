@@ -8,7 +8,7 @@ export interface Weakness {
 }
 
 export const formatWeaknessId = (
-  kind: 'replica' | 'vote' | 'carrier' | 'procedure' | 'quorum' | 'roll' | 'commits' | 'unwatched',
+  kind: 'replica' | 'vote' | 'carrier' | 'procedure' | 'quorum' | 'roll' | 'commits' | 'unwatched' | 'held',
   ...place: readonly string[]
 ): string => [kind, ...place].join(' ');
 

@@ -13,9 +13,12 @@ import {
   hasPendingChange,
   identifyBoots,
   judgeStability,
+  listOffParts,
   listSupplies,
   type Supply,
+  wasOff,
 } from '../health/service-states.ts';
+import { listPrimitiveIds, listTies, traceDependents } from '../health/ties.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { findPlacedResource, getServiceId } from '../status/healing-settings.ts';
@@ -59,7 +62,7 @@ export function followServices(plan: Schedule): {
   const { status } = plan;
   const known = readServiceNotes(status.cib);
   const work = readWork(plan);
-  const off = new Set(listSupplies(status).flatMap(({ top, needed }) => (needed.length === 0 ? top.id : [])));
+  const off = new Set(listSupplies(status).flatMap(listOffParts));
   const supplies = listSupplies(status).filter(({ top }) => !off.has(top.id));
   const interrupted = new Set(
     supplies.flatMap(supply => (findGap(supply, isWorkingCopy) ? supply.top.id : [])),
@@ -108,7 +111,7 @@ function listChanging(
     if (hasFault(status, supply) || supply.copies.some(({ node }) => cutOff.has(node.name))) return true;
     if (!interrupted.has(id)) return judgeStability(status, supply) !== undefined;
     // An attempt or a cleanup does not end an outage. A service that has ended without any note was on a fenced node.
-    return known.down.has(id) || !(known.changing.has(id) || known.off.has(id) || fresh.has(id));
+    return known.down.has(id) || !(known.changing.has(id) || wasOff(status, supply) || fresh.has(id));
   };
   const active = supplies.filter(
     supply =>
@@ -117,10 +120,28 @@ function listChanging(
       awaitsElection(status, supply),
   );
   // A web server that is restarted for its failed database is down, too.
-  const families = new Set(active.filter(isRecovering).map(({ top }) => findFamily(status, top.id)));
+  const recovering = active.filter(isRecovering);
+  if (recovering.length === 0) return active.map(({ top }) => top.id);
+  const families = Map.groupBy(recovering, ({ top }) => findFamily(status, top.id));
+  const trace = traceDependents(listTies(status));
+  // The requested start of a database is no outage just because its address has waited for it.
+  const isAwaitedStart = (supply: Supply, others: readonly Supply[]): boolean => {
+    if (others.includes(supply) || !(wasOff(status, supply) || known.changing.has(supply.top.id)))
+      return false;
+    const dependents = trace(listPrimitiveIds(status, supply.top.id));
+    return others.every(
+      other =>
+        known.down.has(other.top.id) &&
+        !hasFault(status, other) &&
+        listPrimitiveIds(status, other.top.id).some(id => dependents.has(id)),
+    );
+  };
   return active
-    .map(({ top }) => top.id)
-    .filter(id => families.size === 0 || !families.has(findFamily(status, id)));
+    .filter(supply => {
+      const others = families.get(findFamily(status, supply.top.id));
+      return others === undefined || isAwaitedStart(supply, others);
+    })
+    .map(({ top }) => top.id);
 }
 
 /** A person has taken the primary from its node, and this service of the same family waits for the next one. */

@@ -24,6 +24,7 @@ import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
 import { applyAcceptance } from './acceptance.ts';
 import { describeFencing, findFailedAttempt, findFailedUnfencings } from './fencing-attempts.ts';
+import { findHeldServices } from './held-services.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findCheckProblems } from './node-checks.ts';
@@ -45,6 +46,9 @@ export const PROBLEM_KINDS = [
   'not-running',
   'no-primary',
   'unstable',
+  'multiply-active',
+  'blocked',
+  'broken-colocation',
   'unchecked',
   'retry',
   'no-retry',
@@ -66,6 +70,7 @@ export const PROBLEM_KINDS = [
   'stalled-transition',
   'node-lost',
   'node-offline',
+  'failure-standby',
   'node-unreachable',
   'node-never-joined',
   'service-check',
@@ -132,7 +137,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...(listUnreachable(input).length > 0 ? [] : findIncompleteInstances(input.status, input.rows)),
     ...(input.isSimulated ? [] : [...findRetries(input.status), ...recommendHealing(input.status)]),
     ...findNodeProblems(input),
-    ...(input.isSimulated ? [] : findUnwatchedServices(input.status)),
+    ...(input.isSimulated ? [] : [...findUnwatchedServices(input.status), ...findHeldServices(input.status)]),
     ...findFailedUnfencings(input.status, input.fencing),
     ...findStalls(input.status),
     ...findUnhealthyNodes(input.status),
@@ -186,6 +191,7 @@ const WEAKNESSES: readonly Problem['kind'][] = [
   'node-check',
   'node-unchecked',
   'lost-carrier',
+  'failure-standby',
 ];
 
 /** For `CLUSTER WARN`. */
@@ -280,6 +286,12 @@ function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding
   if (storage !== undefined) {
     const text = `${name} cannot save the configuration`;
     return { kind: 'node-storage', severity: 'failed', text, details: `${storage}.` };
+  }
+  if (node.online && node.failStandby) {
+    const text = `${name} is in standby after a failure`;
+    const details =
+      'The operation has on-fail=standby. A cleanup of its failure ends that; "crm node online" does not.';
+    return { kind: 'failure-standby', severity: 'attention', text, details };
   }
   // A guest node is offline because its resource is stopped, and the resource is judged.
   if (isShownOnline(node) || node.pending || node.kind === 'guest') return undefined;

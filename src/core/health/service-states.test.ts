@@ -132,6 +132,13 @@ class Shop {
     );
   }
 
+  deleteMetaAttribute(id: string): this {
+    const visit = (xml: XmlElement) =>
+      withChildren(xml, xml.children.filter(part => idOf(part) !== id).map(visit));
+    this.#cib = visit(this.#cib);
+    return this;
+  }
+
   wait(seconds: number): this {
     this.seconds += seconds;
     return this;
@@ -164,6 +171,20 @@ test('a promotable clone is down until a promotion has succeeded', () => {
   });
   assert.equal(shop.report('promote').service.state, 'running');
 });
+
+const STOPPED = formatPrimitive('shop', { 'target-role': 'Stopped' });
+for (const [subject, resources, last] of [
+  ['start of a service', STOPPED, 'stop'],
+  [
+    'promotion',
+    `<clone id="c">${formatSet('meta_attributes', 'shop', { promotable: 'true', 'target-role': 'Unpromoted' })}${formatShop()}</clone>`,
+    'start',
+  ],
+])
+  test(`the requested ${subject} is no outage before the next transition`, () => {
+    const shop = new Shop(resources).report(last).writeNotes().writeNotes();
+    assert.equal(shop.deleteMetaAttribute('shop-target-role').service.state, 'changing');
+  });
 
 test('a second crash within a minute makes a service unstable, until it has run for a minute', () => {
   const shop = new Shop().crashAndRestart();

@@ -31,6 +31,7 @@ import {
 import { isStoppedOnPurpose, needsPrimary } from './expectations.ts';
 import { hasCurrentNotes, indexUnstable, isCopyAt } from './probations.ts';
 import { findAwaitedTicket } from './tickets.ts';
+import { toPrimary } from './ties.ts';
 
 export const SERVICE_STATES = ['running', 'changing', 'unstable', 'down', 'unknown', 'off'] as const;
 
@@ -159,10 +160,33 @@ function judgeService(
     return looksIntended(status, supply) ? { ...gap, state: 'changing' } : { ...gap, state: 'down', since };
   const { changing, down } = readServiceNotes(status.cib);
   const isIntended =
-    changing.has(id) || (!down.has(id) && !hasNewBoot(status) && awaitsProbe(status, supply));
+    changing.has(id) ||
+    (!down.has(id) && (wasOff(status, supply) || (!hasNewBoot(status) && awaitsProbe(status, supply))));
   return isIntended
     ? { ...gap, state: 'changing', since: changing.get(id) }
     : { ...gap, state: 'down', since };
+}
+
+/** What is not meant to run: the service, some of its members, or its primary. */
+export function listOffParts({ top, needed, needsPrimary }: Supply): readonly string[] {
+  if (needed.length === 0) return [top.id];
+  const neededIds = new Set(needed.map(getDisplayId));
+  const members = top.bundle
+    ? []
+    : listLeaves(top)
+        .map(getDisplayId)
+        .filter(id => !neededIds.has(id));
+  const isDemoted = !needsPrimary && (top.flags.promotable || (top.bundle?.promotedMax ?? 0) > 0);
+  return isDemoted ? [...members, toPrimary(top.id)] : members;
+}
+
+/** All that the service lacks was not meant to run at the last transition. */
+export function wasOff({ cib }: ClusterStatus, supply: Supply): boolean {
+  const { off } = readServiceNotes(cib);
+  if (off.has(supply.top.id)) return true;
+  const gap = findGap(supply, isWorkingCopy);
+  if (gap === undefined) return false;
+  return gap.lacksPrimary ? off.has(toPrimary(supply.top.id)) : gap.parts.every(id => off.has(id));
 }
 
 /** A node that leaves during a maintenance keeps its services. The cluster cannot tell whether they still run. */

@@ -40,8 +40,13 @@ export const listConstraints = ({ cib }: ClusterStatus, name: string): readonly 
 export const listMissingMonitors = (status: ClusterStatus): readonly Flaw[] =>
   listServices(status).flatMap(([object, service]) => {
     if (needsNoMonitor(service)) return [];
-    const roles = service.operations
-      .filter(({ name, enabled, interval }) => name === 'monitor' && enabled && interval > 0)
+    const monitors = service.operations.filter(({ name, interval }) => name === 'monitor' && interval > 0);
+    // The scheduler starts neither of two monitors with the same interval.
+    const distinct = monitors.filter(one =>
+      monitors.every(other => other === one || other.interval !== one.interval),
+    );
+    const roles = distinct
+      .filter(({ enabled }) => enabled)
       .map(({ xml }) => parseRole(attribute(xml, 'role') ?? 'Started'))
       .filter(role => role !== 'Stopped');
     const needed = getTopResource(service).flags.promotable ? ['Promoted', 'Unpromoted'] : ['Started'];
@@ -49,7 +54,8 @@ export const listMissingMonitors = (status: ClusterStatus): readonly Flaw[] =>
       name => !roles.some(role => (role === 'Promoted') === (name === 'Promoted')),
     );
     const scope = missing.length < needed.length ? ` for the role ${missing[0]}` : '';
-    return missing.length === 0 ? [] : { object, message: `${object} has no monitor${scope}` };
+    const cause = distinct.length < monitors.length ? ' that runs: two have the same interval' : '';
+    return missing.length === 0 ? [] : { object, message: `${object} has no monitor${scope}${cause}` };
   });
 
 export const listUnsafeSettings = (status: ClusterStatus): readonly Flaw[] => [

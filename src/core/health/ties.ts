@@ -58,6 +58,24 @@ export const listTies = memoize((status: ClusterStatus): readonly Tie[] => [
   ...(sectionOf(status.cib, 'constraints')?.children ?? []).flatMap(xml => readConstraint(status, xml)),
 ]);
 
+/** Primitives outside clones and bundles that must share a node, the dependent one first. */
+export function listColocatedPairs(
+  status: ClusterStatus,
+): readonly (readonly [ResourceStatus, ResourceStatus])[] {
+  const findSingle = (id: Part): ResourceStatus | undefined => {
+    const resource = status.resourceById.get(id);
+    const { parent } = resource ?? {};
+    return parent === undefined || (parent.group?.colocated && parent.parent === undefined)
+      ? resource
+      : undefined;
+  };
+  return listTies(status).flatMap(({ kind, source, dependent, required }) => {
+    if (kind !== 'colocation' || attribute(source, 'node-attribute') !== undefined) return [];
+    const [first, second] = [findSingle(dependent), findSingle(required)];
+    return first && second ? [[first, second] as const] : [];
+  });
+}
+
 /** The parts of each stage depend on those of the stage before it. */
 type Stages = readonly (readonly Part[])[];
 

@@ -18,6 +18,7 @@ import { findAcceptance } from './acceptance.ts';
 import { isNoCandidate, isScoredAfterLoss } from './agent-designs.ts';
 import { isWorkingCopy } from './copies.ts';
 import { isStoppedOnPurpose, lacksPrimary } from './expectations.ts';
+import { findHeldServices } from './held-services.ts';
 import { listStalledDatabases } from './postgresql.ts';
 import type { Finding } from './problems.ts';
 import { countVotesWithout } from './quorum.ts';
@@ -212,6 +213,7 @@ export function assessWeaknesses(status: ClusterStatus): Assessment {
       ...replicas,
       ...listLostCarriers(status),
       ...listUnwatched(status),
+      ...listHeld(status),
       ...listStalledDatabases(status).map(id => ({
         id: formatWeaknessId('commits', id),
         text: `${id} is down for writes: ${COMMITS_WAIT}`,
@@ -250,6 +252,12 @@ function listUnwatched(status: ClusterStatus): readonly Weakness[] {
   const text = `a node has left without a stop of ${formatList(subjects)}, which may be down`;
   return subjects.length === 0 ? [] : [{ id: formatWeaknessId('unwatched'), text, subjects }];
 }
+
+/** The cluster itself ends the second copy of a managed service. */
+const listHeld = (status: ClusterStatus): readonly Weakness[] =>
+  findHeldServices(status)
+    .filter(({ subject }) => !status.resourceById.get(subject)?.flags.managed)
+    .map(({ subject, text }) => ({ id: formatWeaknessId('held', subject), text, subjects: [subject] }));
 
 /** One for each node: several addresses can share its cable. */
 function listLostCarriers(status: ClusterStatus): readonly Weakness[] {

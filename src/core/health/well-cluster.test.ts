@@ -11,6 +11,26 @@ for (const [situation, facts, text] of [
   ['a monitored service', { resources: SHOP }, 'all services run'],
   ['a service without a monitor', { resources: formatPrimitive('shop') }, 'not monitored: shop'],
   [
+    'a disabled monitor',
+    { resources: SHOP.replace('interval=', 'enabled="false" interval=') },
+    'not monitored: shop',
+  ],
+  [
+    'a second monitor with the same interval',
+    { resources: SHOP.replace('<op ', '<op id="n" name="monitor" interval="10s"/><op ') },
+    'not monitored: shop',
+  ],
+  [
+    'a frozen service whose monitor does not run',
+    { resources: SHOP, constraints: '<rsc_ticket id="t" rsc="shop" ticket="site" loss-policy="freeze"/>' },
+    'not monitored: shop',
+  ],
+  [
+    'a blocked instance',
+    { resources: `<clone id="c">${SHOP}</clone>`, history: ['n1 shop start', 'n2 shop stop 1'] },
+    'partly blocked: c; not monitored: c',
+  ],
+  [
     'a clone in maintenance that has an old failure',
     {
       resources: `<clone id="c">${SHOP}</clone>`,

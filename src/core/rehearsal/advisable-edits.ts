@@ -1,5 +1,7 @@
 /** A reader follows advice to the letter. So a change is a remedy only if it solves a problem, and the service still works after it. */
 
+import { isWorkingCopy, listCopies } from '../health/copies.ts';
+import { listColocatedPairs } from '../health/ties.ts';
 import { isAgentConstraint } from '../model/agent-notes.ts';
 import { classifyId, isMoveId } from '../model/command-ids.ts';
 import { INFINITY } from '../model/score.ts';
@@ -9,13 +11,34 @@ import type { Explanation } from '../scheduler/explain/explain.ts';
 import { getPlacements } from '../scheduler/explain/plan-queries.ts';
 import { flattenReasons, type Reason } from '../scheduler/explain/reason.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
+import { listRecords } from '../status/history/doubts.ts';
 
 export function isAdvisable(cluster: Cluster, explanation: Explanation, edit: Edit): boolean {
   if (isRemovalOfProtection(findDataRisk(cluster, edit))) return false;
   // Probes find a second copy of a service, and replicas learn of their primary from notifications.
   if ('name' in edit && (edit.name === 'enable-startup-probes' || edit.name === 'notify')) return false;
+  if (edit.kind === 'stop-by-hand' && findServingNode(cluster, edit.resource) === edit.node) return false;
   if (!servesGoal(cluster, explanation, edit)) return false;
   return edit.kind !== 'delete-constraint' || isDispensable(cluster, explanation.reasons, edit.constraint);
+}
+
+/** Of several copies, clients use the one beside its address or storage, or else the one that the cluster has started. */
+function findServingNode({ status }: Cluster, id: string): string | undefined {
+  const resource = status.resourceById.get(id);
+  if (resource === undefined) return undefined;
+  const nodes = listCopies(status, resource).flatMap(copy => (isWorkingCopy(copy) ? copy.node : []));
+  const partnerNodes = listColocatedPairs(status)
+    .filter(pair => pair.includes(resource))
+    .flat()
+    .flatMap(({ activeOn }) => (activeOn.length === 1 ? activeOn : []));
+  const serving =
+    nodes.find(node => partnerNodes.includes(node)) ??
+    nodes.find(node =>
+      listRecords(status, resource, node).some(
+        ({ operation, interval }) => operation === 'start' || interval > 0,
+      ),
+    );
+  return serving?.name;
 }
 
 export const setsInterleave = (edit: Edit): boolean => edit.kind === 'set-meta' && edit.name === 'interleave';

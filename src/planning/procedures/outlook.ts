@@ -48,7 +48,9 @@ export function describeActivity(present: Schedule): string | undefined {
     .toSorted((left, right) => left.startMs - right.startMs);
   const actions = [...running, ...planned];
   if (actions.length === 0) return undefined;
-  const future = planned.filter(isChanging);
+  // Until its probe has ended, the plan takes a running service for stopped. Only a fencing is certain.
+  const isProbing = planned.some(({ key }) => key.endsWith('_monitor_0'));
+  const future = planned.filter(action => isChanging(action) && (!isProbing || action.resource === ''));
   const next = future.filter(({ startMs }) => startMs === future[0]?.startMs);
   const changes = (running.some(isChanging) ? running.filter(isChanging) : next).map(
     ({ operation, resource, node }) => `${`${operation} ${resource}`.trim()} on ${node}`,

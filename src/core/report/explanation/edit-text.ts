@@ -23,7 +23,7 @@ export function formatEdit(edit: Edit): string {
     case 'start-remote':
       return `make sure that pacemaker-remoted runs on ${edit.resource}, then clear the failures of its connection on ${edit.node}`;
     case 'stop-by-hand':
-      return `stop ${edit.resource} on ${edit.node} by hand (crm_resource --force-stop), then refresh it there`;
+      return `stop ${edit.resource} on ${edit.node} by hand (crm_resource --force-stop) if no client uses that copy, then refresh it there`;
     case 'set-option':
       return `set cluster option ${edit.name}=${edit.value}`;
     case 'set-meta':

@@ -119,6 +119,11 @@ export function unmanagedReason(resource: Resource): Reason {
 
 function blockedReason(resource: Resource): Reason {
   const { id, activeOn, cluster } = resource;
+  // With multiple-active=block, one member blocks its whole group or bundle.
+  const neighbours = resource.parent?.status.multipleActive === 'block' ? resource.parent.children : [];
+  const doubles = neighbours.filter(({ flags, activeOn }) => flags.blocked && activeOn.length > 1);
+  if (activeOn.length < 2 && !resource.flags.failed && doubles.length > 0)
+    return { kind: 'blocked', resource: id, nodes: getNames(activeOn), because: doubles.map(blockedReason) };
   const failures = cluster.nodes.flatMap(node => failedOperationReasons(getTopResource(resource), node));
   // After a failed stop the node would be fenced.
   const hasFailedStop = failures.some(
@@ -126,10 +131,11 @@ function blockedReason(resource: Resource): Reason {
   );
   const disabled = hasFailedStop && !cluster.status.options.fencingEnabled;
   const because = [...failures, ...(disabled ? activeOn.flatMap(fencingObstacles) : [])];
+  const failure = resource.flags.failed || failures.length > 0 ? 'failed-operation' : undefined;
   return {
     kind: 'blocked',
     resource: id,
-    cause: activeOn.length > 1 ? 'multiply-active' : 'failed-operation',
+    cause: activeOn.length > 1 ? 'multiply-active' : failure,
     nodes: getNames(activeOn),
     undo: because.length > 0 ? [] : clearHistory(resource, activeOn),
     because,
