@@ -4,6 +4,7 @@ import { earliest, type Instant, instant } from '../base/time.ts';
 import { listProcedures } from '../cib/procedure-records.ts';
 import { type Probation, readServiceNotes, type ServiceNotes } from '../cib/service-notes.ts';
 import { isWorkingCopy } from '../health/copies.ts';
+import { hasSecondCopy } from '../health/held-services.ts';
 import { followProbations, listCopiesOn } from '../health/probations.ts';
 import { findLostConnections } from '../health/redundancy.ts';
 import {
@@ -19,6 +20,8 @@ import {
   wasOff,
 } from '../health/service-states.ts';
 import { listPrimitiveIds, listTies, traceDependents } from '../health/ties.ts';
+import { findUnhealthyNodes } from '../health/unhealthy-nodes.ts';
+import { isStalled } from '../scheduler/explain/waits.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { findPlacedResource, getServiceId } from '../status/healing-settings.ts';
@@ -44,14 +47,18 @@ function readWork(plan: Schedule): Work {
       .map(({ top }) => top.id),
   );
   const fresh = new Set<string>();
+  const stuck = new Set<string>();
+  const stalled = new Set(plan.cluster.actions.filter(isStalled).map(({ id }) => id));
   for (const action of listExecutedActions(plan)) {
     const resource = action.resource && findPlacedResource(status, action.resource.id);
     if (resource === undefined) continue;
-    if (action.operation !== 'monitor') busy.add(getServiceId(resource));
+    if (action.operation !== 'monitor' && stalled.has(action.id)) stuck.add(getServiceId(resource));
+    else if (action.operation !== 'monitor') busy.add(getServiceId(resource));
     else if (!Number(getActionAttribute(action, 'CRM_meta_interval')) && !hasNewBoot(status))
       fresh.add(getServiceId(resource));
   }
-  return { busy, fresh };
+  // An action in a loop of orders never begins.
+  return { busy: busy.difference(stuck), fresh };
 }
 
 /** `deadline`: when the notes change without an event. */
@@ -96,6 +103,13 @@ export function followServices(plan: Schedule): {
   };
 }
 
+/** Services leave such a node although none of them has failed. */
+const listFaultyNodes = (status: ClusterStatus): ReadonlySet<string | undefined> =>
+  new Set([
+    ...[...findLostConnections(status), ...findUnhealthyNodes(status)].map(({ subject }) => subject),
+    ...status.nodes.flatMap(({ name, failStandby }) => (failStandby ? name : [])),
+  ]);
+
 /** The services whose interruption is intended. */
 function listChanging(
   status: ClusterStatus,
@@ -105,10 +119,11 @@ function listChanging(
   // Any start may wait for the fencing.
   if (status.nodes.some(({ unclean }) => unclean)) return [];
   const known = readServiceNotes(status.cib);
-  const cutOff = new Set(findLostConnections(status).map(({ subject }) => subject));
+  const faulty = listFaultyNodes(status);
   const isRecovering = (supply: Supply): boolean => {
     const { id } = supply.top;
-    if (hasFault(status, supply) || supply.copies.some(({ node }) => cutOff.has(node.name))) return true;
+    if (hasFault(status, supply) || hasSecondCopy(status, supply)) return true;
+    if (supply.copies.some(({ node }) => faulty.has(node.name))) return true;
     if (!interrupted.has(id)) return judgeStability(status, supply) !== undefined;
     // An attempt or a cleanup does not end an outage. A service that has ended without any note was on a fenced node.
     return known.down.has(id) || !(known.changing.has(id) || wasOff(status, supply) || fresh.has(id));

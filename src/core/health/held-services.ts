@@ -21,6 +21,9 @@ export const findHeldServices = (status: ClusterStatus): readonly HeldService[] 
   ...findPartedServices(status),
 ];
 
+export const hasSecondCopy = (status: ClusterStatus, { top }: Supply): boolean =>
+  listLeaves(top).some(leaf => findSecondCopy(status, leaf).length > 0);
+
 function findSecondCopy(status: ClusterStatus, resource: ResourceStatus): readonly HeldService[] {
   const { activeOn, flags, migrations, pendingAction = '' } = resource;
   if (activeOn.length < 2 || flags.fenceDevice || flags.remoteConnection || flags.removed) return [];

@@ -97,9 +97,16 @@ class Shop {
     ]);
   }
 
+  reportNotRunning(): this {
+    return this.report('monitor', 'failed').#setChildren('lrm_resource', ([start, failure]) => [
+      start,
+      withAttribute(failure, 'rc-code', '7'),
+    ]);
+  }
+
   /** As the DC does with each transition. */
-  writeNotes(dc = 'n1'): this {
-    const notes = withAttribute(formatServiceNotes(followServices(schedule(this.status)).notes), 'dc', dc);
+  writeNotes(dc = 'n1', content = followServices(schedule(this.status)).notes): this {
+    const notes = withAttribute(formatServiceNotes(content), 'dc', dc);
     return this.#setChildren('status', children => [
       ...children.filter(({ name }) => name !== SERVICE_NOTES),
       notes,
@@ -392,4 +399,10 @@ test('a service whose target-role has a date rule is off during those hours', ()
       .state;
   };
   assert.deepEqual(['22-23', '1-2'].map(readState), ['off', 'down']);
+});
+
+test('a service that dies in maintenance is down, although the notes still have its start', () => {
+  const shop = new Shop(formatShop(), { 'maintenance-mode': 'true' }).reportNotRunning();
+  const notes = { ...readServiceNotes(shop.status.cib), dc: 'n1', changing: new Map([['shop', 1]]) };
+  assert.equal(shop.writeNotes('n1', notes).service.state, 'down');
 });

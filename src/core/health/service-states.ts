@@ -17,7 +17,7 @@ import { getDisplayId, isImplicitConnection } from '../report/status/resource-pr
 import { listOutages } from '../report/status/retries.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { findPlacedResource, getPlaceId, getServiceId } from '../status/healing-settings.ts';
-import { listUnprobedNodes } from '../status/history/doubts.ts';
+import { endsWithFailure, listUnprobedNodes } from '../status/history/doubts.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { listCutOffAddresses } from './carriers.ts';
 import {
@@ -100,7 +100,14 @@ export function findGap(
   return hasPrimary ? undefined : { parts: ids.filter(id => !primaries.has(id)), lacksPrimary: true };
 }
 
-export const hasFault = (status: ClusterStatus, { top, copies }: Supply): boolean =>
+/** Without management, the scheduler takes "not running" for a stop. */
+const wasFoundDead = (status: ClusterStatus, leaf: ResourceStatus): boolean =>
+  !leaf.flags.managed &&
+  leaf.activeOn.length === 0 &&
+  status.nodes.some(node => endsWithFailure(status, leaf, node));
+
+export const hasFault = (status: ClusterStatus, { top, needed, copies }: Supply): boolean =>
+  needed.some(leaf => wasFoundDead(status, leaf)) ||
   copies.some(({ condition }) => condition === 'failed' || condition === 'lost') ||
   listDeletedCrashes(status.cib)
     .flatMap(({ resource }) => findPlacedResource(status, resource) ?? [])

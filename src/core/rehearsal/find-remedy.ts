@@ -1,7 +1,7 @@
 /** Finds the change for "To change this". Each candidate is rehearsed until the cluster has nothing more to do. */
 
 import { explainUnsafeMaintenanceEnd } from '../daemons/cib-manager/writes/maintenance.ts';
-import { findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
+import { type DataRisk, findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
 import type { Edit } from '../scheduler/explain/edit.ts';
 import { collectChanges, type Explanation } from '../scheduler/explain/explain.ts';
 import {
@@ -132,7 +132,13 @@ function addTicketFacts({ status }: Schedule, edit: Edit): Edit {
 }
 
 const listRisks = (cluster: Cluster, changes: Candidate) =>
-  changes.flatMap(change => findDataRisk(cluster, change) ?? []);
+  changes.flatMap(change => findDataRisk(cluster, change) ?? findGuess(cluster, change) ?? []);
+
+/** A remedy deletes an order only in a loop. The deletion of any of them ends the loop on paper. */
+const findGuess = ({ status }: Cluster, edit: Edit): DataRisk | undefined =>
+  edit.kind === 'delete-constraint' && status.rules.ids?.get(edit.constraint)?.name === 'rsc_order'
+    ? { kind: 'guessed-order', order: edit.constraint }
+    : undefined;
 
 function readOutcome(
   settled: SettledCluster,

@@ -99,6 +99,8 @@ export function formatDataRisk(risk: DataRisk): string {
       return `if ${risk.node} still runs, its services will run twice and can destroy their data`;
     case 'failed-stop':
       return `first check that the failed stop has left no process or mount of ${risk.resource} on ${risk.node}; if the probe misses one, ${risk.resource} can run twice`;
+    case 'guessed-order':
+      return `any order of the loop can be the wrong one: if the service needs ${risk.order}, delete another`;
     case 'fenced-node':
       return `with this, the cluster fences ${risk.node}`;
     case 'stopped-service':

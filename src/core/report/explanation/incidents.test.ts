@@ -352,7 +352,10 @@ test('a rule on the attribute of a ping resource is kept, whatever the name of t
 test('the remedies for a blocked resource and for an order loop', () => {
   const blocked = { running: `${A}; property stonith-enabled=false`, event: FAILED_STOP };
   assert.match(formatRemedy(blocked, 'a'), /clear the failures of a on n1/);
-  assert.match(formatRemedy({ running: `${B}; ${dummy('c')}; ${LOOP}` }, 'b'), /delete constraint o[12]/);
+  assert.match(
+    formatRemedy({ running: `${B}; ${dummy('c')}; ${LOOP}` }, 'b'),
+    /delete constraint (o[12]).*if the service needs \1, delete another/s,
+  );
 });
 
 const CLONES = `${dummy('a', 'op monitor interval=10')}; clone base a; ${B}; order o Mandatory: base top`;

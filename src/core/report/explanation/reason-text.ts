@@ -270,7 +270,7 @@ function impossibleFencingText({ node, obstacle, devices }: Facts['fencing-impos
     case 'no-quorum':
       return `${node} is not fenced, because the partition has no quorum`;
     case 'no-device':
-      return `${node} cannot be fenced, because no fence device is configured for it; ${manual}`;
+      return `${node} cannot be fenced, because no fence device is enabled for it; ${manual}`;
     case 'no-user':
       return `${node} cannot be fenced, because no online node may use its fence devices (${names}); ${manual}`;
     case 'no-level':

@@ -21,6 +21,7 @@ export type DataRisk =
   | { readonly kind: 'ticket'; readonly ticket: string }
   | { readonly kind: 'confirmation'; readonly node: string }
   | { readonly kind: 'failed-stop'; readonly resource: string; readonly node: string }
+  | { readonly kind: 'guessed-order'; readonly order: string }
   | { readonly kind: 'fenced-node'; readonly node: string }
   | { readonly kind: 'stopped-service'; readonly resource: string }
   | { readonly kind: 'fencing' };
