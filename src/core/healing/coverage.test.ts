@@ -168,3 +168,11 @@ test('a unit whose start would change another one is probed again, unless it has
   );
   assert.equal(readHealingNotes(step(waiting, HOUR_MS)).retries[0].state, 'probing');
 });
+
+test('a web server on a remote node is tried again only if the daemon there has examined its unit', () => {
+  const text =
+    'primitive far ocf:pacemaker:remote; primitive app systemd:nginx; location there app rule -inf: #uname ne far';
+  const failed = failStarts(run(load(RUNNING, text)), 'app', ['far']);
+  assert.deepEqual(decide(step(failed)).verdict, ['app']);
+  assert.equal(decide(step(setAll(failed, 'lrm_rsc_op', 'unit-trait', 'plain'))).verdict, 'probing');
+});

@@ -40,6 +40,10 @@ function isCovered(plan: Schedule, place: Place): boolean {
   const readTrait = (node: string) => findLastRecord(status, { ...place, node })?.unitTrait;
   // A person may be copying a changed unit to all hosts.
   if (status.nodes.some(({ name }) => readTrait(name) === 'storage')) return false;
+  // Pacemaker's remote daemon does not examine a unit, so even that of a web server may start a database.
+  const isRemote = status.nodeByName.get(place.node)?.kind !== 'cluster';
+  const isUnit = ['systemd', 'service'].includes(resource.agent.standard);
+  if (isRemote && isUnit && readTrait(place.node) === undefined) return false;
   if (isSafeToRetry(resource.agent)) return true;
   // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
   const trait = readTrait(place.node);

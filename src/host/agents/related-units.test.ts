@@ -36,6 +36,8 @@ const WANTS = { Wants: ['off.service'] };
 for (const [title, app, off, expected] of [
   ['a stopped database', WANTS, {}, true],
   ['a stopped database behind a running unit', { Requires: ['all.service'] }, {}, true],
+  ['a rollback after each failure', { OnFailure: ['off.service'] }, {}, true],
+  ['a stopped database that it upholds', { Upholds: ['off.service'] }, {}, true],
   ['a running rival', { ConflictedBy: ['sorry.service'] }, {}, true],
   ['a stopped rival', { Conflicts: ['off.service'] }, {}, false],
   ['a running database', { Requires: ['db.service'] }, {}, false],

@@ -1,16 +1,27 @@
 /** The other units that systemd starts with a unit, or that start it. The cluster stops none of them. */
+import { Refusal } from './systemd-connection.ts';
 import { isRunning, type Unit, type UnitState } from './systemd-unit.ts';
 
 /** Many services pull these in, some by settings such as `PrivateTmp=`. */
 const UNIT_OF_HOST =
   /^(?:-|tmp|var|var-tmp)\.mount$|\.(?:slice|device)$|^(?:sysinit|basic|(?:network|nss-|time-|local-fs|remote-fs).*)\.target$|^(?:systemd-|dbus\.)/;
 
+const PULLS = ['Wants', 'Requires', 'BindsTo', 'Upholds'];
+
 async function readNames(
   unit: Unit,
   state: UnitState,
   properties: readonly string[],
 ): Promise<readonly string[]> {
-  const lists = await Promise.all(properties.map(name => unit.readProperty(state, `Unit.${name}`)));
+  const lists = await Promise.all(
+    properties.map(name =>
+      unit.readProperty(state, `Unit.${name}`).catch((error: unknown) => {
+        // systemd has it from version 249 on.
+        if (name === 'Upholds' && error instanceof Refusal) return [];
+        throw error;
+      }),
+    ),
+  );
   return lists.flat().map(String);
 }
 
@@ -46,7 +57,7 @@ export async function hasCompanion(unit: Unit, state: UnitState): Promise<boolea
     name.endsWith('.service'),
   );
   for (const name of [unit.name, ...users]) if (await hasActiveTrigger(unit.selectOther(name))) return true;
-  const pulled = await readNames(unit, state, ['Wants', 'Requires']);
+  const pulled = await readNames(unit, state, PULLS);
   // A service of the boot can be a local database. Its data would stay behind, and a person may be restoring those of the next host.
   for (const other of pulled.filter(name => !UNIT_OF_HOST.test(name)).map(name => unit.selectOther(name)))
     if ((await isActive(other)) && (other.name.endsWith('.service') || !(await startsAtBoot(other))))
@@ -81,7 +92,7 @@ export async function wouldChangeOthers(owner: Unit): Promise<boolean> {
     const ties = name === owner.name ? [...CONFLICTS, 'ConsistsOf', 'RequiredBy'] : CONFLICTS;
     for (const rival of await readNames(unit, state, ties))
       if (rival !== 'shutdown.target' && (await isActive(owner.selectOther(rival)))) return true;
-    for (const pulled of await readNames(unit, state, ['Wants', 'Requires', 'BindsTo']))
+    for (const pulled of await readNames(unit, state, name === owner.name ? [...PULLS, 'OnFailure'] : PULLS))
       if (!UNIT_OF_HOST.test(pulled)) names.add(pulled);
   }
   return false;
