@@ -58,7 +58,8 @@ function readWork(plan: Schedule): Work {
       fresh.add(getServiceId(resource));
   }
   // An action in a loop of orders never begins.
-  return { busy: busy.difference(stuck), fresh };
+  for (const id of stuck) busy.delete(id);
+  return { busy, fresh };
 }
 
 /** `deadline`: when the notes change without an event. */
