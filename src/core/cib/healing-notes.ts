@@ -42,6 +42,8 @@ export interface FencedFailure extends Place {
   readonly countsForAllNodes: boolean;
   /** The fencing waits for the return of another member. The resource is blocked meanwhile. */
   readonly isDeferred: boolean;
+  /** All other members are shutting down, and wait for the return of this one. */
+  readonly isAwaited: boolean;
 }
 
 const STOP_PHASES = ['blocked', 'repeating', 'fencing'] as const;
@@ -160,6 +162,7 @@ const readFenced = memoize(({ children }: XmlElement): readonly FencedFailure[] 
     isOfAttempt: readFlag(xml, 'of-attempt'),
     countsForAllNodes: attribute(xml, 'has-run-since') === 'false',
     isDeferred: readFlag(xml, 'deferred'),
+    isAwaited: readFlag(xml, 'awaited'),
   })),
 );
 
@@ -180,6 +183,7 @@ const formatFenced = (failure: FencedFailure): XmlElement =>
     counted: failure.isCounted,
     'of-attempt': failure.isOfAttempt,
     deferred: failure.isDeferred,
+    awaited: failure.isAwaited || undefined,
     'has-run-since': !failure.countsForAllNodes,
   });
 

@@ -26,6 +26,7 @@ import { findPlacedResource, getPlaceId, getServiceId, healsItself } from '../st
 import { findOnFail } from '../status/history/apply-record.ts';
 import { toPlace } from '../transition/actions.ts';
 import { attribute } from '../xml/element.ts';
+import { isLastToStay } from './held-shutdowns.ts';
 import { GOOD_RUNNING_MS } from './old-failures.ts';
 import { toInput } from './rehearse.ts';
 import { findLastRecord, isFault, isWorking, listExecutedActions, listRecordsAt } from './services.ts';
@@ -168,6 +169,7 @@ function describeFencedFailure(
     isOfAttempt: isConfined(status, failure),
     countsForAllNodes: false,
     isDeferred: false,
+    isAwaited: isConfined(status, failure) && isLastToStay(status, node),
   };
 }
 

@@ -1,7 +1,7 @@
 /**
  * `self-heal`, as a pure function of the CIB and the time. docs/internals/healing.md has the protocol. Invariants:
  *
- * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, and writes notes that the status reads.
+ * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, delays a shutdown, and writes notes that the status reads.
  * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing, and has started only resources that
  *    `coverage.ts` or a person allows.
  * 3. Before a retry, each resource that it would start has had a new probe on each node, unless that probe would elect a primary.
@@ -25,6 +25,7 @@ import { advanceAttempts, awaitsAttempt, listCandidates, WAVE_MS } from './attem
 import { followFencedFailures } from './brake.ts';
 import { followCrashLoops } from './crash-loops.ts';
 import { followConfinedFailures, listStopTimes } from './failed-stops.ts';
+import { findShutdownHold, hideShutdowns } from './held-shutdowns.ts';
 import { clearOldFailures } from './old-failures.ts';
 import { followOutages } from './pauses.ts';
 import { keepFoundCopies, requestProbes } from './probes.ts';
@@ -56,6 +57,7 @@ export function heal(input: ScheduleInput): Healing {
   const followed = { confined: followConfinedFailures(plan), loops: followCrashLoops(plan) };
   if (digestEffects(followed) !== digestEffects(readHealingNotes(cib))) edit(withHealingNotes(cib, followed));
   edit(withFencedFailures(cib, followFencedFailures(plan)));
+  if (findShutdownHold(plan.status) !== undefined) edit(hideShutdowns(cib, plan.status));
   const found = keepFoundCopies(plan);
   edit(clearOnPaper(cib, found));
   const notes = { ...readHealingNotes(cib), ...followed };
@@ -90,6 +92,7 @@ function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | '
     ...retries.flatMap(retry => listTimes(retry, now)),
     ...notes.confined.flatMap(listStopTimes),
     old.due ?? 0,
+    findShutdownHold(plan.status) ?? 0,
     isDeferred ? waitingSince + MAX_DEFERRAL_MS : 0,
   ];
   return {
