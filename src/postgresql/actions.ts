@@ -46,12 +46,6 @@ const hasSuccessor = ({ peers, record }: Reading): boolean =>
 const findDiskFault = ({ instance }: Context): string | undefined =>
   isDiskFull(instance) ? `the disk of ${instance.data} is full` : describeLostTablespace(instance);
 
-/** A takeover would lose the commits that only this copy has. Its WAL can still bring them to a standby with all tables. */
-function adviseOnDeadDisk({ instance, node }: Context, { record }: Reading): string {
-  if (isDiskFull(instance) || record?.primary !== node || record.standby !== undefined) return '';
-  return `; if it is dead, delete ${getSidePath(instance, 'tablespaces')}, and switch over when a standby has caught up`;
-}
-
 const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
 
 /**
@@ -113,7 +107,7 @@ async function launch(context: Context): Promise<void> {
   if ((reading.record?.system ?? control.position.system) !== control.position.system)
     throw new Error(`${instance.data} has another database than the cluster`);
   const fault = findDiskFault(context);
-  if (fault !== undefined) throw new Error(fault + adviseOnDeadDisk(context, reading));
+  if (fault !== undefined) throw new Error(fault);
   // A copy that a person has promoted has reached its target.
   const target = isManual ? undefined : findNewTarget(instance);
   if (target !== undefined)

@@ -135,6 +135,7 @@ export interface Control {
   readonly isShutDown: boolean;
   /** No standby has recovered these data since a primary has written them. */
   readonly wasPrimary: boolean;
+  readonly hasChecksums: boolean;
   readonly segmentBytes: number;
   /** A standby does not run with lower values of these settings. */
   readonly limits: Readonly<Record<string, number>>;
@@ -161,6 +162,7 @@ export function readControl(instance: Instance): Control {
     wasPrimary: /^(?:in production|shut(?:ting)? down|in crash recovery)$/.test(
       read('Database cluster state'),
     ),
+    hasChecksums: Number(read('Data page checksum version')) > 0,
     segmentBytes: Number(read('Bytes per WAL segment')),
     limits: {
       max_connections: readLimit('max_connections'),

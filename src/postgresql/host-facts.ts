@@ -8,7 +8,7 @@ import { checkDataFolder } from './data-directory.ts';
 import { hasUsableData, readControl, readMark, readPassword } from './data-folder.ts';
 import { listFolder } from './files.ts';
 import { type Instance, resolveLinks } from './instance.ts';
-import { findManualWork } from './manual-work.ts';
+import { findManualWork, isOnlyGivenUp } from './manual-work.ts';
 import { readConfigured, runProgram } from './programs.ts';
 import { query, readServerFacts } from './queries.ts';
 import {
@@ -50,6 +50,8 @@ export interface CopyFacts {
   readonly progress?: string;
   /** A person has restored or promoted the copy. */
   readonly isManual?: boolean;
+  /** A person has given the data up, and no repair has changed them yet. */
+  readonly isGivenUp?: boolean;
   readonly needsRecovery?: boolean;
   readonly recoveryError?: string;
   /** How far the script has recovered these data. */
@@ -174,6 +176,7 @@ export function inspectCopy(instance: Instance, pgdata: string): CopyFacts {
     side: instance.side,
     hasSeparateSettings: instance.configuration !== instance.data,
     isManual,
+    isGivenUp: isOnlyGivenUp(instance),
     needsRecovery: needsRecovery(instance),
     ...(role === 'stopped' && needsRecovery(instance) && { recoveryError: readRecoveryError(instance) }),
     ...(isManual && observed?.position && { recoveryEnd: readRecoveryEnd(instance, observed.position) }),

@@ -154,6 +154,10 @@ export function giveUpData(instance: Instance, { keepsOld }: { readonly keepsOld
   writeSideFile(instance, 'replace', [...signs, keepsOld ? '' : DISCARD].join('\n'));
 }
 
+/** No repair has changed such data yet, so a person can take the decision back. */
+export const isOnlyGivenUp = (instance: Instance): boolean =>
+  hasSideFile(instance, 'replace') && !hasSideFile(instance, 'unusable') && hasControlFile(instance);
+
 export const mayDiscardData = (instance: Instance): boolean =>
   readLines(instance, 'replace').includes(DISCARD);
 

@@ -213,3 +213,11 @@ for (const leftover of ['own-files/postgresql.conf', 'unusable'])
       'side/own-files/postgresql.conf',
     ]);
   });
+
+test('a copy without checksums is not rewound from a primary with them', async context => {
+  const db = createCopy(context);
+  db.write('source', 'f\n7|2|\nchecksums on');
+  await repair(db, 'rewind');
+  assert.doesNotMatch(db.events.join(), /rewind/);
+  assertRepaired(db);
+});

@@ -89,6 +89,16 @@ function settleStatuses({ instance, repair }: RepairJob): void {
 async function rewind(job: RepairJob): Promise<boolean> {
   const { instance } = job;
   assert(job.repair.fork !== undefined, 'only a copy that has diverged is rewound');
+  // pg_rewind brings the primary's control file, with which each page that it leaves would fail its check.
+  const checked = queryPrimary(
+    instance,
+    job.repair.primary,
+    "SELECT 'checksums ' || current_setting('data_checksums')",
+  );
+  if (checked.includes('checksums on') && !readControl(instance).hasChecksums) {
+    log(instance, 'a copy follows, because only the primary has data checksums');
+    return false;
+  }
   // An interrupted rewind leaves data that start, and are wrong.
   markUnusable(instance);
   deleteReadOnlyOriginals(instance);

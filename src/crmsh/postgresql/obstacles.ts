@@ -111,6 +111,10 @@ export function listTakeoverObstacles(
   if (primary !== undefined)
     return [`${primary.name} runs as the primary; "crm resource switchover" moves it without a loss`];
   if (replaced.includes(name)) return [`the data of ${name} cannot be promoted and replaced`];
+  if (position === undefined && target.isGivenUp)
+    return [
+      `the data of ${name} were given up with replace=, but are still there: to use them, delete ${target.side}/replace on ${name}`,
+    ];
   if (position === undefined) return [`${name} has no usable data`, ...target.problems];
   if (target.needsRecovery)
     return [`${name} has not ended the recovery of its restore; "${formatFinish(id, name)}" does that`];

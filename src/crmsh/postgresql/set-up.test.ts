@@ -64,6 +64,12 @@ for (const [line, copies, errors, changes] of [
   ['postgresql replace=c', { b: MANUAL }, /has no primary/, ''],
   ['postgresql replace=a keep=false', { a: MANUAL }, /needs a running primary/, ''],
   ['postgresql replace=a', { a: MANUAL, b: { hasData: false } }, /no other online node/, ''],
+  [
+    'postgresql-takeover primary=c',
+    { b: MANUAL, c: { position: undefined, isGivenUp: true, side: '/side' } },
+    /delete \/side\/replace on c/,
+    '',
+  ],
   ['postgresql-takeover primary=a', { b: MANUAL }, /b has data that were restored/, ''],
   [
     'postgresql-takeover primary=c',

@@ -53,3 +53,11 @@ for (const [title, node, change, expected] of [
     const { output } = await hosts.crm('script run postgresql-takeover primary=a replace=c --plan');
     assert.match(output, expected);
   });
+
+test('a takeover names the WAL of a primary that has lost a tablespace', async () => {
+  const hosts = losePrimary({ archives: false });
+  const plan = async () => (await hosts.crm(`${TAKEOVER} --plan`)).output;
+  assert.doesNotMatch(await plan(), /tablespace/);
+  hosts.copies.a.audit = { ...hosts.copies.a.audit, missingTablespaces: ['/srv/cold'] };
+  assert.match(await plan(), /copy the files of \/data\/pg_wal from a/);
+});

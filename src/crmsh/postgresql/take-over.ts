@@ -32,6 +32,15 @@ function describeReplay(id: string, { name, pgdata, audit, isManual }: Copy): re
   ];
 }
 
+/** Such a primary must not run again: its writes to the stumps of its tables would destroy rows on each standby. But its WAL is whole. */
+function describeWalRescue({ record }: Database, target: Copy, copies: readonly Copy[]): readonly string[] {
+  const source = copies.find(({ name }) => name === record?.primary);
+  if (source === undefined || source === target || !source.audit?.missingTablespaces?.length) return [];
+  return [
+    `${source.name} lacks a tablespace, but its WAL can have those commits. Unless you have done so, put ${target.name} in standby, copy the files of ${source.pgdata}/pg_wal from ${source.name} to it, bring it online, and repeat this command.`,
+  ];
+}
+
 /** Nothing if the record names the target, and no disk contradicts it. */
 function describeLoss({ record }: Database, target: Copy, copies: readonly Copy[]): string | undefined {
   const { name, position } = target;
@@ -73,7 +82,7 @@ export async function takeOver(
   const isOnline = (name: string): boolean => status.nodeByName.get(name)?.online === true;
   const copies = await runSetup(session, listOnlineHosts(database), ({ name }) => ({
     ...parameters,
-    audits: name === primary,
+    audits: name === primary || name === record?.primary,
   }));
   if (isExpectedFailure(copies)) return copies;
   const target = copies.find(({ name }) => name === primary);
@@ -94,7 +103,8 @@ export async function takeOver(
   const givenUp = copies.filter(({ name }) => replaced.includes(name));
   for (const copy of givenUp) session.writeLine(describeReplacement(copy));
   const hasAllCommits = record !== undefined && listRecordedNodes(record).includes(primary) && !lacksOwnMark;
-  if (!hasAllCommits) for (const line of describeReplay(id, target)) session.writeLine(line);
+  const rescues = [...describeWalRescue(database, target, copies), ...describeReplay(id, target)];
+  if (!hasAllCommits) for (const line of rescues) session.writeLine(line);
   warnOfArchive(session, target);
   if (isPlan) return true;
   const refused = await askForConsent(session, loss);
