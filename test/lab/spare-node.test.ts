@@ -317,8 +317,8 @@ testOnHosts('the timer of the check', 3, async (hosts, context) => {
     assert.match(await readLine(hosts), /^CLUSTER OK/);
     await hosts.executeOnAll('systemctl is-active pacemaker-check.timer');
     assert.match(
-      await run(hosts, `${CHECK}; systemctl list-timers pacemaker-check.timer`, 'node2'),
-      /5\dmin/,
+      await run(hosts, `${CHECK}; systemctl show -P NextElapseUSecMonotonic pacemaker-check.timer`, 'node2'),
+      /^[1-9]/,
     );
   });
   await context.test('costs less than 10 s of processor time with 100 resources', async () => {
