@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listRecordedIncidents } from './incidents.ts';
 import { describeIncident } from './story.ts';
-import { describeCause, describeCost, isResolved } from './trouble.ts';
+import { describeCause, describeCost, isResolved, listTroubles } from './trouble.ts';
 
 const lose = (author, node) => ({
   kind: 'lost',
@@ -136,4 +136,29 @@ test('in the story, a service whose stop has failed is only possibly away', () =
       listRecordedIncidents(createEvents([{ ...STOP, outcome, executionStatus: 0, exitStatus: 1 }]))[0],
     ).absences[0].isUncertain;
   assert.deepEqual(['failed', 'ok'].map(isUncertain), [true, undefined]);
+});
+
+const JOIN = { kind: 'joined', node: 'n2', how: 'start' };
+
+test('a shutdown during the work for a join is a cause, too', () => {
+  const shutdown = { kind: 'attribute', node: 'n1', name: 'shutdown', value: '1' };
+  const [incident] = listRecordedIncidents(createEvents([JOIN, DECISION, shutdown, SETTLED]));
+  assert.deepEqual(describeIncident(incident).causes, ['n2 joined the cluster', 'n1 is shutting down']);
+});
+
+test('a restart after a join is a trouble only for a second copy', () => {
+  const web = { kind: 'result', resource: 'web', node: 'n2' };
+  const restartFor = reason =>
+    listRecordedIncidents(
+      createEvents([
+        JOIN,
+        { ...web, operation: 'probe', outcome: 'active', isAvailable: true },
+        { kind: 'decision', decisions: [{ action: 'restart', subjects: ['web'], reasons: [reason] }] },
+        { ...web, operation: 'stop', outcome: 'ok', awaySince: 3000 },
+      ]),
+    )[0];
+  const twice = 'web is active on several nodes: n1, n2';
+  assert.equal(listTroubles(restartFor(twice)).length, 1);
+  assert.equal(describeCause(restartFor(twice)), twice);
+  assert.deepEqual(listTroubles(restartFor('its parameters have changed')), []);
 });

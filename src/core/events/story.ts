@@ -31,11 +31,19 @@ export interface Incident {
 
 export const findNode = (event: ClusterEvent): string => ('node' in event ? event.node : event.author);
 
+const isNodeRequest = (event: ClusterEvent): boolean =>
+  event.kind === 'attribute' &&
+  event.value !== undefined &&
+  /^(?:shutdown|standby|maintenance)$/.test(event.name);
+
 export function describeIncident({ events, absences, ...times }: RecordedIncident): Incident {
   const firstAction = events.findIndex(({ kind }) => kind === 'decision' || kind === 'fencing');
   // The return of a node, and the expiry of a failure, are consequences.
   const isLater = (event: ClusterEvent, i: number): boolean =>
-    firstAction >= 0 && i > firstAction && /^(?:joined|quorum|attribute)$/.test(event.kind);
+    firstAction >= 0 &&
+    i > firstAction &&
+    !isNodeRequest(event) &&
+    /^(?:joined|quorum|attribute)$/.test(event.kind);
   const hasCause = events.some(isCause);
   const isListedCause = (event: ClusterEvent, i: number): boolean =>
     hasCause ? isCause(event) && !isLater(event, i) : isScore(event) && i < firstAction;

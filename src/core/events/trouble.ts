@@ -24,6 +24,16 @@ function isIntended(event: ClusterEvent): boolean {
   );
 }
 
+/** A join or a refresh only reveals a second copy: nobody has asked for the restart that follows. */
+function describeSecondCopy(events: readonly ClusterEvent[]): string | undefined {
+  // A live migration that a request cuts short is active on two nodes, too, but no probe finds that.
+  if (!events.some(event => event.kind === 'result' && event.outcome === 'active')) return undefined;
+  return events
+    .flatMap(event => (event.kind === 'decision' ? event.decisions : []))
+    .flatMap(({ reasons }) => reasons)
+    .find(reason => reason.includes(' is active on several nodes: '));
+}
+
 const listInterruptions = ({ absences }: RecordedIncident): readonly RecordedAbsence[] =>
   absences.filter(({ isMigration, hasUnknownBegin }) => !isMigration && !hasUnknownBegin);
 
@@ -33,7 +43,8 @@ const listInterruptions = ({ absences }: RecordedIncident): readonly RecordedAbs
  */
 export function listTroubles(incident: RecordedIncident): readonly ClusterEvent[] {
   const faults = incident.events.filter(isFault);
-  if (faults.length > 0 || incident.events.some(isIntended)) return faults;
+  if (faults.length > 0) return faults;
+  if (incident.events.some(isIntended) && describeSecondCopy(incident.events) === undefined) return [];
   return listInterruptions(incident).map(({ cause }) => cause);
 }
 
@@ -88,6 +99,8 @@ function findFirstFault(events: readonly ClusterEvent[]): ClusterEvent | undefin
 
 /** The first fault, or else the first cause. */
 export function describeCause({ events }: RecordedIncident): string {
+  const secondCopy = describeSecondCopy(events);
+  if (secondCopy !== undefined && !events.some(isFault)) return secondCopy;
   const tests = [isCause, isScore, (event: ClusterEvent) => describeEvent(event).length > 0];
   const first = findFirstFault(events) ?? tests.map(test => events.find(test)).find(Boolean);
   const short = first?.kind === 'request' && !first.hasFailed ? { ...first, details: '' } : first;

@@ -1,12 +1,13 @@
 /** The service notes for the next transition, with or without `self-heal`. They change no schedule: `health/service-states.ts` reads them. */
 
+import { memoize } from '../base/memoize.ts';
 import { earliest, type Instant, instant } from '../base/time.ts';
 import { listProcedures } from '../cib/procedure-records.ts';
 import { type Probation, readServiceNotes, type ServiceNotes } from '../cib/service-notes.ts';
+import { listCutOffAddresses } from '../health/carriers.ts';
 import { isWorkingCopy } from '../health/copies.ts';
 import { hasSecondCopy } from '../health/held-services.ts';
 import { followProbations, listCopiesOn } from '../health/probations.ts';
-import { findLostConnections } from '../health/redundancy.ts';
 import {
   findGap,
   hasFault,
@@ -21,6 +22,8 @@ import {
 } from '../health/service-states.ts';
 import { listPrimitiveIds, listTies, traceDependents } from '../health/ties.ts';
 import { findUnhealthyNodes } from '../health/unhealthy-nodes.ts';
+import { listFailedTests } from '../scheduler/explain/connectivity.ts';
+import { getRuleValues } from '../scheduler/explain/rule-values.ts';
 import { isStalled } from '../scheduler/explain/waits.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
@@ -76,7 +79,7 @@ export function followServices(plan: Schedule): {
     supplies.flatMap(supply => (findGap(supply, isWorkingCopy) ? supply.top.id : [])),
   );
   const changing = new Map(
-    listChanging(status, supplies, { ...work, interrupted }).map(id => [
+    listChanging(plan, supplies, { ...work, interrupted }).map(id => [
       id,
       known.changing.get(id) ?? status.now,
     ]),
@@ -107,16 +110,42 @@ export function followServices(plan: Schedule): {
 /** Services leave such a node although none of them has failed. */
 const listFaultyNodes = (status: ClusterStatus): ReadonlySet<string | undefined> =>
   new Set([
-    ...[...findLostConnections(status), ...findUnhealthyNodes(status)].map(({ subject }) => subject),
+    ...findUnhealthyNodes(status).map(({ subject }) => subject),
     ...status.nodes.flatMap(({ name, failStandby }) => (failStandby ? name : [])),
   ]);
 
+/** For each node, the families with a location rule on a connection that it has lost. */
+const indexCutOffFamilies = memoize(
+  ({ status, cluster }: Schedule) =>
+    new Map(
+      cluster.nodes.map(node => {
+        const rules = listFailedTests(status, node.status).flatMap(({ name }) =>
+          cluster.locations.filter(location =>
+            getRuleValues(location, node).some(read => read.name === name),
+          ),
+        );
+        return [
+          node.name,
+          new Set(rules.map(({ resource }) => findFamily(status, getServiceId(resource.status)))),
+        ];
+      }),
+    ),
+);
+
+const lacksConnection = (plan: Schedule, { top, copies }: Supply): boolean =>
+  copies.some(
+    ({ resource, node }) =>
+      listCutOffAddresses(plan.status).has(resource) ||
+      indexCutOffFamilies(plan).get(node.name)?.has(findFamily(plan.status, top.id)),
+  );
+
 /** The services whose interruption is intended. */
 function listChanging(
-  status: ClusterStatus,
+  plan: Schedule,
   supplies: readonly Supply[],
   { busy, fresh, interrupted }: Work & { readonly interrupted: ReadonlySet<string> },
 ): readonly string[] {
+  const { status } = plan;
   // Any start may wait for the fencing.
   if (status.nodes.some(({ unclean }) => unclean)) return [];
   const known = readServiceNotes(status.cib);
@@ -125,6 +154,7 @@ function listChanging(
     const { id } = supply.top;
     if (hasFault(status, supply) || hasSecondCopy(status, supply)) return true;
     if (supply.copies.some(({ node }) => faulty.has(node.name))) return true;
+    if (lacksConnection(plan, supply)) return true;
     if (!interrupted.has(id)) return judgeStability(status, supply) !== undefined;
     // An attempt or a cleanup does not end an outage. A service that has ended without any note was on a fenced node.
     return known.down.has(id) || !(known.changing.has(id) || wasOff(status, supply) || fresh.has(id));

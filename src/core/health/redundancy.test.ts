@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { load, startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { CLONED, reportCrash, run } from '../../../test/support/clusters/paper-healing.ts';
 import {
   formatPrimitive,
   formatSet,
@@ -78,5 +79,13 @@ primitive gateway ocf:pacemaker:ping params host_list="192.0.2.1 192.0.2.2" mult
   assert.match(report('100').join(), /^n1 reaches only some of its gateways/);
   assert.deepEqual(report('0'), [
     'n1 reaches none of its gateways. gateway reports pingd=0 there, in the place of 200.',
+  ]);
+});
+
+test('a recovered failure is not given as the cause of a missing instance', () => {
+  const recovered = run(reportCrash(CLONED, { resource: 'web', node: 'a' }));
+  const cib = run(load(recovered, 'location away webs -inf: a'));
+  assert.deepEqual(listTexts(readClusterStatus({ cib, now }), 'lost-redundancy'), [
+    'webs has no instance on a. "crm_resource --why -r webs" shows the reason.',
   ]);
 });

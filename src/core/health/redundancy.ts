@@ -6,6 +6,7 @@ import { stripInstanceNumber } from '../model/names.ts';
 import { getActiveNodes, getDisplayId, hasPart } from '../report/status/resource-properties.ts';
 import { isConnectionTest, listFailedTests } from '../scheduler/explain/connectivity.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { getFailCount } from '../status/history/fail-counts.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { describeLostCarrier } from './carriers.ts';
 import { isStoppedOnPurpose } from './expectations.ts';
@@ -30,7 +31,7 @@ export function findLostRedundancy(status: ClusterStatus): readonly Finding[] {
     if (state === undefined) {
       const failed = absent.filter(clone => hasFailedOn(status, clone, node));
       return failed.map(clone =>
-        describeLoss([clone], { node, subject: clone.id, cause: 'It has failed there.' }),
+        describeLoss([clone], { node, subject: clone.id, cause: describeCause(status, clone, node) }),
       );
     }
     const missing = node.kind === 'cluster' ? absent.filter(clone => isMeantFor(status, clone, node)) : [];
@@ -58,6 +59,19 @@ export const hasFailedOn = ({ failures }: ClusterStatus, clone: ResourceStatus, 
       failure.node === node &&
       hasPart(clone, part => stripInstanceNumber(part.id) === stripInstanceNumber(failure.resource)),
   );
+
+/** A failure below the threshold can be long over, while a ban or the node's health keeps the instance away. */
+function describeCause({ now }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): string {
+  const query = { now: Math.floor(now / 1000), effective: true };
+  const isBarred = hasPart(
+    clone,
+    part =>
+      part.kind === 'primitive' &&
+      part.migrationThreshold > 0 &&
+      getFailCount(part, node, query).count >= part.migrationThreshold,
+  );
+  return isBarred ? 'It has failed there.' : `"crm_resource --why -r ${clone.id}" shows the reason.`;
+}
 
 /** By the location constraints without rules. */
 function isMeantFor({ cib, options }: ClusterStatus, clone: ResourceStatus, { name }: NodeStatus): boolean {

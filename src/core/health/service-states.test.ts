@@ -406,3 +406,11 @@ test('a service that dies in maintenance is down, although the notes still have 
   const notes = { ...readServiceNotes(shop.status.cib), dc: 'n1', changing: new Map([['shop', 1]]) };
   assert.equal(shop.writeNotes('n1', notes).service.state, 'down');
 });
+
+for (const operation of ['stop', 'start'])
+  test(`the expiry of a crash that is dated after the next ${operation} is no second crash`, () => {
+    const shop = new Shop().wait(1).report('monitor', 'failed').writeNotes().wait(-1).report(operation);
+    shop.wait(20).writeNotes().deleteRecords(['shop_last_failure_0']);
+    assert.deepEqual(listDeletedCrashes(shop.status.cib), []);
+    assert.equal(shop.writeNotes().report('start').writeNotes().service.state, 'running');
+  });

@@ -7,6 +7,7 @@ import {
   isFailure,
   isLastFailure,
   isPending,
+  isProbe,
   isRecurring,
   type OperationRecord,
 } from './operation-record.ts';
@@ -24,8 +25,10 @@ export function findRunFailure(place: Place, records: readonly OperationRecord[]
   const begin = findRunBegin(records);
   if (failure === undefined || begin === undefined) return undefined;
   const { call, lastChange = 0 } = failure;
+  // A failure in the second of its monitor's last result is dated a second later, and so can seem to follow its own recovery.
+  const earliestTime = isProbe(begin) ? lastChange : lastChange - 1;
   // The call alone does not show an earlier run: a monitor outlasts a probe.
-  if (begin.call > call && (begin.lastChange ?? 0) >= lastChange) return undefined;
+  if (begin.call > call && (begin.lastChange ?? 0) >= earliestTime) return undefined;
   if (
     records.some(
       record => record.call === call && !isFailure(record) && (record.lastChange ?? 0) > lastChange,
