@@ -21,6 +21,7 @@ import { promoteServer, reportPrimary, tendPrimary } from './primary.ts';
 import { ProgramTimeout } from './programs.ts';
 import { readServerFacts } from './queries.ts';
 import { findNewTarget, rememberTargets } from './recovery-targets.ts';
+import { checkSameData, rememberData } from './replaced-data.ts';
 import { publishStop, reportWithoutServer } from './reports.ts';
 import {
   findPostmaster,
@@ -99,6 +100,7 @@ async function launch(context: Context): Promise<void> {
   if (hasData(instance) && !hasRecoverySignal(instance) && !isArchiving(context))
     await attempt(() => setAsideUnarchived(instance));
   if (!hasUsableData(instance) || hasRecoverySignal(instance)) return run.update({ expectsServer: false });
+  await attempt(() => rememberData(instance));
   const control = readControl(instance);
   const reading = await cluster.read();
   const isManual = findManualWork(instance, control.position) !== undefined;
@@ -140,6 +142,7 @@ async function launch(context: Context): Promise<void> {
 
 async function start(context: Context): Promise<number> {
   if (context.run.state === undefined || !(isRepairing(context) || findPostmaster(context.instance))) {
+    await checkSameData(context);
     await shutDown(context);
     await launch(context);
   }

@@ -104,6 +104,14 @@ export class Cluster {
     return true;
   }
 
+  /** Whether the present start is one of `self-heal` that no person has requested. */
+  async isUnaskedAttempt(): Promise<boolean> {
+    const { findAttempt } = await import('../core/cib/healing-notes.ts');
+    const { resource, node } = this.#options;
+    const cib = await this.#query({ kind: 'cib', operation: 'query' });
+    return findAttempt(cib, { resource, node })?.isRequested === false;
+  }
+
   /** It differs after each change of the configuration. */
   async readEpoch(): Promise<string | undefined> {
     const [root] = await this.#select('/cib');

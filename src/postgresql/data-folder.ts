@@ -44,6 +44,8 @@ type SideFile =
   | 'archive-hole'
   /** Those that the copy had when it was last the primary. */
   | 'logical-slots'
+  /** Identifies the files of the last start. */
+  | 'started-files'
   /** The links of those that have held tables. */
   | 'tablespaces'
   /** The target of the link pg_wal. */

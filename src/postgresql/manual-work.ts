@@ -135,6 +135,7 @@ export function acceptTimelines(instance: Instance): void {
     throw new Error(
       `${instance.data} has recovery.signal: start PostgreSQL by hand, and let it end its recovery`,
     );
+  deleteSideFiles(instance, 'started-files');
   noticeNewData(instance);
   addAccepted(instance, position === undefined ? [] : listTimelines(position));
   // The next start would take the accepted run for new work.

@@ -44,7 +44,7 @@ export async function performRepair(job: RepairJob): Promise<void> {
     await stopServer(instance, STOP_PATIENCE_MS);
     checkUntouched(instance);
     // The settings of the primary can arrive with its data.
-    deleteSideFiles(instance, 'old-targets');
+    deleteSideFiles(instance, 'old-targets', 'started-files');
     // After a power cut, a complete copy can be waiting.
     if (!continueExchange(instance)) {
       shieldUnarchived(instance, repair);
