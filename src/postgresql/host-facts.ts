@@ -1,4 +1,5 @@
 /** The state of a copy, as the scripts of the shell read it over ssh. */
+
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
@@ -22,6 +23,7 @@ import {
 import { findPostmaster, hasStandbySignal, listServerProcesses } from './server.ts';
 import { unlessUnreadable } from './settings-file.ts';
 import { findStoredPosition } from './stored-wal.ts';
+import { describeLostTablespace } from './tablespaces.ts';
 
 /** A host of 0.5.0 sends none of the optional fields. */
 export interface CopyFacts {
@@ -52,6 +54,7 @@ export interface CopyFacts {
   readonly isManual?: boolean;
   /** A person has given the data up, and no repair has changed them yet. */
   readonly isGivenUp?: boolean;
+  readonly hasLostTablespace?: boolean;
   readonly needsRecovery?: boolean;
   readonly recoveryError?: string;
   /** How far the script has recovered these data. */
@@ -176,6 +179,7 @@ export function inspectCopy(instance: Instance, pgdata: string): CopyFacts {
     side: instance.side,
     hasSeparateSettings: instance.configuration !== instance.data,
     isManual,
+    hasLostTablespace: attempt(() => describeLostTablespace(instance)) !== undefined,
     isGivenUp: isOnlyGivenUp(instance),
     needsRecovery: needsRecovery(instance),
     ...(role === 'stopped' && needsRecovery(instance) && { recoveryError: readRecoveryError(instance) }),

@@ -35,3 +35,8 @@ export function unlessUnreadable<Result>(read: () => Result): Result | undefined
     return undefined;
   }
 }
+
+export const formatSettings = (settings: Readonly<Record<string, string>>): string =>
+  Object.entries(settings)
+    .map(([name, value]) => `${name} = '${value.replace(/['\\]/g, '$&$&')}'\n`)
+    .join('');

@@ -2,6 +2,7 @@
  * The server starts with a file of the agent, which includes the administrator's postgresql.conf. So no backup and no copy carries
  * the settings of one role to another host, and `ALTER SYSTEM RESET ALL` does not end the synchronous replication.
  */
+
 import { join } from 'node:path';
 import type { Address } from '../core/postgresql/decision.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
@@ -11,6 +12,7 @@ import { getSidePath } from './data-folder.ts';
 import { MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { TARGET_SETTINGS } from './recovery-targets.ts';
+import { formatSettings } from './settings-file.ts';
 
 export const REPLICATION_ROLE = 'pacemaker_replication';
 /** In the strict mode, commits wait for this name while there is no standby. No node has it. */
@@ -96,12 +98,9 @@ export function writeSettings(context: Context, role: RoleSettings): boolean {
     ...listManaged(context, role),
     ...(listUnarchived(instance).length > 0 && { wal_recycle: 'off' }),
   };
-  const lines = Object.entries(settings).map(
-    ([name, value]) => `${name} = '${value.replace(/['\\]/g, '$&$&')}'\n`,
-  );
   const hasChanged = run.write(
     'postgresql.conf',
-    `# The cluster writes this file. Edit the included one.\n${lines.join('')}`,
+    `# The cluster writes this file. Edit the included one.\n${formatSettings(settings)}`,
   );
   return deleteOverrides(context) || hasChanged;
 }

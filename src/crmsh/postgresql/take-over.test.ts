@@ -58,6 +58,6 @@ test('a takeover names the WAL of a primary that has lost a tablespace', async (
   const hosts = losePrimary({ archives: false });
   const plan = async () => (await hosts.crm(`${TAKEOVER} --plan`)).output;
   assert.doesNotMatch(await plan(), /tablespace/);
-  hosts.copies.a.audit = { ...hosts.copies.a.audit, missingTablespaces: ['/srv/cold'] };
+  hosts.copies.a.hasLostTablespace = true;
   assert.match(await plan(), /copy the files of \/data\/pg_wal from a/);
 });

@@ -35,9 +35,9 @@ function describeReplay(id: string, { name, pgdata, audit, isManual }: Copy): re
 /** Such a primary must not run again: its writes to the stumps of its tables would destroy rows on each standby. But its WAL is whole. */
 function describeWalRescue({ record }: Database, target: Copy, copies: readonly Copy[]): readonly string[] {
   const source = copies.find(({ name }) => name === record?.primary);
-  if (source === undefined || source === target || !source.audit?.missingTablespaces?.length) return [];
+  if (source === undefined || source === target || !source.hasLostTablespace) return [];
   return [
-    `${source.name} lacks a tablespace, but its WAL can have those commits. Unless you have done so, put ${target.name} in standby, copy the files of ${source.pgdata}/pg_wal from ${source.name} to it, bring it online, and repeat this command.`,
+    `${source.name} lacks a tablespace, but its WAL can have commits that ${target.name} lacks. Unless you have done so, put ${target.name} in standby, copy the files of ${source.pgdata}/pg_wal from ${source.name} to it, bring it online, and repeat this command. If that WAL is too short, replay the archive.`,
   ];
 }
 
@@ -82,12 +82,13 @@ export async function takeOver(
   const isOnline = (name: string): boolean => status.nodeByName.get(name)?.online === true;
   const copies = await runSetup(session, listOnlineHosts(database), ({ name }) => ({
     ...parameters,
-    audits: name === primary || name === record?.primary,
+    audits: name === primary,
   }));
   if (isExpectedFailure(copies)) return copies;
   const target = copies.find(({ name }) => name === primary);
   const offline = [primary, ...replaced].find(name => !isOnline(name));
   if (target === undefined || offline !== undefined) return failWith(`${offline ?? primary} is offline`);
+  for (const line of describeWalRescue(database, target, copies)) session.writeLine(line);
   const refusal = failWithAny(listTakeoverObstacles(database, target, copies));
   if (refusal !== undefined) return refusal;
   const loss = describeLoss(database, target, copies);
@@ -103,8 +104,7 @@ export async function takeOver(
   const givenUp = copies.filter(({ name }) => replaced.includes(name));
   for (const copy of givenUp) session.writeLine(describeReplacement(copy));
   const hasAllCommits = record !== undefined && listRecordedNodes(record).includes(primary) && !lacksOwnMark;
-  const rescues = [...describeWalRescue(database, target, copies), ...describeReplay(id, target)];
-  if (!hasAllCommits) for (const line of rescues) session.writeLine(line);
+  if (!hasAllCommits) for (const line of describeReplay(id, target)) session.writeLine(line);
   warnOfArchive(session, target);
   if (isPlan) return true;
   const refused = await askForConsent(session, loss);

@@ -24,6 +24,7 @@ export interface Copy {
   readonly mark: Mark | undefined;
   readonly problems: readonly string[];
   readonly isManual?: boolean;
+  readonly hasLostTablespace?: boolean;
   readonly needsRecovery?: boolean;
   readonly recoveryError?: string;
   readonly recoveryEnd?:
@@ -57,7 +58,7 @@ function listKeepers(node: string, { record, copies }: RestoreFacts): readonly s
   const fitsMarks = ({ position }: Copy): boolean =>
     position !== undefined && selectLatest(copies).every(({ mark }) => holds(withoutEnd(position), mark));
   return copies
-    .filter(copy => copy.hasData && !copy.isManual && fitsMarks(copy))
+    .filter(copy => copy.hasData && !copy.isManual && !copy.hasLostTablespace && fitsMarks(copy))
     .map(({ name }) => name)
     .filter(name => name !== node && recorded.includes(name));
 }
