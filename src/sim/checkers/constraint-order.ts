@@ -59,6 +59,8 @@ export class ConstraintOrderChecker extends Checker {
   readonly #states = new Map<string, Map<NodeName, State>>();
   /** Members of groups in which a service with `on-fail=block` has failed and has not been stopped since. */
   readonly #blockers = new Map<string, readonly string[]>();
+  /** By service: the nodes that were frozen when a partition without quorum stopped it. They can still have an order to start the next one. */
+  readonly #unawareNodes = new Map<string, Set<NodeName>>();
 
   constructor(world: World, plans: Plans) {
     super();
@@ -74,13 +76,19 @@ export class ConstraintOrderChecker extends Checker {
     const plan = this.#world.findNode(node)?.isCutOff ? undefined : this.#plans.findFor(run);
     for (const ordering of this.#orderings) {
       if (plan === undefined || id !== (action === 'start' ? ordering.second : ordering.first)) continue;
-      if (action === 'start') this.#checkStart(ordering, plan);
+      if (action === 'start') this.#checkStart(ordering, plan, node);
       else this.#checkStop(ordering, plan);
     }
+    if (action === 'start') this.#unawareNodes.delete(id);
+    if (action === 'stop' && plan?.membership.quorate === false)
+      this.#unawareNodes.set(
+        id,
+        new Set(this.#world.nodes.flatMap(({ isFrozen, member }) => (isFrozen ? member.name : []))),
+      );
     if (action === 'stop' || action === 'migrate_to') this.#set(service, node, 'uncertain');
   }
 
-  #checkStart({ first, second, isHidden }: Ordering, plan: Plan): void {
+  #checkStart({ first, second, isHidden }: Ordering, plan: Plan, host: NodeName): void {
     const { membership } = plan;
     const nodes = this.#findCopies(first).map(([node]) => node);
     const text = `${second} is started before ${first}`;
@@ -88,6 +96,7 @@ export class ConstraintOrderChecker extends Checker {
       isMember(membership, node) || readRemoteStates(plan.cib).get(node)?.isFenced === false;
     if (nodes.some(isPresent)) this.#world.verdicts.judge('constraint-order');
     else if (isHidden) this.#reject(text, 'optional-ordering');
+    else if (this.#unawareNodes.get(first)?.delete(host)) this.#reject(text, 'unreachable-service');
     else {
       const isOnAbsentMember = membership.members.some(
         ({ name }) => !membership.peers.includes(name) && this.#isRecorded(plan, first, name),
