@@ -21,7 +21,7 @@ import { promoteServer, reportPrimary, tendPrimary } from './primary.ts';
 import { ProgramTimeout } from './programs.ts';
 import { readServerFacts } from './queries.ts';
 import { findNewTarget, rememberTargets } from './recovery-targets.ts';
-import { checkSameData, rememberData } from './replaced-data.ts';
+import { checkSameData, rememberData, rememberStop } from './replaced-data.ts';
 import { publishStop, reportWithoutServer } from './reports.ts';
 import {
   findPostmaster,
@@ -171,6 +171,7 @@ async function shutDown(context: Context): Promise<void> {
 
 async function stop(context: Context): Promise<number> {
   await shutDown(context);
+  await attempt(() => rememberStop(context));
   await attempt(() => publishStop(context));
   return OCF.ok;
 }

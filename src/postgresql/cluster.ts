@@ -106,6 +106,8 @@ export class Cluster {
 
   /** Whether the present start is one of `self-heal` that no person has requested. */
   async isUnaskedAttempt(): Promise<boolean> {
+    // The whole CIB can be large.
+    if ((await this.#select('/cib/status/self_heal/retry')).length === 0) return false;
     const { findAttempt } = await import('../core/cib/healing-notes.ts');
     const { resource, node } = this.#options;
     const cib = await this.#query({ kind: 'cib', operation: 'query' });
