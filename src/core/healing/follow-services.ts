@@ -94,8 +94,9 @@ export function followServices(plan: Schedule): {
     interrupted.has(probation.service) ||
     work.busy.has(probation.service) ||
     listCopiesOn(status, probation).length > 0;
-  const probations = followProbations(status).filter(
-    probation => !off.has(probation.service) && isAwaited(probation),
+  // A restart turns a service off for a moment. A probation without an end would last as long as the service is off.
+  const probations = followProbations(status).filter(probation =>
+    off.has(probation.service) ? probation.until !== 0 : isAwaited(probation),
   );
   const times = [
     ...probations.flatMap(({ isUnstable, until }) => (isUnstable ? until : [])),

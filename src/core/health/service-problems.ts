@@ -31,9 +31,11 @@ const MAINTENANCE_REASON = 'In maintenance, the cluster neither monitors nor sta
 
 export function findServiceProblems(status: ClusterStatus, rows: readonly ResourceRow[]): readonly Finding[] {
   const isDevice = ({ row }: TroubledRow): boolean => row.agent.startsWith('stonith:');
+  const isDown = ({ service }: TroubledRow): boolean => service.state === 'down';
   // Some readers show only the first problem.
   const troubled = listTroubledRows(rows).toSorted(
-    (left, right) => Number(isDevice(left)) - Number(isDevice(right)),
+    (left, right) =>
+      Number(isDevice(left)) - Number(isDevice(right)) || Number(isDown(right)) - Number(isDown(left)),
   );
   return troubled.flatMap(({ row: { id, cells, agent }, service }): Finding | readonly [] => {
     const common = { severity: 'failed', subject: id, since: service.since } as const;

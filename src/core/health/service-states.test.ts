@@ -23,7 +23,7 @@ import { isFailureOld } from '../status/history/doubts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { element, idOf, withAttribute, withChildren, type XmlElement } from '../xml/element.ts';
 import { createOverview } from './overview.ts';
-import { listHiddenTroubles } from './service-problems.ts';
+import { findServiceProblems, listHiddenTroubles } from './service-problems.ts';
 import { judgeServices } from './service-states.ts';
 import { qualifyOutageBegin } from './summary.ts';
 import { listLineProblems } from './warning-line.ts';
@@ -414,3 +414,22 @@ for (const operation of ['stop', 'start'])
     assert.deepEqual(listDeletedCrashes(shop.status.cib), []);
     assert.equal(shop.writeNotes().report('start').writeNotes().service.state, 'running');
   });
+
+test('a service that is down is a more urgent problem than an unstable one', () => {
+  const shop = new Shop(formatShop() + formatPrimitive('web'));
+  const rows = [
+    ['shop', 'unstable'],
+    ['web', 'down'],
+  ].map(([id, state]) => ({
+    id,
+    kind: 'primitive',
+    parent: null,
+    agent: '',
+    cells: {},
+    service: { state, parts: [id] },
+  }));
+  assert.deepEqual(
+    findServiceProblems(shop.status, rows).map(({ subject }) => subject),
+    ['web', 'shop'],
+  );
+});

@@ -226,3 +226,39 @@ test('a clone that the majority has kept was not away', () => {
   assert.match(texts, /mail.* away/);
   assert.doesNotMatch(texts, /proxy/);
 });
+
+for (const [service, home, other] of [
+  ['web', 'node1', 'node3'],
+  ['mail', 'node3', 'node1'],
+])
+  test(`a second copy on ${other} gives an alert, and is the reason for the restart on ${home}`, () => {
+    const { cluster, take } = startCluster();
+    const { truth } = cluster.world;
+    truth.set(service, other, truth.activeOn(service).get(home));
+    cluster.send({ kind: 'controller', operation: 'refresh' }, 'crm');
+    const alerts = take(30_000);
+    assert.deepEqual(listStates(alerts), BOTH);
+    assert.match(
+      alerts[0].CRM_alert_story,
+      new RegExp(`will restart ${service} on ${home}: ${service} is active on several nodes`),
+    );
+  });
+
+test('an alert without quorum names the services of the lost nodes, too', () => {
+  const { cluster, take } = startCluster();
+  for (const name of ['node2', 'node3']) cluster.destroy(name);
+  assert.match(listTexts(take(50_000)).at(-1), /; [^;]*mail[^;]* may be down/);
+});
+
+test('a requested restart between two crashes does not hide that the service is unstable', () => {
+  const { cluster, take } = startCluster();
+  cluster.kill('web');
+  take(20_000);
+  for (const role of ['Stopped', 'Started']) {
+    cluster.change(`group site ip web meta target-role=${role}`);
+    take(6000);
+  }
+  cluster.kill('web');
+  assert.match(listTexts(take(25_000)).at(-1), /^open: .*web is unstable/);
+  assert.deepEqual(listStates(take(70_000)), ['incident resolved']);
+});

@@ -258,10 +258,13 @@ function sendAlert(
     formatTimestamp(time, turn.env.host.zoneOffset),
   );
   const missing = losses.nodes.length > 0 && `${formatList(losses.nodes)} not back yet`;
+  const unreachable = cib === undefined || membership?.quorate ? [] : listUnreachable(incident, cib);
   // A deleted service never returns, but it is not down either.
-  const absences = [...listInheritedAbsences(incident, record.events), ...incident.absences].filter(
-    ({ resource, to }) => to !== undefined || !(cib && isDeleted(cib, resource)),
-  );
+  const absences = [
+    ...listInheritedAbsences(incident, record.events),
+    ...incident.absences,
+    ...unreachable,
+  ].filter(({ resource, to }) => to !== undefined || !(cib && isDeleted(cib, resource)));
   const summary = [
     describeCause({ ...incident, events }),
     describeLaterFailure(incident),
@@ -280,6 +283,16 @@ function sendAlert(
     story: shorten(text),
   } as const;
   turn.effects.push(...createAlerts(cib, event, turn.env));
+}
+
+/** The record has no absence for a loss without quorum, because the author may be the isolated side. */
+function listUnreachable({ events }: RecordedIncident, cib: XmlElement): readonly RecordedAbsence[] {
+  const online = listNodeStates(cib).filter(isOnline).map(nameOf);
+  return events.flatMap(cause =>
+    cause.kind === 'lost' && !cause.hasQuorum && !online.includes(cause.node)
+      ? cause.services.map(({ resource, since }) => ({ resource, from: since, cause }))
+      : [],
+  );
 }
 
 /** Another partition may run the services that this one has stopped. */

@@ -51,7 +51,7 @@ export function describeDecisions({ cluster, changes }: Schedule): readonly Deci
     ...changes.flatMap((change, i) =>
       change.kind === 'Fence'
         ? describeFencing(cluster, change)
-        : describeChange(cluster, correctRecovery(cluster, change), i < MAX_EXPLAINED),
+        : describeChange(cluster, correctMove(cluster, correctRecovery(cluster, change)), i < MAX_EXPLAINED),
     ),
     // A stop that `self-heal` repeats needs no administrator.
     ...blocked
@@ -109,6 +109,21 @@ function correctRecovery({ status }: Cluster, change: Change): Change {
   return { ...change, kind: from === to ? 'Restart' : 'Move' };
 }
 
+/** Neither a live migration that continues nor a copy on a lost node counts. */
+const isActiveTwice = ({ activeOn, partialMigration }: Resource): boolean =>
+  partialMigration === undefined && activeOn.filter(({ unclean }) => !unclean).length > 1;
+
+/** The plan takes any of several copies as the source, and so has a move to a node on which the resource runs. */
+function correctMove(cluster: Cluster, change: Change): Change {
+  const resource = change.resource && cluster.resourceByStatus.get(change.resource);
+  if (change.kind !== 'Move' || resource === undefined || !isActiveTwice(resource)) return change;
+  const target = resource.activeOn.find(({ name }) => name === change.to);
+  if (target === undefined) return change;
+  return resource.status.multipleActive === 'stop_unexpected'
+    ? change
+    : { ...change, kind: 'Restart', from: target.name };
+}
+
 /** The nodes on which a test of a connection reports less than its full value. */
 const listCutOffNodes = memoize((cluster: Cluster): readonly string[] =>
   cluster.status.nodes.flatMap(node => (listFailedTests(cluster.status, node).length > 0 ? node.name : [])),
@@ -147,6 +162,10 @@ function explainChange(resource: Resource, change: Change): readonly Reason[] {
   const { kind, from, to, blocked } = change;
   const { cluster, assignedNode } = resource;
   if (blocked || (kind === 'Stop' && assignedNode !== undefined)) return explainObstacle(resource);
+  if ((kind === 'Move' || kind === 'Restart') && isActiveTwice(resource)) {
+    const nodes = resource.activeOn.map(({ name }) => name);
+    return [{ kind: 'multiply-active', resource: resource.id, nodes, undo: [] }];
+  }
   if (kind === 'Start') {
     const placement =
       assignedNode === undefined ? [] : explainPlacement(startInquiry(cluster), resource, assignedNode);
