@@ -23,7 +23,7 @@ import { isLastChoice, listAttemptClearings, listChoices } from './choices.ts';
 import { findMissingSetting, isDisruptive } from './coverage.ts';
 import { digestSituation } from './pauses.ts';
 import { hasMissedCopy, listOutstanding, listPlaces } from './probes.ts';
-import { type Rehearsal, rehearseRetry } from './rehearse.ts';
+import { isUndoneByRepeatedStop, type Rehearsal, rehearseRetry } from './rehearse.ts';
 import {
   beginProbes,
   beginTrial,
@@ -152,7 +152,7 @@ export function rehearseOutage(plan: Schedule, retry: Waiting): ClusterStatus | 
 
 type Verdict =
   | { readonly isHarmless: true; readonly rehearsal: Rehearsal; readonly clearings: readonly Clearing[] }
-  /** Without an objection, the attempt would start nothing, a second copy, or a unit outside of the cluster. */
+  /** Without an objection, the attempt would start nothing that lasts, a second copy, or a unit outside of the cluster. */
   | { readonly isHarmless: false; readonly objection?: Objection };
 
 function judgeWave(
@@ -171,6 +171,7 @@ function judgeWave(
   // An interruption is not the reason if the service could not start anyway, as without its ticket.
   if (!candidates.every(({ service }) => hasGained(plan, rehearsal, service.id)))
     return { isHarmless: false };
+  if (isUndoneByRepeatedStop(rehearsal)) return { isHarmless: false };
   if (rehearsal.interrupted.length > 0)
     return {
       isHarmless: false,

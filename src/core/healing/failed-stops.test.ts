@@ -4,6 +4,7 @@ import { load } from '../../../test/support/clusters/paper-cluster.ts';
 import {
   apply,
   define,
+  failStarts,
   failStop,
   healAfter,
   listActions,
@@ -18,7 +19,7 @@ import {
   TRYING,
 } from '../../../test/support/clusters/paper-healing.ts';
 import { judgeChange } from '../../planning/risks/check.ts';
-import { readHealingNotes } from '../cib/healing-notes.ts';
+import { readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
 import { retryOutline } from '../report/status/retries.ts';
 import { clearOnPaper } from './rehearse.ts';
 import { listExecutedActions } from './services.ts';
@@ -113,3 +114,19 @@ test('the status warns of the fencing once, also after a person has stopped the 
     assert.equal(text.match(/that node must be fenced/g).length, 1);
   }
 });
+
+for (const [title, text, isRetried] of [
+  ['an instance that needs it', 'clone mails mail meta clone-max=1; colocation near inf: mails web', false],
+  ['a service that needs it', 'colocation near inf: mail web', false],
+  ['a service that only prefers it', 'colocation near 1: mail web', true],
+  ['a stranger', '', true],
+])
+  test(`beside a blocked resource, ${title} is ${isRetried ? '' : 'not '}tried again`, () => {
+    const down = failStarts(step(ALONE, PAUSE_MS), 'mail');
+    let cib = step(load(down, `location home web 5: a; ${text}`));
+    // The pause of `mail` is to end before that of the stop.
+    cib = withHealingNotes(cib, { confined: readHealingNotes(down).confined });
+    // Each run rehearses one scope.
+    for (let i = 0; i < 5; i += 1) cib = step(cib, PAUSE_MS);
+    assert.deepEqual(listStates(cib), ['failed-stop', isRetried ? 'probing' : 'other-obstacle']);
+  });

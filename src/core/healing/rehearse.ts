@@ -2,6 +2,7 @@
 
 import { memoize } from '../base/memoize.ts';
 import {
+  assumeRepeatedStops,
   type Clearing,
   type FencedFailure,
   readHealingNotes,
@@ -23,7 +24,7 @@ import { getFencingAction, toPlace } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import { identifyAction } from '../transition/held-actions.ts';
 import { idOf, type XmlElement } from '../xml/element.ts';
-import { findActiveAt, listExecutedActions, listPrimitives } from './services.ts';
+import { findActiveAt, findFamily, listExecutedActions, listPrimitives } from './services.ts';
 
 export interface Rehearsal {
   /** The running resources that would be stopped, moved or demoted, and the nodes that would be fenced. */
@@ -180,4 +181,17 @@ export function rehearseRetry(plan: Schedule, clearings: readonly Clearing[]): R
     started.push(...outcome.started);
   }
   return { ...success, started, interrupted: outcome.interrupted };
+}
+
+/** A blocked resource counts as active, so a dependent can start beside it. The next repetition of the stop would end that dependent. */
+export function isUndoneByRepeatedStop({ started, end }: Rehearsal): boolean {
+  const blocked = readHealingNotes(end.cib).confined.flatMap(({ resource, stop }) =>
+    stop?.phase === 'blocked' ? findFamily(end, resource) : [],
+  );
+  const relatives = started.filter(({ resource }) => blocked.includes(findFamily(end, resource)));
+  if (relatives.length === 0) return false;
+  return settle(toInput(end, assumeRepeatedStops(end.cib)))
+    .transitions.flatMap(listExecutedActions)
+    .filter(({ operation }) => INTERRUPTIONS.includes(operation))
+    .some(action => relatives.some(place => isSamePlace(place, toPlace(action))));
 }
