@@ -10,7 +10,7 @@ import { describeError } from '../core/base/failure.ts';
 import type { Address } from '../core/postgresql/decision.ts';
 import { writeSideFile } from './data-folder.ts';
 import { readText, writeDurably } from './files.ts';
-import { includePointer } from './hand-start.ts';
+import { includeRoleFile } from './hand-start.ts';
 import type { Instance } from './instance.ts';
 import { readConfigured, runProgram } from './programs.ts';
 import { PSQL } from './queries.ts';
@@ -52,7 +52,7 @@ function formatPeer(peer: string): string {
 export function grantAccess(instance: Instance, { password, address, peers }: Access): void {
   writeSideFile(instance, 'pgpass', `*:*:*:${REPLICATION_ROLE}:${password}\n`);
   writeSideFile(instance, 'address', `${address}\n`);
-  includePointer(instance);
+  includeRoleFile(instance);
   const hasSettings = existsSync(join(instance.configuration, 'postgresql.conf'));
   const hasServer = hasSettings && existsSync(join(instance.data, 'PG_VERSION'));
   const path = hasServer ? readConfigured(instance, 'hba_file') : join(instance.configuration, 'pg_hba.conf');

@@ -12,6 +12,7 @@ import type { Context, Occasion } from './context.ts';
 import { getSidePath, hasData, hasSideFile, hasUsableData, isDiskFull, readControl } from './data-folder.ts';
 import { moveDurably } from './files.ts';
 import { returnTimelines } from './free-timeline.ts';
+import { deleteRole } from './hand-start.ts';
 import { allowIdleMonitors } from './idle.ts';
 import { rememberWalFolder } from './layout.ts';
 import { attempt, logDecision } from './log.ts';
@@ -164,6 +165,7 @@ async function shutDown(context: Context): Promise<void> {
     await attempt(() => reportPrimary(context, readServerFacts(instance, 2000)));
   await stopServer(instance, context.timeoutMs / 2);
   await attempt(() => disownRestart(context));
+  await attempt(() => deleteRole(instance));
   // A start by hand is then one of a standby, too.
   if (wasPromoted) await attempt(() => hasUsableData(instance) && writeStandbySignal(instance));
   run.clear();

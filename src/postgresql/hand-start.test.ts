@@ -1,18 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeDatabase } from '../../test/support/hosts/fake-postgresql.ts';
-import { includePointer, prepareHandStart } from './hand-start.ts';
+import { ACTIONS } from './actions.ts';
+import { includeRoleFile, saveRole } from './hand-start.ts';
 import { readSettingsFile } from './settings-file.ts';
 
-test('postgresql.conf has the awaited standby only while the agent runs the primary', context => {
+test('postgresql.conf has the awaited standby after a reboot, but not after a stop by the agent', async context => {
   const db = new FakeDatabase(context);
   const read = () => Object.fromEntries(readSettingsFile(db.locate('data/postgresql.conf')));
   db.write('data/postgresql.conf', 'listen_addresses = own');
   db.write('data/pg_stat_tmp/other', '');
-  for (let i = 0; i < 2; i += 1) includePointer(db.context.instance);
+  for (let i = 0; i < 2; i += 1) includeRoleFile(db.context.instance);
   assert.equal(db.read('data/postgresql.conf').split('\n').length, 2);
-  prepareHandStart(db.context, '"b"');
-  assert.partialDeepStrictEqual(read(), { listen_addresses: 'own', synchronous_standby_names: '"b"' });
+  saveRole(db.context.instance, { synchronous_standby_names: '"b"' });
   db.context.run.clear();
+  assert.partialDeepStrictEqual(read(), { listen_addresses: 'own', synchronous_standby_names: '"b"' });
+  await ACTIONS.stop(db.context);
   assert.deepEqual(read(), { listen_addresses: 'own' });
 });

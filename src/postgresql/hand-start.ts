@@ -1,27 +1,24 @@
 /**
- * In maintenance, a person may restart the primary by hand, and so without the settings of the agent. Its commits must still wait for
- * the standby: the record promises that, and no monitor could change it. So postgresql.conf includes a pointer to those settings.
+ * In maintenance, a person may restart a server by hand, also after a reboot, and so without the settings of the agent. Commits must still
+ * wait for the standby: the record promises that, and no monitor could change it. So postgresql.conf includes a file with the role.
  *
- * The settings are under /run, and end with the next stop or boot. The pointer is in a folder that the backup tools leave empty, so a
- * restored server waits for no standby.
+ * That file is in a folder that the backup tools leave empty, so a restored server has no role. A stop by the agent deletes it.
  */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Context } from './context.ts';
-import { readText, writeDurably } from './files.ts';
+import { deleteDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { formatSettings } from './settings-file.ts';
 
-const POINTER = 'pg_stat_tmp/pacemaker.conf';
-const SETTINGS = 'hand-start.conf';
+const ROLE_FILE = 'pg_stat_tmp/pacemaker.conf';
 
 /** As the first line, so that the administrator's `listen_addresses` wins. */
-export function includePointer({ configuration, data }: Instance): void {
+export function includeRoleFile({ configuration, data }: Instance): void {
   const path = join(configuration, 'postgresql.conf');
   const text = readText(path, 'latin1');
   // A backup has a postgresql.conf in the data folder, and can be restored beside the primary.
   const line = Buffer.from(
-    formatSettings({ include_if_exists: configuration === data ? POINTER : join(data, POINTER) }),
+    formatSettings({ include_if_exists: configuration === data ? ROLE_FILE : join(data, ROLE_FILE) }),
   );
   if (text === undefined || text.includes(line.toString('latin1'))) return;
   writeDurably(
@@ -31,11 +28,17 @@ export function includePointer({ configuration, data }: Instance): void {
   );
 }
 
-/** On the primary. `standbyNames` is empty if its commits wait for no standby. */
-export function prepareHandStart({ instance, run }: Context, standbyNames: string): void {
-  const settings = { listen_addresses: '*', wal_log_hints: 'on', synchronous_standby_names: standbyNames };
-  run.write(SETTINGS, standbyNames === '' ? '' : formatSettings(settings));
-  const path = join(instance.data, POINTER);
-  const text = formatSettings({ include_if_exists: join(run.path, SETTINGS) });
+type Role = { readonly synchronous_standby_names: string } | { readonly primary_conninfo: string };
+
+export function saveRole({ data }: Instance, role: Role): void {
+  const path = join(data, ROLE_FILE);
+  // The standby must reach the primary. A standby that a person starts can become a second writer, so it gets no further address.
+  const access = 'synchronous_standby_names' in role &&
+    role.synchronous_standby_names !== '' && { listen_addresses: '*' };
+  const text = formatSettings({ ...access, wal_log_hints: 'on', ...role });
   if (existsSync(dirname(path)) && readText(path) !== text) writeDurably(path, text);
+}
+
+export function deleteRole({ data }: Instance): void {
+  if (existsSync(join(data, ROLE_FILE))) deleteDurably(join(data, ROLE_FILE));
 }

@@ -11,7 +11,7 @@ import type { Context, Occasion } from './context.ts';
 import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from './data-folder.ts';
 import { measureDisk, readText } from './files.ts';
 import { rememberTaken } from './free-timeline.ts';
-import { prepareHandStart } from './hand-start.ts';
+import { saveRole } from './hand-start.ts';
 import { findNewestKept } from './kept-folders.ts';
 import { attempt, log, logDecision } from './log.ts';
 import { claimTimeline } from './outside-run.ts';
@@ -152,7 +152,7 @@ export async function tendPrimary(
     const local = reportPrimary(context, facts);
     await cluster.publish({ report: local, score: SCORES.primary, kept: findNewestKept(instance) });
     await attempt(() => claimTimeline(instance, facts.position.timeline));
-    await attempt(() => prepareHandStart(context, facts.standbyNames));
+    await attempt(() => saveRole(instance, { synchronous_standby_names: facts.standbyNames }));
     const awaited = parseStandbyNames(facts.standbyNames);
     const { wanted, reason } = await chooseStandby(context, reading, facts, successor);
     logDecision(context, 'synchronous standby', `${wanted ?? 'none'}, because ${reason}`);

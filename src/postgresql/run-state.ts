@@ -44,15 +44,7 @@ interface RunState {
     | undefined;
 }
 
-type RunFile =
-  | 'state'
-  | 'postgresql.conf'
-  | 'hand-start.conf'
-  | 'progress'
-  | 'stamp'
-  | 'archive-problem'
-  | 'look'
-  | 'idle';
+type RunFile = 'state' | 'postgresql.conf' | 'progress' | 'stamp' | 'archive-problem' | 'look' | 'idle';
 
 export class RunFolder {
   readonly path: string;

@@ -1,4 +1,5 @@
 /** Lets a copy follow the primary, and publishes whether it can take over. */
+
 import { uptime } from 'node:os';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { formatState, SCORES } from '../core/postgresql/attributes.ts';
@@ -19,6 +20,7 @@ import type { Context, Occasion } from './context.ts';
 import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
 import { MEGABYTE } from './files.ts';
 import { rememberTaken } from './free-timeline.ts';
+import { saveRole } from './hand-start.ts';
 import { findNewestKept } from './kept-folders.ts';
 import { attempt, logDecision } from './log.ts';
 import { protectOutsideCommits } from './outside-run.ts';
@@ -162,6 +164,7 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   deleteSideFiles(instance, 'rewound');
   if (facts.isStreaming) {
     run.update({ attempts: undefined });
+    await attempt(() => saveRole(instance, { primary_conninfo: facts.source }));
     // Another node has got the promotion that the person has decided.
     deleteSideFiles(instance, 'free-timeline');
     if (facts.position.timeline.id === primary?.position.timeline.id)

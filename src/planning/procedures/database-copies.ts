@@ -70,7 +70,7 @@ export function describeWayBack({ id, node }: RestoreGoal, facts: RestoreFacts):
   const isBanned = findRestoredNode(facts.status.cib, id) !== undefined;
   const isManual = facts.copies.some(copy => copy.name === node && copy.isManual);
   return [
-    `All commits that the cluster has confirmed are on ${formatList(keepers)}. To continue with those data instead, run:`,
+    `All commits that the cluster has confirmed are on ${formatList(keepers)}. To continue with those data instead, and give up what only ${node} has, run:`,
     ...(isBanned ? [`  crm -w configure delete ${nameRestoreBan(id, node)}`] : []),
     ...(isManual ? [`  ${formatScript('postgresql', id, `replace=${node}`)}`] : []),
   ];
