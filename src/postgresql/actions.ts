@@ -25,6 +25,7 @@ import { findNewTarget, rememberTargets } from './recovery-targets.ts';
 import { checkSameData, rememberData, rememberStop } from './replaced-data.ts';
 import { publishStop, reportWithoutServer } from './reports.ts';
 import {
+  checkNoSingleUser,
   findPostmaster,
   hasRecoverySignal,
   hasStandbySignal,
@@ -95,6 +96,7 @@ function rejectRewind({ instance, run }: Context): boolean {
 /** Starts no server on data that wait for a copy, or for a person's recovery. */
 async function launch(context: Context): Promise<void> {
   const { instance, run, cluster } = context;
+  checkNoSingleUser(instance);
   noticeNewData(instance);
   if (hasUsableData(instance) && !hasRecoverySignal(instance)) await noticeOutsideRun(context);
   // Data that a person has given up can also have WAL that the archive needs.

@@ -22,7 +22,7 @@ import { log } from './log.ts';
 import { findManualWork, markUnusable, mayDiscardData } from './manual-work.ts';
 import { restoreOwnFiles } from './own-files.ts';
 import { formatRepairSource, nameSlot, queryPrimary } from './queries.ts';
-import { findPostmaster, writeStandbySignal } from './server.ts';
+import { checkNoSingleUser, findPostmaster, writeStandbySignal } from './server.ts';
 import { type Progress, type RepairJob, transfer } from './transfer.ts';
 
 const TABLESPACES = `SELECT current_setting('server_version_num')::int / 10000;
@@ -135,6 +135,7 @@ export async function copyPrimary(job: RepairJob): Promise<void> {
 export function checkUntouched(instance: Instance): void {
   const work = findManualWork(instance);
   if (work !== undefined) throw new Error(work.reason);
+  checkNoSingleUser(instance);
   if (findPostmaster(instance) !== undefined)
     throw new Error('PostgreSQL was started outside of the cluster');
 }

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, renameSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -21,7 +23,7 @@ for (const [title, change, isAttempt, isStarted] of [
   ['a new setting', db => db.write('data/postgresql.conf', 'new'), true, true],
   ['a new folder', replace, true, false],
   ['a new folder', replace, false, true],
-  ['a backup without a primary', unpackBackup, true, false],
+  ['an unpacked backup', unpackBackup, true, false],
   ['a changed table', db => db.write('data/base/5/123', 'half'), true, false],
   ['a changed tablespace', db => db.write('data/pg_tblspc/9/PG_15_1/5/124', 'half'), true, false],
 ] as const)
@@ -51,4 +53,15 @@ test('the agent finds its attempt in the CIB', async () => {
       isFile: false,
     }).isUnaskedAttempt();
   assert.deepEqual([await ask(TRYING), await ask(RUNNING)], [true, false]);
+});
+
+test('a repair in single-user mode outlasts a stop, and prevents a start', async context => {
+  const db = new FakeDatabase(context);
+  db.write('tools/postgres', '#!/bin/sh\necho ready; read -r _');
+  const session = spawn(db.locate('tools/postgres'), ['--single', 'shop'], { cwd: db.locate('data') });
+  const ended = once(session, 'exit');
+  await once(session.stdout, 'data');
+  await ACTIONS.stop(db.context);
+  await assert.rejects(ACTIONS.start(db.context), /--single/).finally(() => session.stdin.end('\n'));
+  assert.deepEqual(await ended, [0, null]);
 });

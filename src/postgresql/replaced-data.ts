@@ -5,13 +5,10 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPrimary } from '../core/postgresql/decision.ts';
 import type { Context } from './context.ts';
 import { hasUsableData, readSideFile, updateSideFile } from './data-folder.ts';
 import { listFolder } from './files.ts';
 import type { Instance } from './instance.ts';
-import { readBackupSign } from './manual-work.ts';
-import { reportWithoutServer } from './reports.ts';
 import { RunFolder } from './run-state.ts';
 import { listTablespaceFolders } from './tablespaces.ts';
 
@@ -51,10 +48,7 @@ async function mustWaitForPerson(context: Context): Promise<boolean> {
   const { instance, cluster } = context;
   const known = readSideFile(instance, 'started-files');
   if (known === undefined || !hasUsableData(instance) || !(await cluster.isUnaskedAttempt())) return false;
-  if (known === identifyData(instance) && !hasChangedTables(context)) return false;
-  if (readBackupSign(instance.data) === undefined) return true;
-  // The backup tools write the control file last. But without a primary, the backup would be promoted before its recovery is set up.
-  return findPrimary({ ...(await cluster.read()), local: reportWithoutServer(context) }) === undefined;
+  return known !== identifyData(instance) || hasChangedTables(context);
 }
 
 export async function checkSameData(context: Context): Promise<void> {

@@ -46,8 +46,17 @@ function belongsTo(data: string, entry: ProcessEntry | undefined): boolean {
   }
 }
 
+/** A person repairs the data with it. It has no clients, so no stop has to end it. */
+const isSingleUser = ({ pid }: ProcessEntry): boolean =>
+  readProcessFile(pid, 'cmdline')?.includes('\0--single\0') === true;
+
+export function checkNoSingleUser({ data }: Instance): void {
+  if (listProcesses().some(entry => belongsTo(data, entry) && isSingleUser(entry)))
+    throw new Error(`"postgres --single" is running on ${data}`);
+}
+
 export const listServerProcesses = ({ data }: Instance): readonly ProcessEntry[] =>
-  listProcesses().filter(entry => belongsTo(data, entry));
+  listProcesses().filter(entry => belongsTo(data, entry) && !isSingleUser(entry));
 
 export function findPostmaster({ data }: Instance): Postmaster | undefined {
   const [pid, , , port, socketFolder = '', , , status = ''] = (
