@@ -224,13 +224,19 @@ export function describeCost(incident: RecordedIncident): string {
   const { certain, uncertain } = Object.groupBy(down, absence =>
     absence.isUncertain || isStopUnproven(incident, absence) ? 'uncertain' : 'certain',
   );
+  // After a power cut of all hosts, the record has no begin for most services.
+  const unmeasured = incident.absences.filter(
+    ({ resource, hasUnknownBegin }) =>
+      hasUnknownBegin && !interruptions.some(other => other.resource === resource),
+  );
+  const others = longest === undefined ? [] : [...shorter, ...unmeasured];
   const length = longest && `${formatElapsed(longest.durationMs)}${formatPrecision(longest.precision)}`;
   return [
     certain && `${name(certain, 'is', 'are')} down`,
     uncertain && `${name(uncertain, 'may be', 'may be')} down`,
     unstable.length > 0 && `${name(unstable, 'is', 'are')} unstable`,
     longest && `${longest.resource} was away for ${length}`,
-    shorter.length > 0 && `${name(shorter, 'was', 'were')} away, too`,
+    others.length > 0 && `${name(others, 'was', 'were')} away, too`,
   ]
     .filter(Boolean)
     .join('; ');

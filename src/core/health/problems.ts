@@ -33,6 +33,7 @@ import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import { findFencedFailures, findRetries, isBarring, recommendHealing } from './retries.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { findIncompleteInstances, findServiceProblems, findUnwatchedServices } from './service-problems.ts';
+import { isBeforeJoin } from './service-states.ts';
 import { findStalledActions } from './stalled-actions.ts';
 import { findStalls } from './stalls.ts';
 import { findTicketProblems } from './tickets.ts';
@@ -255,6 +256,12 @@ function findNodeProblems(input: ProblemInput): readonly Finding[] {
 function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding | undefined {
   const { name } = node;
   if (!node.online && !node.pending && node.kind === 'cluster' && wasNeverSeen(node.nodeState)) {
+    if (isBeforeJoin(status))
+      return {
+        kind: 'node-never-joined',
+        severity: node.unclean ? 'failed' : 'attention',
+        text: `${name} has not joined a DC yet`,
+      };
     const advice = node.unclean
       ? `No service starts until it has joined or is fenced. ${describeFencing(fencing, name)}`
       : 'Start the cluster on it, or remove it from the configuration.';

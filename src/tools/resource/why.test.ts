@@ -50,3 +50,12 @@ for (const [words, scenario] of [
       `Resource site is ${words.replace(', but', '\n  but')}`,
     );
   });
+
+test('before the first election, no node is said to need a fencing', async () => {
+  const xml = formatXml(runScenario({ running: SITE }).status.cib)
+    .replace(/<status>.*<\/status>/s, '<status/>')
+    .replace(/ dc-uuid="\w*"/, '');
+  const { out } = await runToolOnCib(tool, xml, '--why', '-r', 'site');
+  assert.match(out, /No node has joined a DC yet/);
+  assert.doesNotMatch(out, /fenc/);
+});

@@ -1,6 +1,7 @@
 /** `--why` and `--why-action`: print Pacemaker's reasons and, below them, an explanation of the scheduler's plan. */
 
 import { listHiddenTroubles } from '../../core/health/service-problems.ts';
+import { isBeforeJoin } from '../../core/health/service-states.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { RemedySearch } from '../../core/rehearsal/find-remedy.ts';
@@ -63,6 +64,13 @@ function printExplanations(
   plan: Schedule,
   subject: { readonly resource: string; readonly node: string | undefined },
 ): void {
+  // The plan takes each node for lost, and the advice would be to confirm the fencing of running hosts.
+  if (isBeforeJoin(plan.status) && plan.status.nodes.some(({ unclean }) => unclean)) {
+    context.report.line(
+      '  No node has joined a DC yet, so there is no plan. The election can take the time dc-deadtime.',
+    );
+    return;
+  }
   const question = { about: 'resource', ...subject } as const;
   const explanations = explain(plan, question);
   if ('unknown' in explanations) return;
