@@ -20,6 +20,7 @@ import { listUnwatched, type Outlook } from './new-findings.ts';
 import { listLostProtections } from './protections.ts';
 import { dropIntended, type Risk } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
+import { listUnwatchedPrimaries } from './unwatched-primary.ts';
 
 interface Circumstances {
   readonly steps?: readonly Step[] | undefined;
@@ -54,6 +55,7 @@ export function judgeChange(
     risks.push(
       // On paper a fenced node never returns, so the outlook would have too few nodes.
       ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
+      ...listUnwatchedPrimaries(input, comparison),
       ...listRewoundNotes(comparison),
       ...ended,
       ...listEscapedStates(comparison, ended),
