@@ -10,6 +10,7 @@ import {
   step,
 } from '../../../test/support/clusters/paper-healing.ts';
 import { readHealingNotes } from '../cib/healing-notes.ts';
+import { CibDraft } from '../injection/cib-draft.ts';
 import { rewrite } from '../scheduler/explain/edit-parts.ts';
 import { attribute, withAttribute } from '../xml/element.ts';
 import { clearOnPaper } from './rehearse.ts';
@@ -113,3 +114,17 @@ test('monitors that time out move no file system, because nothing has looked for
 });
 
 test('a dying init script stays', () => assert.equal(crash(start('', 'lsb:shop'), THREE).nodes, 'aaa'));
+
+test('a dying service neither moves to a node without its gateway, nor stays there', () => {
+  const watched = start('; primitive ping ocf:pacemaker:ping params host_list=gateway; clone pings ping');
+  const cut = (cib, ...nodes) => {
+    const draft = new CibDraft(cib);
+    for (const node of nodes) draft.setTransientAttribute(node, 'pingd', '0');
+    return draft.toCib();
+  };
+  assert.equal(crash(cut(watched, 'b', 'c'), THREE).nodes, 'aaa');
+  assert.equal(crash(cut(watched, 'a', 'b', 'c'), THREE).nodes, 'aab');
+  const moved = crash(watched, THREE).cib;
+  assert.equal(locate(run(step(cut(moved, 'c')))), 'b');
+  assert.equal(locate(run(step(cut(moved, 'b')))), 'a');
+});

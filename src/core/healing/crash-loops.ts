@@ -6,6 +6,7 @@
  * 2. Each node has one turn. Then the service returns to the first one, and stays until it has run for a minute.
  * 3. No service is down because it avoids a node: `schedule` drops that ban if no other node is left, and a start that reports
  *    "not configured" on the new node bars only that one.
+ * 4. No service avoids a node for one that has lost a connection: it would run out of reach of its clients.
  */
 
 import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
@@ -16,6 +17,7 @@ import { EXECUTION } from '../model/operation-status.ts';
 import { INFINITY } from '../model/score.ts';
 import { isFailure, isPending, type OperationRecord } from '../operation-history/operation-record.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
+import { listFailedTests } from '../scheduler/explain/connectivity.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { hasFailureOn, listAvoidedNodes } from '../status/avoided-nodes.ts';
 import type { ClusterStatus, FailedOperation, ResourceStatus } from '../status/cluster-status.ts';
@@ -70,8 +72,17 @@ function dropClearedNodes(status: ClusterStatus, loop: CrashLoop): CrashLoop | u
     ...loop,
     crashes: hasFailureOn(status, resource, loop.node) ? loop.crashes : 0,
     turns: loop.turns.filter(node => hasFailureOn(status, resource, node)),
-    avoided: listAvoidedNodes(status, resource),
+    avoided: listAvoidedNodes(status, resource).filter(
+      node => !resource.activeOn.some(({ name }) => isWorseConnected(status, name, node)),
+    ),
   };
+}
+
+function isWorseConnected(status: ClusterStatus, name: string, otherName: string): boolean {
+  const node = status.nodeByName.get(name);
+  const other = status.nodeByName.get(otherName);
+  if (node === undefined || other === undefined) return false;
+  return listFailedTests(status, node).some(test => test.value < Number(other.attributes.get(test.name)));
 }
 
 interface Crash {
@@ -155,7 +166,11 @@ function rehearseMove(
     other => other.flags.fenceDevice || isAccessory(status, other, resource),
   );
   const hasArrived =
-    end.resourceById.get(resource.id)?.activeOn.some(({ name }) => !next.avoided.includes(name)) === true;
+    end.resourceById
+      .get(resource.id)
+      ?.activeOn.some(
+        ({ name }) => !next.avoided.includes(name) && !isWorseConnected(status, name, next.node),
+      ) === true;
   // A later member of the group is stopped for each recovery, but may be unable to follow.
   const isComplete = status.resources.every(
     ({ id }) => countCopies(end, id) >= countCopies(status, id) + (id === getServiceId(resource) ? 1 : 0),
