@@ -10,3 +10,11 @@ test('beside a measured downtime, the cost names the services whose absence has 
     /^shop was away for 5.*; api was away, too$/,
   );
 });
+
+test('the cost names the services even if no absence has a known begin', () => {
+  const absences = ['shop', 'api'].map(resource => ({ resource, from: 0, to: 5000, hasUnknownBegin: true }));
+  assert.equal(
+    describeCost({ events: [], unstable: [], absences }),
+    'shop, api were away for an unknown time',
+  );
+});

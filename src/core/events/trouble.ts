@@ -229,14 +229,14 @@ export function describeCost(incident: RecordedIncident): string {
     ({ resource, hasUnknownBegin }) =>
       hasUnknownBegin && !interruptions.some(other => other.resource === resource),
   );
-  const others = longest === undefined ? [] : [...shorter, ...unmeasured];
+  const others = [...shorter, ...unmeasured];
   const length = longest && `${formatElapsed(longest.durationMs)}${formatPrecision(longest.precision)}`;
   return [
     certain && `${name(certain, 'is', 'are')} down`,
     uncertain && `${name(uncertain, 'may be', 'may be')} down`,
     unstable.length > 0 && `${name(unstable, 'is', 'are')} unstable`,
     longest && `${longest.resource} was away for ${length}`,
-    others.length > 0 && `${name(others, 'was', 'were')} away, too`,
+    others.length > 0 && `${name(others, 'was', 'were')} away${longest ? ', too' : ' for an unknown time'}`,
   ]
     .filter(Boolean)
     .join('; ');

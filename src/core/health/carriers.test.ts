@@ -60,7 +60,7 @@ const listWarnings = nodes =>
     .map(({ severity, text }) => `${severity}: ${text}`);
 
 test('the monitoring warns of the lost carrier of a spare host', () =>
-  assert.deepEqual(listWarnings(['n2']), [`attention: n2 has no carrier for ${ip}`]));
+  assert.deepEqual(listWarnings(['n2']), [`attention: n2 has no carrier or no route for ${ip}`]));
 
 test('a lost carrier on the host of the address is a failure', () =>
   assert.equal(
@@ -70,5 +70,5 @@ test('a lost carrier on the host of the address is a failure', () =>
 
 test('a lost carrier is a weakness, which has an alert', () =>
   assert.deepEqual(assessWeaknesses(loseCarrier(['n2'])).weaknesses, [
-    { id: 'carrier n2', text: `n2 has no carrier for ${ip}`, subjects: ['n2'] },
+    { id: 'carrier n2', text: `n2 has no carrier or no route for ${ip}`, subjects: ['n2'] },
   ]));

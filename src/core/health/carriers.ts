@@ -46,12 +46,16 @@ export const listCutOffAddresses = memoize(
 export function describeLostCarrier(status: ClusterStatus, watch: ResourceStatus, node: NodeStatus): Finding {
   const ip = readAddress(status, watch);
   const address = findWatchedAddress(status, watch, node);
+  // Without `nic`, the agent also reports 0 if neither the address nor a route leads it to an interface.
+  const needsRoute = address === undefined && !readParameters(status, watch, undefined).get('nic');
+  const lack = needsRoute ? 'no carrier or no route' : 'no carrier';
+  const routeCheck = needsRoute ? ', and that it has an address of its own in that network' : '';
   return {
     kind: 'lost-carrier',
     severity: address === undefined ? 'attention' : 'failed',
     subject: node.name,
-    text: `${node.name} has no carrier for ${ip}${address === undefined ? '' : `, so no client reaches ${getTopResource(address).id}`}`,
-    details: `Check its cable and its switch port. If ${node.name} is not meant to be in that network, run "crm resource ban ${getTopResource(watch).id} ${node.name}".`,
+    text: `${node.name} has ${lack} for ${ip}${address === undefined ? '' : `, so no client reaches ${getTopResource(address).id}`}`,
+    details: `Check its cable and its switch port${routeCheck}. If ${node.name} is not meant to be in that network, run "crm resource ban ${getTopResource(watch).id} ${node.name}".`,
   };
 }
 

@@ -262,3 +262,25 @@ test('a requested restart between two crashes does not hide that the service is 
   assert.match(listTexts(take(25_000)).at(-1), /^open: .*web is unstable/);
   assert.deepEqual(listStates(take(70_000)), ['incident resolved']);
 });
+
+test('the reset of a host in maintenance mode is resolved only when its services run again', () => {
+  const { cluster, take } = startCluster();
+  cluster.change('property maintenance-mode=true');
+  take(5000);
+  cluster.node('node3').reset();
+  assert.deepEqual(listStates(take(120_000)), ['incident open']);
+  cluster.change('property maintenance-mode=false');
+  assert.deepEqual(listStates(take(40_000)), ['incident resolved']);
+});
+
+test('a split in maintenance mode is resolved when the node returns with its services', () => {
+  const { cluster, take } = startCluster();
+  cluster.change('property maintenance-mode=true');
+  take(5000);
+  cluster.world.network.partition([0, 0, 1]);
+  const open = take(60_000);
+  assert.deepEqual(listStates(open), ['incident open', 'incident open']);
+  cluster.world.network.partition([0, 0, 0]);
+  const last = new Map([...open, ...take(60_000)].map(alert => [alert.CRM_alert_incident, alert]));
+  for (const alert of last.values()) assert.equal(alert.CRM_alert_incident_state, 'resolved');
+});

@@ -130,8 +130,10 @@ function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident):
   const isSettled =
     incident.isComplete && hasPassed(awaitsScheduler ? MAX_DELAY_MS : CHECK_INTERVAL_MS, incident.end, turn);
   const losses = findPresentLosses(incident, record.events, cib);
+  // The record drops the absences of a node that returns without a start, but in maintenance nothing starts what has ended.
+  const hosted = troubles.flatMap(trouble => (trouble.kind === 'lost' ? trouble.services : []));
   // A service that has returned can be down again for a later incident.
-  const isServed = ![...incident.absences, ...troubles].some(
+  const isServed = ![...incident.absences, ...hosted, ...troubles].some(
     part => 'resource' in part && isInTrouble(cib, part.resource),
   );
   const isWell =
