@@ -8,6 +8,7 @@
  * | is still the recorded primary           | continues the database                 | no standby is promoted without that WAL |
  * | was the primary, and has a successor    | has diverged, like that of a crash     | conflict if it has a transaction        |
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { chooseCourse, type View } from '../core/postgresql/decision.ts';
@@ -32,6 +33,7 @@ import { findManualWork, stampAsManual } from './manual-work.ts';
 import { runProgram } from './programs.ts';
 import { moveMark, reportWithoutServer } from './reports.ts';
 import { formatSettingsOption, hasStandbySignal } from './server.ts';
+import { readSettingsFile } from './settings-file.ts';
 
 /** The control file has the place at which the last record begins. That record is shorter than this, also across two pages. */
 const CHECKPOINT_BYTES = 256;
@@ -74,10 +76,19 @@ function isRolledBack(instance: Instance, { position, isShutDown }: Control, { p
   return peers.some(peer => peer.position !== undefined && holds(peer.position, beyond));
 }
 
+/** Each monitor takes such an `ALTER SYSTEM` back. So it is from a maintenance, and commits may not have waited since. */
+function noticeEndedWait(instance: Instance): void {
+  const settings = readSettingsFile(join(instance.data, 'postgresql.auto.conf'));
+  if (!settings.some(([name]) => name.toLowerCase() === 'synchronous_standby_names')) return;
+  const { wasPrimary, position } = readControl(instance);
+  if (wasPrimary && readSideFile(instance, 'own-timeline') === JSON.stringify(position.timeline))
+    writeSideFile(instance, 'outside-run');
+}
+
 /** Before a start, which overwrites the signs of the last run. */
 export async function noticeOutsideRun(context: Context): Promise<void> {
   const { instance, cluster, node } = context;
-  if (!wasStartedOutside(context)) return;
+  if (!wasStartedOutside(context)) return noticeEndedWait(instance);
   const control = readControl(instance);
   const { position } = control;
   // A standby has written no WAL, and a person's promotion has its own timeline.

@@ -120,13 +120,32 @@ test('a standby that a person has promoted is kept', REQUIRES_POSTGRESQL, async 
   });
 });
 
+test(
+  'a primary that has committed alone after ALTER SYSTEM in maintenance is kept',
+  REQUIRES_POSTGRESQL,
+  async context => {
+    const site = await createSite(context, ['a', 'b']);
+    const [a, b] = site.hosts as Hosts;
+    await b.losePower();
+    a.sql("ALTER SYSTEM SET synchronous_standby_names = ''; SELECT pg_reload_conf()");
+    insert(a, 1);
+    await a.losePower();
+    await b.perform('start');
+    await site.promote(b);
+    await a.perform('start');
+    await site.monitorUntil(() => a.state.startsWith('conflict'));
+    assert.equal(readRows(a), '1');
+  },
+);
+
 test('a start without standby.signal loses no commit', REQUIRES_POSTGRESQL, async context => {
   const site = await createSite(context, ['a', 'b']);
   const [a, b] = site.hosts as Hosts;
   const runOutside = async (host: Host, row?: number): Promise<void> => {
     host.shell('rm -f data/standby.signal data/postmaster.pid');
     host.control('start');
-    if (row !== undefined) insert(host, row);
+    // An ordinary commit of a former primary would wait for its standby.
+    if (row !== undefined) host.sql(`SET synchronous_commit = local; INSERT INTO t VALUES (${row})`);
     await host.perform('demote');
   };
   const awaitConflict = (host: Host) => site.monitorUntil(() => /^conflict: it was started/.test(host.state));

@@ -23,7 +23,7 @@ export function listUnwatchedPrimaries(input: ScheduleInput, { before, after }: 
     if (primary === undefined || standby === undefined) return [];
     if (!isInMaintenance(before, id, primary) || isInMaintenance(after, id, primary)) return [];
     if (readClusterStatus(input).nodeByName.get(primary)?.online) return [];
-    const message = `${primary} was lost during the maintenance of ${id}, and ${standby} can now take over: if you have let ${primary} commit without its standby, those commits are lost unless you bring ${primary} back first`;
+    const message = `${primary} was lost during the maintenance of ${id}, and ${standby} can now take over: if you have let ${primary} commit without its standby, those commits are lost unless you first bring ${primary} back, and start both servers by hand`;
     return [{ kind: 'protection', object: id, message }];
   });
 }
