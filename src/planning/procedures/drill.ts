@@ -4,8 +4,10 @@ import { formatElapsed, formatSpan } from '../../core/base/duration-text.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { DrillKind } from '../../core/events/drills.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
+import { listWithdrawnScores } from '../../core/health/postgresql.ts';
 import { findMonitorInterval } from '../../core/health/recommendations.ts';
 import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
+import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { readExecutorOptions } from '../../core/model/executor-options.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { type Durations, getEnd, isChanging } from '../../core/rehearsal/timeline.ts';
@@ -145,7 +147,10 @@ function assumeNodeFault(status: ClusterStatus, request: DrillRequest, context: 
     return failWith('fencing is disabled, so a service could run on two nodes');
   const obstacle = listUnfenceableNodes(status).find(entry => entry.node === name);
   if (obstacle !== undefined) return failWith(`nothing can fence ${name}. ${obstacle.reason}`);
-  const cib = applyAssumptions(status, { lostNodes: [name] });
+  const draft = new CibDraft(applyAssumptions(status, { lostNodes: [name] }));
+  for (const score of listWithdrawnScores(status))
+    draft.setTransientAttribute(score.node, score.name, '-INFINITY');
+  const cib = draft.toCib();
   if (context.keepsQuorum(name) === false)
     return failWith(`without ${name}, the other nodes would have no quorum`);
   return { node: name, cib, noticing: kind === 'cut' ? context.detectionMs : undefined };
