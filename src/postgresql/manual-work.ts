@@ -97,7 +97,7 @@ function detectWork(instance: Instance, position: Position | undefined): ManualW
     return {
       kind: 'run',
       history,
-      reason: 'it was started as a primary by hand or by a script',
+      reason: 'it was started as a primary by hand or by a script, or had its wait turned off',
       sign: `run ${stamp}`,
     };
   if (!isManualTimeline(position.timeline, listAccepted(instance, position))) return undefined;
