@@ -9,6 +9,7 @@ import { formatNeed, isMet, type Need, provide, ROOT } from './release/needs.ts'
 import {
   findReportFaults,
   formatReport,
+  importReport,
   isGood,
   judgeJob,
   REPORT_PATH,
@@ -38,6 +39,12 @@ function runGit(...words: string[]): string {
   return status === 0 ? stdout.trim() : fail(`git ${words.join(' ')}: ${stderr}`);
 }
 
+/** A commit that changes only the report has the results of its parent. */
+const findTestedCommit = (revision: string): string =>
+  runGit('rev-list', '--max-count=1', `${revision}^{commit}`, '--', `:!${REPORT_PATH}`);
+
+const readReport = (): string => (existsSync(REPORT_PATH) ? readFileSync(REPORT_PATH, 'utf8') : '');
+
 function readArguments() {
   const flag = { type: 'boolean' } as const;
   const text = { type: 'string' } as const;
@@ -61,20 +68,26 @@ const selected = all.filter(
 );
 // All worktrees of a clone share the results.
 const folder = resolve(runGit('rev-parse', '--git-common-dir'), 'release-results');
-const results = new Results({ folder, commit: runGit('rev-parse', 'HEAD') });
+const results = new Results({ folder, commit: findTestedCommit('HEAD') });
+importReport({ report: readReport(), folder });
 const waivers: Waivers = JSON.parse(readFileSync(WAIVERS_PATH, 'utf8'));
 
 const judge = ({ name }: ReleaseJob): Verdict => judgeJob(name, results.read(name), waivers);
 const listUnfinished = (jobs: readonly ReleaseJob[]): readonly ReleaseJob[] =>
   jobs.filter(job => !isGood(judge(job)));
 const isUnchanged = (): boolean =>
-  runGit('rev-parse', 'HEAD') === results.commit &&
+  findTestedCommit('HEAD') === results.commit &&
   runGit('status', '--porcelain', '--', `:!${REPORT_PATH}`) === '';
 
 function printJob(job: ReleaseJob): void {
   const { state, notes } = judge(job);
   console.log(`${state.padEnd(8)}${job.name.padEnd(32)}${notes.join('; ') || `about ${job.minutes} min`}`);
   if (state === 'failed') console.log(`        ${results.locate(job.name, 'log')}`);
+}
+
+function writeReport(): void {
+  const byJob = Object.fromEntries(all.map(({ name }) => [name, results.read(name)]));
+  writeFileSync(REPORT_PATH, formatReport(results.commit, byJob, waivers));
 }
 
 /** Prints the needs that are not met, and returns the jobs that can run. */
@@ -101,7 +114,11 @@ async function runSelected(): Promise<void> {
   const packages = mkdtempSync(join(tmpdir(), 'packages-'));
   process.env.PACKAGE_CACHE = packages;
   console.log(`\n== Jobs to run: ${jobs.length}. Their logs are in ${join(folder, results.commit)}`);
-  await runJobs(jobs, { results, concurrency, signal: interruption.signal, isUnchanged, onEnd: printJob });
+  const onEnd = (job: ReleaseJob): void => {
+    writeReport();
+    printJob(job);
+  };
+  await runJobs(jobs, { results, concurrency, signal: interruption.signal, isUnchanged, onEnd });
   rmSync(packages, { recursive: true });
   if (!isUnchanged()) fail('The files have changed during the run, so the last results were dropped.');
 }
@@ -109,7 +126,10 @@ async function runSelected(): Promise<void> {
 function carrySelected(revision: string): void {
   if (!values.because?.trim() || patterns.length === 0)
     fail('--carry needs the names of jobs, and --because with a reason.');
-  const from = new Results({ folder, commit: runGit('rev-parse', '--verify', `${revision}^{commit}`) });
+  const from = new Results({ folder, commit: findTestedCommit(revision) });
+  // A run on a later commit may have replaced that report.
+  if (runGit('ls-tree', revision, REPORT_PATH) !== '')
+    importReport({ report: runGit('show', `${revision}:${REPORT_PATH}`), folder });
   console.log(`Changed since then:\n ${runGit('diff', '--stat', from.commit, 'HEAD')}`);
   for (const job of listUnfinished(selected)) {
     const obstacle = results.carry(job.name, from, values.because);
@@ -120,19 +140,20 @@ function carrySelected(revision: string): void {
 
 function conclude(): void {
   const { length } = listUnfinished(all);
-  if (length === 0) {
-    writeFileSync(REPORT_PATH, formatReport(results.commit, all.map(judge)));
-    console.log(`All jobs are done. Commit ${REPORT_PATH} alone, and tag that commit.`);
-  } else
+  writeReport();
+  if (length === 0) console.log(`All jobs are done. Commit ${REPORT_PATH} alone, and tag that commit.`);
+  else {
     console.log(
       `${length} of ${all.length} jobs have not passed. The same command continues; --list shows them.`,
     );
+    console.log(`To continue in another clone, commit ${REPORT_PATH} alone.`);
+  }
   if (listUnfinished(selected).length > 0) process.exitCode = 1;
 }
 
 function verifyReport(): void {
   const faults = findReportFaults(
-    existsSync(REPORT_PATH) ? readFileSync(REPORT_PATH, 'utf8') : '',
+    readReport(),
     all.map(({ name }) => name),
     commit => runGit('diff', '--name-only', commit).split('\n').filter(Boolean),
   );

@@ -3,7 +3,14 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { after, test } from 'node:test';
 import { LAB_SETTINGS, listReleaseJobs } from './jobs.ts';
-import { findReportFaults, formatReport, judgeJob, REPORT_PATH, WAIVERS_PATH } from './report.ts';
+import {
+  findReportFaults,
+  formatReport,
+  importReport,
+  judgeJob,
+  REPORT_PATH,
+  WAIVERS_PATH,
+} from './report.ts';
 import { Results } from './results.ts';
 import { runJobs } from './run.ts';
 
@@ -50,12 +57,24 @@ test('a skipped test fails its job, unless it is waived by its name with a reaso
 test('an interruption keeps the finished results, and leaves the other jobs open', async () => {
   const interruption = new AbortController();
   const options = { concurrency: 2, signal: interruption.signal, onEnd: () => interruption.abort() };
-  const { judge } = await run({ slow: 'sleep 500', quick: 'true', last: 'true' }, options);
+  const { judge } = await run({ slow: 'exec sleep 500', quick: 'true', last: 'true' }, options);
   assert.deepEqual([judge('slow'), judge('quick'), judge('last')], ['open', 'passed', 'open']);
 });
 
+test('an interrupted job has time to clean up', async () => {
+  const interruption = new AbortController();
+  const { results } = await run(
+    {
+      demo: `trap 'sleep 0.1; echo cleaned; exit' TERM; : >${folder}/ready; while :; do sleep 0.1 || :; done`,
+      quick: `until [ -e ${folder}/ready ]; do sleep 0.02; done`,
+    },
+    { concurrency: 2, signal: interruption.signal, onEnd: () => interruption.abort() },
+  );
+  assert.match(readFileSync(results.locate('demo', 'log'), 'utf8'), /cleaned/);
+});
+
 test('a hanging job fails', async () => {
-  const { results } = await run({ slow: 'sleep 500' }, { minutes: 0.0001 });
+  const { results } = await run({ slow: 'exec sleep 500' }, { minutes: 0.0001 });
   assert.match(results.read('slow').failure, /no end within/);
 });
 
@@ -76,7 +95,7 @@ test('only a success is carried over, with its commit, and never over a newer re
 });
 
 test('a report counts only for the same code, and with each job', () => {
-  const report = formatReport(PASSED.commit, [judgeJob('good', PASSED, {}), judgeJob('late', undefined, {})]);
+  const report = formatReport(PASSED.commit, { good: PASSED, late: undefined }, {});
   assert.deepEqual(
     findReportFaults(report, ['good'], () => [REPORT_PATH]),
     [],
@@ -86,6 +105,21 @@ test('a report counts only for the same code, and with each job', () => {
     ['bin/crm has changed since the report', 'late has not passed', 'new has not passed'],
   );
   assert.match(findReportFaults('', [], () => [])[0], /is missing/);
+});
+
+test('a report restores its results, and replaces none of this clone', () => {
+  const results = createResults();
+  const bad = { ...PASSED, failure: 'exit 1' };
+  const carried = {
+    ...PASSED,
+    carriedBecause: 'a | b\nc',
+    skipped: [{ title: 'sbd', reason: 'no watchdog' }],
+  };
+  results.write('broken', bad);
+  const reported = { 'lab/two-sites': carried, bad, late: undefined, broken: PASSED };
+  importReport({ report: formatReport(results.commit, reported, {}), folder });
+  for (const [job, result] of Object.entries({ ...reported, broken: bad }))
+    assert.deepEqual(results.read(job), result);
 });
 
 test('the list names only jobs and files that exist', () => {

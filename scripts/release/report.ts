@@ -1,5 +1,5 @@
 /** The verdict on each job, and the report that a release must contain. */
-import type { JobResult } from './results.ts';
+import { type JobResult, Results } from './results.ts';
 
 export const REPORT_PATH = '.ci/release-report.md';
 export const WAIVERS_PATH = '.ci/release-waivers.json';
@@ -43,25 +43,49 @@ export function judgeJob(job: string, result: JobResult | undefined, waivers: Wa
   };
 }
 
-export const formatReport = (commit: string, verdicts: readonly Verdict[]): string =>
-  [
+/** By job. */
+type ReportedResults = Readonly<Record<string, JobResult | undefined>>;
+
+export function formatReport(commit: string, results: ReportedResults, waivers: Waivers): string {
+  const rows = Object.entries(results).map(([job, result]) => {
+    const { state, notes } = judgeJob(job, result, waivers);
+    return `| ${job} | ${state} | ${notes.join('; ').replace(/[|\n]/g, ' ')} |`;
+  });
+  return [
     `# The tests of commit ${commit}`,
     '',
     '| job | result | notes |',
     '| --- | --- | --- |',
-    ...verdicts.map(
-      ({ job, state, notes }) => `| ${job} | ${state} | ${notes.join('; ').replace(/[|\n]/g, ' ')} |`,
+    ...rows,
+    '',
+    'Another clone continues with these results:',
+    '',
+    ...Object.entries(results).flatMap(([job, result]) =>
+      result ? `    ${job} ${JSON.stringify(result)}` : [],
     ),
     '',
   ].join('\n');
+}
 
-/** A commit cannot contain its own id. So the report is for the commit before it, which must differ in nothing else. */
+const findCommit = (report: string): string | undefined =>
+  /^# The tests of commit ([0-9a-f]{40})\n/.exec(report)?.[1];
+
+/** Stores the results of a report under the commit that it names. A result that this clone already has stays. */
+export function importReport({ report, folder }: { readonly report: string; readonly folder: string }): void {
+  const commit = findCommit(report);
+  if (commit === undefined) return;
+  const results = new Results({ folder, commit });
+  for (const [, job = '', result = ''] of report.matchAll(/^ {4}([\w/-]+) (\{.*\})$/gm))
+    if (results.read(job) === undefined) results.write(job, JSON.parse(result));
+}
+
+/** A commit cannot contain its own id. So the report is for an earlier commit, which must differ in nothing else. */
 export function findReportFaults(
   report: string,
   jobs: readonly string[],
   listChangedFiles: (commit: string) => readonly string[],
 ): readonly string[] {
-  const commit = /^# The tests of commit ([0-9a-f]{40})\n/.exec(report)?.[1];
+  const commit = findCommit(report);
   if (commit === undefined) return [`${REPORT_PATH} is missing, or names no commit`];
   const changed = listChangedFiles(commit).filter(file => file !== REPORT_PATH);
   const lacking = jobs.filter(job => !GOOD_STATES.some(state => report.includes(`\n| ${job} | ${state} |`)));

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { setTimeout as wait } from 'node:timers/promises';
 import { type Result, readJsonLines } from '../tests/jobs.ts';
 import type { ReleaseJob } from './jobs.ts';
 import { getVariables } from './needs.ts';
@@ -9,6 +10,8 @@ import type { Results } from './results.ts';
 
 /** Times the estimate. */
 const PATIENCE = 10;
+const CLEANUP_MS = 30_000;
+const POLL_MS = 50;
 
 export interface RunOptions {
   readonly results: Results;
@@ -17,6 +20,25 @@ export interface RunOptions {
   /** Whether the files are still those of the commit. */
   readonly isUnchanged: () => boolean;
   readonly onEnd: (job: ReleaseJob) => void;
+}
+
+/** Returns whether the process group still exists. */
+function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(-group, signal);
+  } catch {
+    return false;
+  }
+}
+
+/** A demo needs time to stop its daemons, which are in other process groups. A lab ends with the process that has started it. */
+async function endGroup(group: number): Promise<void> {
+  signalGroup(group, 'SIGTERM');
+  for (let waitedMs = 0; waitedMs < CLEANUP_MS; waitedMs += POLL_MS) {
+    if (!signalGroup(group, 0)) return;
+    await wait(POLL_MS);
+  }
+  signalGroup(group, 'SIGKILL');
 }
 
 /** Returns the failure, if there is one. */
@@ -31,9 +53,9 @@ async function execute(
     detached: true,
   });
   closeSync(log);
-  // A lab ends with the process that has started it.
+  let ending: Promise<void> | undefined;
   const kill = (): void => {
-    if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+    if (child.pid !== undefined) ending ??= endGroup(child.pid);
   };
   let isLate = false;
   const timer = setTimeout(
@@ -47,6 +69,7 @@ async function execute(
   const [status, endSignal] = await once(child, 'exit');
   signal.removeEventListener('abort', kill);
   clearTimeout(timer);
+  await ending;
   if (isLate) return `no end within ${PATIENCE * minutes} minutes`;
   return status === 0 ? undefined : `the command has ended with ${endSignal ?? status}`;
 }
