@@ -4,6 +4,7 @@ import { Cluster } from './cluster.ts';
 import { SHARED_DISK, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 import { readCommands } from './manual.ts';
+import { whileFrozen } from './stalls.ts';
 
 const EXPECTED_OUTPUTS: readonly (readonly [command: RegExp, output: RegExp])[] = [
   [/^crm ra test/, /has passed the test \(steps: \d+ ok, 0 with a warning/],
@@ -21,7 +22,7 @@ const UNITS = {
 testOnHosts('debugging agents', 1, async (hosts, context) => {
   const run = (command: string) => hosts.execute('node1', `{ ${command}\n} 2>&1`);
   const readStatus = () => run('crm_resource --wait; crm_mon -1');
-  await hosts.addSharedDisk();
+  const device = await hosts.addSharedDisk();
   await new Cluster(hosts).start(buildPresentPackage(hosts));
   await run(`crm_attribute -n stonith-enabled -v false && mkfs.ext4 -q ${SHARED_DISK}`);
   for (const [name, lines] of Object.entries(UNITS))
@@ -64,8 +65,7 @@ testOnHosts('debugging agents', 1, async (hosts, context) => {
   );
 
   // A write to a frozen file system is blocked in the kernel, where no signal ends it.
-  await run('fsfreeze --freeze /srv/disk');
-  try {
+  await whileFrozen(device, async () => {
     await run('crm configure primitive frozen Dummy state=/srv/disk/state op start timeout=5s');
     const essence = /start hung in `touch \/srv\/disk\/state` \(state D\) for \d+ s/;
     await waitUntil('the start has timed out', async () => essence.test(await run('crm_mon -1')));
@@ -73,7 +73,5 @@ testOnHosts('debugging agents', 1, async (hosts, context) => {
       await run('crm_mon -1; crm_resource --why -r frozen; cat /var/log/pacemaker/timeout-*-frozen-*'),
     );
     assert.match(await run('crm_resource --why --resource frozen'), essence);
-  } finally {
-    await run('fsfreeze --unfreeze /srv/disk');
-  }
+  });
 });

@@ -46,6 +46,23 @@ async function addDisk(hosts: Hosts, context: TestContext, path: string): Promis
   return { subject: `the disk of ${path}`, begin: freeze('--freeze'), end: freeze('--unfreeze') };
 }
 
+/** Freezes the file system on a device of `addSharedDisk` until the action ends, or until the test is killed. */
+export async function whileFrozen(device: string, action: () => Promise<void>): Promise<void> {
+  const script = `trap '' PIPE; mount ${device} /mnt && fsfreeze -f /mnt || exit; echo frozen; cat; fsfreeze -u /mnt`;
+  const keeper = spawn('unshare', ['--mount', 'sh', '-c', script], {
+    detached: true,
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
+  const exit = once(keeper, 'exit');
+  try {
+    assert.equal(String(await Promise.race([once(keeper.stdout, 'data'), exit])), 'frozen\n');
+    await action();
+  } finally {
+    keeper.stdin.end();
+    await exit;
+  }
+}
+
 async function addJournal(hosts: Hosts): Promise<Stall> {
   await hosts.writeFile(
     '/etc/systemd/system/systemd-journald.service.d/patient.conf',
