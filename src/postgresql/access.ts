@@ -3,13 +3,13 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { describeError } from '../core/base/failure.ts';
 import type { Address } from '../core/postgresql/decision.ts';
 import { writeSideFile } from './data-folder.ts';
-import { readText, writeDurably } from './files.ts';
+import { prependDurably, readText } from './files.ts';
 import { includeRoleFile } from './hand-start.ts';
 import type { Instance } from './instance.ts';
 import { readConfigured, runProgram } from './programs.ts';
@@ -64,7 +64,7 @@ export function grantAccess(instance: Instance, { password, address, peers }: Ac
     .filter(line => !`\n${text}`.includes(`\n${line}`));
   if (lines.length === 0) return;
   // The first matching line counts.
-  writeDurably(realpathSync(path), Buffer.from(lines.join('') + text, 'latin1'), statSync(path).mode & 0o777);
+  prependDurably(path, lines.join(''));
   reloadServer(instance);
 }
 

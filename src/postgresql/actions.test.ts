@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import childProcess, { spawn, spawnSync } from 'node:child_process';
+import fs, { rmSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { test } from 'node:test';
 import {
@@ -20,6 +20,7 @@ import { OCF } from '../core/model/operation-status.ts';
 import { SCORES } from '../core/postgresql/attributes.ts';
 import { ACTIONS } from './actions.ts';
 import { hasUsableData, readMark } from './data-folder.ts';
+import { ProgramTimeout, waitUntil } from './programs.ts';
 import { RunFolder } from './run-state.ts';
 import { findPostmaster, listServerProcesses, stopServer } from './server.ts';
 
@@ -337,4 +338,39 @@ test('a missing folder has no usable data, and a probe finds it stopped', async 
   rmSync(db.locate('data'), { recursive: true });
   assert.equal(await probe(db), OCF.notRunning);
   assert.equal(hasUsableData(db.context.instance), false);
+});
+
+test('a standby that a person has restarted is not promoted', async context => {
+  const db = createCopy(context);
+  db.context.run.update({ expectsServer: true });
+  db.write('data/standby.signal', '');
+  spawn(db.locate('bin/postgres'), { stdio: 'ignore' });
+  await waitUntil(() => findPostmaster(db.context.instance) !== undefined, 60_000);
+  await assert.rejects(promote(db.context), /started outside/);
+  assert.deepEqual(db.events, ['start as standby']);
+});
+
+test('a full disk of pg_wal is named', async context => {
+  const db = createCopy(context);
+  fs.statfsSync.mock.mockImplementation(path => ({
+    bavail: path.endsWith('pg_wal') ? 0 : 2 ** 30,
+    bsize: 1,
+  }));
+  await assert.rejects(start(db.context), /data\/pg_wal is full/);
+});
+
+test('a standby that hangs loses its score when it has left the record', async context => {
+  const db = await startStandby(context);
+  for (const [standby, score] of [
+    ['a', SCORES.recorded],
+    ['c', SCORES.never],
+  ]) {
+    db.record = `system=7 generation=2 primary=b standby=${standby}`;
+    db.attributes.set('master-db', SCORES.recorded);
+    childProcess.spawnSync.mock.mockImplementationOnce(() => {
+      throw new ProgramTimeout();
+    });
+    assert.equal(await monitor(db.context), OCF.ok);
+    assert.equal(readScore(db), score);
+  }
 });

@@ -5,11 +5,19 @@ import { describeError } from '../core/base/failure.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { formatState, SCORES } from '../core/postgresql/attributes.ts';
 import { chooseCourse } from '../core/postgresql/decision.ts';
+import { listRecordedNodes } from '../core/postgresql/record.ts';
 import { endArchiving, endRepair, isArchiving, isRepairing } from './background.ts';
 import { setAsideUnarchived } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import type { Context, Occasion } from './context.ts';
-import { getSidePath, hasData, hasSideFile, hasUsableData, isDiskFull, readControl } from './data-folder.ts';
+import {
+  findFullFolder,
+  getSidePath,
+  hasData,
+  hasSideFile,
+  hasUsableData,
+  readControl,
+} from './data-folder.ts';
 import { moveDurably } from './files.ts';
 import { returnTimelines } from './free-timeline.ts';
 import { deleteRole } from './hand-start.ts';
@@ -43,13 +51,24 @@ const HANG_SECONDS = 60;
 /** An announced stop that has not happened by then was cancelled. */
 const LEAVING_SECONDS = 60;
 
+const STARTED_OUTSIDE = 'PostgreSQL was started outside of the cluster';
+
 const hasSuccessor = ({ peers, record }: Reading): boolean =>
   peers.some(({ node, hasRoom }) => node === record?.standby && hasRoom);
 
-const findDiskFault = ({ instance }: Context): string | undefined =>
-  isDiskFull(instance) ? `the disk of ${instance.data} is full` : describeLostTablespace(instance);
+function findDiskFault({ instance }: Context): string | undefined {
+  const folder = findFullFolder(instance);
+  return folder === undefined ? describeLostTablespace(instance) : `the disk of ${folder} is full`;
+}
 
 const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
+
+/** A silent standby is no target for a switchover. One in the record keeps its score, because no other could take over. */
+async function withdrawUnlessRecorded({ cluster, node }: Context): Promise<void> {
+  const { record } = await cluster.read();
+  if (record !== undefined && !listRecordedNodes(record).includes(node))
+    await cluster.publish({ score: SCORES.never });
+}
 
 /**
  * Returns whether nothing is left to do. A refused connection, a slow query or a silent cluster is no reason to restart the database:
@@ -80,6 +99,8 @@ async function tend(context: Context, occasion: Occasion = {}): Promise<boolean>
     );
     const state = formatState('hindered', describeError(error));
     await attempt(() => cluster.publish({ state }));
+    if (error instanceof ProgramTimeout && !isPromoted(context))
+      await attempt(() => withdrawUnlessRecorded(context));
     await attempt(() => logDecision(context, 'state', state));
     return false;
   }
@@ -184,6 +205,7 @@ async function promote(context: Context): Promise<number> {
   const { run, instance } = context;
   if (!run.state?.expectsServer || findPostmaster(instance) === undefined)
     throw new Error('the agent has started no server here');
+  if (!usesAgentSettings(context)) throw new Error(STARTED_OUTSIDE);
   if (!isPromoted(context)) await promoteServer(context);
   await tend(context);
   return OCF.ok;
@@ -242,8 +264,7 @@ async function resume(context: Context): Promise<void> {
 async function findFailure(context: Context, isPrimary: boolean): Promise<string | undefined> {
   const { instance, run, cluster } = context;
   const { state } = run;
-  if (state === undefined || !usesAgentSettings(context))
-    return 'PostgreSQL was started outside of the cluster';
+  if (state === undefined || !usesAgentSettings(context)) return STARTED_OUTSIDE;
   if (isPrimary && !isPromoted(context))
     return 'PostgreSQL was promoted outside of the cluster, or its standby.signal was deleted';
   if (uptime() > (state.silentSince ?? uptime()) + HANG_SECONDS)

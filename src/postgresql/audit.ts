@@ -4,6 +4,7 @@ import { findRestoreCommand } from './archive-commands.ts';
 import { listCronJobs } from './cron-jobs.ts';
 import { hasUsableData } from './data-folder.ts';
 import { readServerEnvironment, selectUnsaved } from './environment.ts';
+import { lacksRoleInclude } from './hand-start.ts';
 import type { Instance } from './instance.ts';
 import { readConfigured } from './programs.ts';
 import { query } from './queries.ts';
@@ -19,6 +20,7 @@ export interface Audit {
   readonly unsavedVariables: readonly string[];
   readonly unloggedTables: readonly string[];
   readonly missingTablespaces: readonly string[];
+  readonly lacksRoleInclude: boolean;
   readonly archives: boolean;
   /** The server archives, and no command is known that fetches a file. */
   readonly cannotReadArchive: boolean;
@@ -60,6 +62,7 @@ export function auditHost(instance: Instance): Audit {
     unsavedVariables: Object.keys(selectUnsaved(instance, findVariables(instance, starters))),
     unloggedTables: listUnloggedTables(instance),
     missingTablespaces: hasUsableData(instance) ? listMissingTablespaces(instance) : [],
+    lacksRoleInclude: lacksRoleInclude(instance),
     archives,
     cannotReadArchive: archives && !unlessUnreadable(() => findRestoreCommand(instance)),
     settings: Object.fromEntries(values.map(([name, value]) => [name, digest(value)])),

@@ -42,11 +42,11 @@ type SideFile =
   | 'archive-debts'
   /** The archive lacks WAL for good. A person deletes this file after a new backup. */
   | 'archive-hole'
-  /** Those that the copy had when it was last the primary. */
+  /** The logical slots that the copy had when it was last the primary. */
   | 'logical-slots'
   /** Identifies the files of the last start. */
   | 'started-files'
-  /** The links of those that have held tables. */
+  /** The links in pg_tblspc of the tablespaces that have tables. */
   | 'tablespaces'
   /** The target of the link pg_wal. */
   | 'wal-folder';
@@ -203,8 +203,10 @@ export function isWritten(path: string, lsn: number): boolean {
 /** With less than the usual size of a WAL file, the server can fail at any commit. */
 export const FULL_DISK_BYTES = 16 * MEGABYTE;
 
-export const isDiskFull = ({ data }: Instance): boolean =>
-  [data, join(data, 'pg_wal')].some(folder => measureDisk(folder).free < FULL_DISK_BYTES);
+export const findFullFolder = ({ data }: Instance): string | undefined =>
+  [data, join(data, 'pg_wal')].find(folder => measureDisk(folder).free < FULL_DISK_BYTES);
+
+export const isDiskFull = (instance: Instance): boolean => findFullFolder(instance) !== undefined;
 
 export const readPassword = (instance: Instance): string | undefined =>
   /:(\w+)\n/.exec(readText(getSidePath(instance, 'pgpass')) ?? '')?.[1];

@@ -5,9 +5,11 @@ import {
   openSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   renameSync,
   rmSync,
   statfsSync,
+  statSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { replaceFileSync } from '../system/replace-file.ts';
@@ -46,6 +48,12 @@ export function flush(path: string): void {
 export function writeDurably(path: string, content: string | Uint8Array, mode = 0o600): void {
   replaceFileSync(path, content, { mode });
   flush(dirname(path));
+}
+
+/** For a file of the administrator: its encoding, its mode and a link to it stay. */
+export function prependDurably(path: string, lines: string): void {
+  const content = Buffer.concat([Buffer.from(lines), readFileSync(path)]);
+  writeDurably(realpathSync(path), content, statSync(path).mode & 0o777);
 }
 
 export function moveDurably(from: string, to: string): void {

@@ -18,3 +18,14 @@ test('postgresql.conf has the awaited standby after a reboot, but not after a st
   await ACTIONS.stop(db.context);
   assert.deepEqual(read(), { listen_addresses: 'own' });
 });
+
+for (const [line, isAdded] of [
+  ["#include_if_exists = 'pg_stat_tmp/pacemaker.conf'", true],
+  ["include_if_exists './pg_stat_tmp/pacemaker.conf' # from the template", false],
+] as const)
+  test(`the set-up adds ${isAdded ? 'its' : 'no'} line before "${line}"`, context => {
+    const db = new FakeDatabase(context);
+    db.write('data/postgresql.conf', `${line}\n`);
+    includeRoleFile(db.context.instance);
+    assert.equal(db.read('data/postgresql.conf') !== line, isAdded);
+  });

@@ -4,28 +4,29 @@
  *
  * That file is in a folder that the backup tools leave empty, so a restored server has no role. A stop by the agent deletes it.
  */
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { deleteDurably, readText, writeDurably } from './files.ts';
+import { deleteDurably, prependDurably, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
-import { formatSettings } from './settings-file.ts';
+import { formatSettings, readSettingsFile } from './settings-file.ts';
 
 const ROLE_FILE = 'pg_stat_tmp/pacemaker.conf';
 
-/** As the first line, so that the administrator's `listen_addresses` wins. */
-export function includeRoleFile({ configuration, data }: Instance): void {
+/** A tool that writes postgresql.conf from a template drops the line. */
+export function lacksRoleInclude({ configuration, data }: Instance): boolean {
   const path = join(configuration, 'postgresql.conf');
-  const text = readText(path, 'latin1');
+  const included = new Set<string>();
+  readSettingsFile(path, included);
+  return existsSync(path) && !included.has(join(data, ROLE_FILE));
+}
+
+/** As the first line, so that the administrator's `listen_addresses` wins. */
+export function includeRoleFile(instance: Instance): void {
+  if (!lacksRoleInclude(instance)) return;
+  const { configuration, data } = instance;
   // A backup has a postgresql.conf in the data folder, and can be restored beside the primary.
-  const line = Buffer.from(
-    formatSettings({ include_if_exists: configuration === data ? ROLE_FILE : join(data, ROLE_FILE) }),
-  );
-  if (text === undefined || text.includes(line.toString('latin1'))) return;
-  writeDurably(
-    realpathSync(path),
-    Buffer.concat([line, Buffer.from(text, 'latin1')]),
-    statSync(path).mode & 0o777,
-  );
+  const target = configuration === data ? ROLE_FILE : join(data, ROLE_FILE);
+  prependDurably(join(configuration, 'postgresql.conf'), formatSettings({ include_if_exists: target }));
 }
 
 type Role = { readonly synchronous_standby_names: string } | { readonly primary_conninfo: string };

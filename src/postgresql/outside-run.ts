@@ -44,6 +44,9 @@ export function claimTimeline(instance: Instance, timeline: Timeline): void {
   deleteSideFiles(instance, 'outside-run');
 }
 
+const ownsTimeline = (instance: Instance, { timeline }: Position): boolean =>
+  readSideFile(instance, 'own-timeline') === JSON.stringify(timeline);
+
 /** At a stop. `pg_ctl restart` repeats the options of the agent, and only the state under /run shows that no promotion was ordered. */
 export function disownRestart(context: Context): void {
   const { instance, run } = context;
@@ -81,8 +84,7 @@ function noticeEndedWait(instance: Instance): void {
   const settings = readSettingsFile(join(instance.data, 'postgresql.auto.conf'));
   if (!settings.some(([name]) => name.toLowerCase() === 'synchronous_standby_names')) return;
   const { wasPrimary, position } = readControl(instance);
-  if (wasPrimary && readSideFile(instance, 'own-timeline') === JSON.stringify(position.timeline))
-    writeSideFile(instance, 'outside-run');
+  if (wasPrimary && ownsTimeline(instance, position)) writeSideFile(instance, 'outside-run');
 }
 
 /** Before a start, which overwrites the signs of the last run. */
@@ -94,8 +96,7 @@ export async function noticeOutsideRun(context: Context): Promise<void> {
   // A standby has written no WAL, and a person's promotion has its own timeline.
   if (!control.wasPrimary || findManualWork(instance, position) !== undefined) return;
   const reading = await cluster.read();
-  const ownsTimeline = readSideFile(instance, 'own-timeline') === JSON.stringify(position.timeline);
-  if (!ownsTimeline || isRolledBack(instance, control, reading)) {
+  if (!ownsTimeline(instance, position) || isRolledBack(instance, control, reading)) {
     stampAsManual(instance, position.timeline);
     return;
   }

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '../core/base/assert.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
@@ -12,6 +13,7 @@ import { getSidePath, hasSideFile, listSegments, readMark, readPassword } from '
 import { measureDisk, readText } from './files.ts';
 import { rememberTaken } from './free-timeline.ts';
 import { saveRole } from './hand-start.ts';
+import type { Instance } from './instance.ts';
 import { findNewestKept } from './kept-folders.ts';
 import { attempt, log, logDecision } from './log.ts';
 import { claimTimeline } from './outside-run.ts';
@@ -104,19 +106,25 @@ async function waitForStandby({ instance }: Context, standby: string, patienceMs
   }, patienceMs);
 }
 
+function findWalStarts(instance: Instance, { position, segmentBytes }: ServerFacts) {
+  const starts = listSegments(instance, segmentBytes)
+    .map(({ lsn }) => lsn)
+    .sort((left, right) => right - left);
+  let gaplessLsn = position.lsn;
+  for (const lsn of starts) if (lsn < gaplessLsn && lsn + segmentBytes >= gaplessLsn) gaplessLsn = lsn;
+  return { oldestLsn: Math.min(gaplessLsn, starts.at(-1) ?? gaplessLsn), gaplessLsn };
+}
+
 /** Also moves the mark. */
 export function reportPrimary(context: Context, facts: ServerFacts): Report {
   const { instance, node } = context;
-  const { position, standbyNames, segmentBytes, pageBytes, port } = facts;
+  const { position, standbyNames, pageBytes, port } = facts;
   const report: Report = {
     node,
     state: 'primary',
     position,
     mark: readMark(instance),
-    oldestLsn: listSegments(instance, segmentBytes).reduce(
-      (oldest, { lsn }) => Math.min(oldest, lsn),
-      position.lsn,
-    ),
+    ...findWalStarts(instance, facts),
     archivedLsn: findArchivedLsn(instance, facts),
     backlog: reportBacklog(instance),
     logicalSlots: facts.logicalSlots,
@@ -218,10 +226,11 @@ function hastenCheckpoint({ instance, run }: Context): void {
   run.update({ hasCheckpoint: true });
 }
 
-/** Once after each promotion. Beside the replication, the role has the permissions for `pg_rewind`. */
+/** Once after each promotion, and after each set-up. Beside the replication, the role has the permissions for `pg_rewind`. */
 function createReplicationRole({ instance, run }: Context): void {
+  const passwordFileMs = statSync(getSidePath(instance, 'pgpass'), { throwIfNoEntry: false })?.mtimeMs;
   const password = readPassword(instance);
-  if (password === undefined || run.state?.hasReplicationRole) return;
+  if (password === undefined || run.state?.passwordFileMs === passwordFileMs) return;
   query(
     instance,
     `SET password_encryption = 'scram-sha-256';
@@ -236,5 +245,5 @@ GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, 
   pg_read_binary_file(text, bigint, bigint, boolean) TO ${REPLICATION_ROLE};
 COMMIT;`,
   );
-  run.update({ hasReplicationRole: true });
+  run.update({ passwordFileMs });
 }

@@ -20,7 +20,8 @@ interface RunState {
   readonly isPromotionOrdered?: boolean;
   /** Of the write with which the agent has promoted this server. */
   readonly generation?: number;
-  readonly hasReplicationRole?: boolean;
+  /** The time of the file whose password the role for the replication has got. */
+  readonly passwordFileMs?: number | undefined;
   readonly hasCheckpoint?: boolean;
   /** Standbys that are about to stop. */
   readonly leaving?: { readonly nodes: readonly string[]; readonly until: number } | undefined;

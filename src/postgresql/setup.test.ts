@@ -72,6 +72,7 @@ test('the survey shows the refusal of the primary, and the unlogged tables of a 
     connectsTo: { host: '127.0.0.1', port: 1 },
   });
   assert.equal(refusal, 'no pg_hba.conf entry');
+  db.write('data/PG_VERSION', '15');
   for (const file of ['base/1/9', 'base/5/9_init', 'pg_tblspc/8/PG_15_1/6/9_init'])
     db.write(`data/${file}`, '');
   assert.match(listUnloggedTables(db.context.instance).join(), /^\D*OID 5\D*OID 6$/);

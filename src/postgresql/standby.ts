@@ -81,7 +81,10 @@ function observeServer(context: Context, reading: Reading): Observation {
   // A recovery at its end wakes each second to look for WAL.
   if (!facts.isStreaming && [null, 'RestoreCommand'].includes(facts.recoveryWait))
     facts = readServerFacts(instance);
-  const isAtEnd = !facts.isStreaming && facts.recoveryWait === 'RecoveryRetrieveRetryInterval';
+  // If each refused request for WAL takes longer than the interval between two, the recovery never sleeps.
+  const asksPrimary = facts.recoveryWait === 'RecoveryWalStream' && findPrimary(reading) !== undefined;
+  const isAtEnd =
+    !facts.isStreaming && (facts.recoveryWait === 'RecoveryRetrieveRetryInterval' || asksPrimary);
   return {
     local: {
       node,

@@ -1,6 +1,6 @@
 /** PostgreSQL runs without the disk of a tablespace. Only the queries that need its files fail. */
 
-import { lstatSync, readlinkSync } from 'node:fs';
+import { existsSync, lstatSync, opendirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PlacedReport } from '../core/postgresql/decision.ts';
 import { hasUsableData, readSideFile, updateSideFile } from './data-folder.ts';
@@ -45,14 +45,24 @@ export const listTablespaceFolders = (instance: Instance): readonly string[] =>
 const readFilledLinks = (instance: Instance): readonly string[] =>
   readSideFile(instance, 'tablespaces')?.split('\n') ?? [];
 
-/** Temporary and unlogged tables can be on a disk that each boot empties. The first have no number as their name, the others a fork `init`. */
+/** Each full monitor calls this, and a database can have a million files. So it reads only up to the first table. */
+function hasLoggedTable(database: string): boolean {
+  const entries = opendirSync(database);
+  try {
+    // A temporary table has no number as its name, and an unlogged one has a fork `init`.
+    for (let entry = entries.readSync(); entry !== null; entry = entries.readSync())
+      if (isOid(entry.name) && !existsSync(join(database, `${entry.name}_init`))) return true;
+    return false;
+  } finally {
+    entries.closeSync();
+  }
+}
+
+/** Temporary and unlogged tables do not count: they can be on a disk that each boot empties. */
 const hasTables = (folder: string): boolean =>
   listReadable(folder)
     .filter(isOid)
-    .some(database => {
-      const names = new Set(listReadable(join(folder, database)));
-      return names.values().some(name => isOid(name) && !names.has(`${name}_init`));
-    });
+    .some(database => unlessUnreadable(() => hasLoggedTable(join(folder, database))));
 
 export function rememberTablespaces(instance: Instance): void {
   if (!hasUsableData(instance)) return;

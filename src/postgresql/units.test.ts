@@ -77,3 +77,10 @@ test('a stopped server has the variables of its unit, and a unit that stays enab
   db.setProgram('systemctl', 'echo read-only >&2; exit 1');
   assert.throws(() => disableOwnUnits(instance, starters), /cannot disable postgresql.service: read-only/);
 });
+
+test('the variables that a server has from the cluster are not taken for its own', async context => {
+  process.env.OCF_RESOURCE_TYPE = 'PostgreSQL';
+  context.after(() => delete process.env.OCF_RESOURCE_TYPE);
+  const db = await startStandby(context);
+  assert.equal(findVariables(db.context.instance, []).PATH, undefined);
+});

@@ -1,6 +1,7 @@
 /** The units of systemd that start a copy. With one of them, a fenced primary would boot writable beside its successor. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { AGENT } from '../core/postgresql/attributes.ts';
 import { readProcessFile } from '../system/process-table.ts';
 import { runAsRoot } from './account.ts';
 import type { Variables } from './environment.ts';
@@ -117,7 +118,9 @@ export function listStarters(instance: Instance): readonly Starter[] {
 export function findVariables(instance: Instance, starters: readonly Starter[]): Variables {
   const postmaster = findPostmaster(instance);
   const text = postmaster && runAsRoot(() => readProcessFile(postmaster.pid, 'environ'));
-  if (text) return parseAssignments(text.split('\0'));
+  const running = text ? parseAssignments(text.split('\0')) : undefined;
+  // A server that the agent has started has inherited the variables of the cluster.
+  if (running !== undefined && running.OCF_RESOURCE_TYPE !== AGENT.type) return running;
   const units = showUnits(starters.map(({ name }) => name)).filter(unit => startsData(instance, unit));
   return Object.assign({}, ...units.map(readUnitVariables));
 }

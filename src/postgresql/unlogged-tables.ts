@@ -3,12 +3,11 @@ import { join } from 'node:path';
 import { listFolder } from './files.ts';
 import type { Instance } from './instance.ts';
 import { query } from './queries.ts';
-
-const listPaths = (folder: string): readonly string[] => listFolder(folder).map(name => join(folder, name));
+import { listTablespaceFolders } from './tablespaces.ts';
 
 /** The ids of the databases with an unlogged relation, which has a file for its empty state. */
-function listDatabases({ data }: Instance): readonly string[] {
-  const tablespaces = [join(data, 'base'), ...listPaths(join(data, 'pg_tblspc')).flatMap(listVersions)];
+function listDatabases(instance: Instance): readonly string[] {
+  const tablespaces = [join(instance.data, 'base'), ...listTablespaceFolders(instance)];
   const ids = tablespaces.flatMap(folder =>
     listFolder(folder).filter(
       id => /^\d+$/.test(id) && listFolder(join(folder, id)).some(name => name.endsWith('_init')),
@@ -16,9 +15,6 @@ function listDatabases({ data }: Instance): readonly string[] {
   );
   return [...new Set(ids)];
 }
-
-const listVersions = (tablespace: string): readonly string[] =>
-  listPaths(tablespace).filter(path => /\/PG_\d+_\d+$/.test(path));
 
 /** The name of a database can have any character, so it stays in a variable of psql. */
 const formatQuery = (id: string): string => String.raw`SET standard_conforming_strings = on;

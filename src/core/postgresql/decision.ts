@@ -51,6 +51,8 @@ export interface Report {
   };
   /** Of a primary: the first byte of WAL that it still has. */
   readonly oldestLsn?: number;
+  /** Of a primary: it lacks no file of the WAL from this byte on. */
+  readonly gaplessLsn?: number;
   /** Of a primary that archives: it has no complete segment before this byte that waits for its archiver. */
   readonly archivedLsn?: number | undefined;
   readonly backlog?: BacklogReport | undefined;
@@ -194,7 +196,7 @@ export function planReplication({ record, local }: View, facts: PrimaryFacts): r
 
 export type PlacedReport = Report & { readonly position: Position };
 
-export const findPrimary = ({ record, peers }: View): PlacedReport | undefined =>
+export const findPrimary = ({ record, peers }: Pick<View, 'record' | 'peers'>): PlacedReport | undefined =>
   peers.find(
     (peer): peer is PlacedReport =>
       peer.state === 'primary' && peer.node === record?.primary && peer.position?.system === record.system,
@@ -248,7 +250,7 @@ function chooseForBackup({ isAtEnd }: Report, { start, reached }: BareBackup, pr
 
 function chooseForLagging({ state, position, isAtEnd }: PlacedReport, primary: PlacedReport): Course {
   // Before the end of its own WAL, it is unknown which WAL the copy needs.
-  if (isAtEnd && position.lsn < (primary.oldestLsn ?? 0))
+  if (isAtEnd && position.lsn < (primary.gaplessLsn ?? primary.oldestLsn ?? 0))
     return { kind: 'copy', reason: `${primary.node} has deleted the WAL that it needs`, primary };
   if (isAtEnd && state === 'starting')
     return { kind: 'copy', reason: 'its recovery makes no progress', primary };

@@ -11,6 +11,11 @@ for (const [title, change, expected] of [
   ['a unit that another one needs', { starters: [{ ...UNIT, dependents: ['shop'] }] }, /shop starts db/],
   ['another setting', { settings: { archive_mode: 'off' } }, /archive_mode differs between a and b/],
   ['a missing tablespace', { missingTablespaces: ['/data/pg_tblspc/9'] }, /on b: .*9 are missing/],
+  [
+    'a rewritten postgresql.conf',
+    { lacksRoleInclude: true },
+    /on b: .*lose commits; "crm script run postgresql" restores/,
+  ],
   ['no readable settings', { settings: {} }, /^$/],
   ['a pending setting', { pendingSettings: ['archive_mode'] }, /archive_mode does not apply/],
   ['a further variable', { variables: ['KEY'] }, /a lacks variables .*: KEY/],

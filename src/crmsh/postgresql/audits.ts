@@ -3,6 +3,7 @@ import { isExpectedFailure } from '../../core/base/failure.ts';
 import { formatList } from '../../core/base/text.ts';
 import { adviseOnFork, listDatabases } from '../../core/health/postgresql.ts';
 import { AGENT } from '../../core/postgresql/attributes.ts';
+import { formatScript } from '../../core/postgresql/restore-ban.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { HostFacts } from '../../postgresql/setup.ts';
@@ -98,6 +99,17 @@ const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => 
   ...(audit?.pendingSettings ?? []).map(name => `the new value of ${name} does not apply before a restart`),
 ];
 
+function listUndoneSetup(id: string, { audit, password }: HostFacts): readonly string[] {
+  const faults = [
+    audit?.lacksRoleInclude &&
+      'postgresql.conf lacks the line that includes pg_stat_tmp/pacemaker.conf, so a restart by hand in maintenance can lose commits',
+    password === undefined && 'the password for the replication is missing',
+  ];
+  return faults.flatMap(fault =>
+    fault ? `${fault}; "${formatScript('postgresql', id, '').trim()}" restores it` : [],
+  );
+}
+
 /** For the health. */
 export async function auditDatabases(
   session: Session,
@@ -119,7 +131,8 @@ export async function auditDatabases(
       .flatMap(result => (isExpectedFailure(result) ? [] : result))
       .filter(({ name, password }) => password !== undefined || active.includes(name));
     for (const copy of copies)
-      for (const text of listHostWarnings(copy)) session.warn(`${id} on ${copy.name}: ${text}`);
+      for (const text of [...listHostWarnings(copy), ...listUndoneSetup(id, copy)])
+        session.warn(`${id} on ${copy.name}: ${text}`);
     for (const text of compareSettings(copies)) session.warn(`${id}: ${text}`);
   }
 }

@@ -141,6 +141,10 @@ interface Survey {
   readonly copies: readonly Copy[];
 }
 
+/** A later run never stops the primary. */
+const needsStop = (database: Database, source: Copy, copy: Copy): boolean =>
+  copy === source ? database.parameters === undefined : isUnprepared(database, copy);
+
 function describePreparation({ name, role, audit, side }: Copy): readonly string[] {
   const units = (audit?.starters ?? []).filter(({ isOwn, isEnabled }) => isOwn && isEnabled);
   const variables = audit?.unsavedVariables ?? [];
@@ -167,7 +171,9 @@ async function prepareHosts(
 ): Promise<true | Failure> {
   const isNew = database.parameters === undefined;
   const places = { ...database.parameters, pgdata: source.pgdata, bindir: source.bindir };
-  const password = source.password ?? randomBytes(24).toString('hex');
+  // The primary is the first copy. If it has lost its file, the standbys still have the valid password.
+  const holder = isNew ? source : copies.find(copy => copy.password !== undefined);
+  const password = holder?.password ?? randomBytes(24).toString('hex');
   const peers = [...new Set(copies.flatMap(listAddresses))];
   const admitted = await runSetup(session, copies, ({ address }) => ({
     ...places,
@@ -177,7 +183,7 @@ async function prepareHosts(
   const replaced = selectReplaced(database, source, copies);
   const stopped = await runSetup(session, copies, copy => ({
     ...places,
-    stopsServer: isUnprepared(database, copy) && (isNew || copy !== source),
+    stopsServer: needsStop(database, source, copy),
     seeksFreeTimeline: isNew && copy === source,
     givesUp: replaced.includes(copy) ? 'data' : undefined,
     deletesOld: !database.keepsOld,
@@ -210,7 +216,7 @@ export async function setUpDatabase(
   if (isNew && !(await configure(session, filled.text, { commits: false }))) return false;
   const replaced = selectReplaced(database, source, copies);
   session.writeLine('all nodes: store a password for the replication, and admit the nodes in pg_hba.conf');
-  for (const line of copies.filter(copy => isUnprepared(database, copy)).flatMap(describePreparation))
+  for (const line of copies.filter(copy => needsStop(database, source, copy)).flatMap(describePreparation))
     session.writeLine(line);
   for (const copy of replaced) session.writeLine(describeReplacement(copy, database));
   if (isNew) session.write(`${source.name} becomes the primary, with this configuration:\n${filled.text}`);

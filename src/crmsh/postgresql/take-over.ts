@@ -16,7 +16,7 @@ import {
   runSetup,
 } from './database.ts';
 import { listTakeoverObstacles } from './obstacles.ts';
-import { watchCopies } from './watch-copies.ts';
+import { listFailedStarts, watchCopies } from './watch-copies.ts';
 
 /** No standby reads the archive. It can be away at this moment, so a search there would prove nothing. */
 function describeReplay(id: string, { name, pgdata, audit, isManual }: Copy): readonly string[] {
@@ -66,6 +66,17 @@ async function askForConsent(session: Session, loss: string | undefined): Promis
     loss === undefined ? ['Continue', 'confirms the plan'] : ['Accept that loss', 'accepts the loss'];
   if (await session.confirm(question)) return undefined;
   return failWith(`nothing was changed; "crm --force" ${effect}`);
+}
+
+/** A copy that cannot start is often the reason for the takeover. */
+function watchStartedCopies(session: Session, database: Database): Promise<true | Failure> {
+  const { id, primary, replaced } = database;
+  const failed = listFailedStarts(database).filter(name => name !== primary && !replaced.includes(name));
+  for (const name of failed)
+    session.warn(
+      `the start of ${id} has failed on ${name}, so this command does not wait for that copy: see "crm cluster health"`,
+    );
+  return watchCopies(session, database, failed);
 }
 
 export async function takeOver(
@@ -122,5 +133,5 @@ export async function takeOver(
   }));
   if (isExpectedFailure(accepted)) return accepted;
   session.writeLine(NEW_BACKUP);
-  return watchCopies(session, database);
+  return watchStartedCopies(session, database);
 }

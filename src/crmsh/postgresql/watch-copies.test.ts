@@ -47,3 +47,13 @@ test('the failed start of a copy is cleared after its data were given up, and no
     ['b: give up data', 'b: clean up'],
   );
 });
+
+test('a takeover does not wait for a copy whose start has failed', async () => {
+  const hosts = new DatabaseHosts();
+  hosts.cib = inject(hosts.cib, { operations: ['postgresql-server_start_0@a=1'] }, hosts.status.now);
+  Object.assign(hosts.copies.a, { role: 'stopped', state: 'stopped', isStreaming: false });
+  hosts.afterPause = () => Object.assign(hosts.copies.b, { role: 'primary', state: 'primary' });
+  const { status, errors } = await hosts.crm('script run postgresql-takeover primary=b');
+  assert.match(errors, /has failed on a, so/);
+  assert.equal(status, 0);
+});

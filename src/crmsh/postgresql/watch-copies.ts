@@ -96,29 +96,36 @@ function makesProgress(checks: Checks, name: string): boolean {
   return signs.size > 1 && !signs.has(undefined);
 }
 
-/** Only a started instance makes its copy. A start that has failed on the old data would delay that until an attempt, or for ever. */
-async function clearFailedStarts(session: Session, { status, server, replaced }: Database): Promise<void> {
-  for (const { resource, node, record } of status.failures) {
-    if (
-      stripInstanceNumber(resource) !== server ||
-      record.operation !== 'start' ||
-      !replaced.includes(node.name)
+export const listFailedStarts = ({ status, server }: Database): readonly string[] =>
+  status.failures
+    .filter(
+      ({ resource, record }) => stripInstanceNumber(resource) === server && record.operation === 'start',
     )
-      continue;
+    .map(({ node }) => node.name);
+
+/** Only a started instance makes its copy. A start that has failed on the old data would delay that until an attempt, or for ever. */
+async function clearFailedStarts(session: Session, database: Database): Promise<void> {
+  const { server, replaced } = database;
+  for (const node of listFailedStarts(database).filter(name => replaced.includes(name))) {
     const reply = await session.request({
       kind: 'controller',
       operation: 'refresh',
       failuresOnly: true,
       resource: resourceId(server),
-      node: nodeName(node.name),
+      node: nodeName(node),
     });
-    if (!reply.ok) session.warn(`run "crm resource cleanup ${server} ${node.name}" (${reply.message})`);
+    if (!reply.ok) session.warn(`run "crm resource cleanup ${server} ${node}" (${reply.message})`);
   }
 }
 
-async function watch(session: Session, database: Database, context: RunContext): Promise<true | Failure> {
+async function watch(
+  session: Session,
+  database: Database,
+  skipped: readonly string[],
+  context: RunContext,
+): Promise<true | Failure> {
   const serving = database.status.nodes.filter(
-    ({ kind, online, standby }) => kind === 'cluster' && online && !standby,
+    ({ name, kind, online, standby }) => kind === 'cluster' && online && !standby && !skipped.includes(name),
   );
   const states: States = new Map(serving.map(({ name }) => [name, 'stopped']));
   const checks: (readonly Straggler[])[] = [];
@@ -158,12 +165,16 @@ async function watch(session: Session, database: Database, context: RunContext):
 }
 
 /** Prints the states of the copies until all are ready. A long copy continues after the command. */
-export async function watchCopies(session: Session, database: Database): Promise<true | Failure> {
+export async function watchCopies(
+  session: Session,
+  database: Database,
+  skipped: readonly string[] = [],
+): Promise<true | Failure> {
   const { id, status } = database;
   await clearFailedStarts(session, database);
   const clone = status.resourceById.get(id);
   const isStopped = (clone && isStoppedOnPurpose(clone)) || findRestoredNode(status.cib, id) !== undefined;
-  if (!isStopped) return withRunContext(session, context => watch(session, database, context));
+  if (!isStopped) return withRunContext(session, context => watch(session, database, skipped, context));
   session.writeLine(`${id} stays stopped, as it was. The change takes effect at its start.`);
   return true;
 }

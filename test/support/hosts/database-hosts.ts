@@ -31,6 +31,7 @@ export const AUDIT: Audit = {
   unsavedVariables: [],
   unloggedTables: [],
   missingTablespaces: [],
+  lacksRoleInclude: false,
   cannotReadArchive: false,
   settings: { archive_mode: 'on' },
   pendingSettings: [],
