@@ -108,15 +108,14 @@ ${HOSTS.flatMap(formatServices).join('\n')}`);
 
     await cluster.check(
       context,
-      `${host}: a stop waits for the address on its lost link, not on a second one`,
+      `${host}: a stop deletes the address on its lost link, not on a second one`,
       async () => {
         const hasAddress = (link: string) =>
           hosts.succeeds(host, `ip address show ${link} | grep 10.77.9.10`);
         await hosts.execute(host, 'ip link set front down');
         await stop(`address-${host}`);
-        await until(host, `grep 'stop of address-${host} is repeated: the stop has left' ${LOG}`);
-        assert.ok(await hasAddress('front'));
-        await hosts.execute(host, `! grep 'stop of address-${host}: ok' ${LOG} && ip link set front up`);
+        await until(host, `grep 'stop of address-${host}: ok' ${LOG}`);
+        await hosts.execute(host, 'ip link set front up');
         await cluster.settle();
         assert.deepEqual(
           [await hasAddress('front'), await hasAddress('spare'), await cluster.readFailures()],
@@ -182,8 +181,10 @@ ${HOSTS.flatMap(formatServices).join('\n')}`);
   });
 
   await cluster.check(context, 'an address that stays until the timeout gets its node fenced', async () => {
+    // The executor deletes no address of an unknown agent.
+    await hosts.executeOnAll('ln -s ../heartbeat/IPaddr2 /usr/lib/ocf/resource.d/lab/Address');
     await cluster.configure(
-      formatService('stuck', 'node2', 'ocf:heartbeat:IPaddr2 params ip=10.77.9.200').replace(
+      formatService('stuck', 'node2', 'ocf:lab:Address params ip=10.77.9.200').replace(
         'stop timeout=60s',
         'stop timeout=5s',
       ),

@@ -77,6 +77,15 @@ testInside(
   },
 );
 
+testInside('an address that the repeated stop leaves is deleted, and no other', async host => {
+  await host.run('ip address add 10.9.9.9/32 dev port');
+  await host.act('start', address, ADD);
+  assert.deepEqual(await host.act('stop', address, 'ip link set front down'), [ADDRESS]);
+  assert.deepEqual(await host.act('stop', { ...address, repeatsStop: true }), []);
+  const left = readNetwork().addresses.flatMap(({ key }) => (key.includes('10.9.9.') ? key : []));
+  assert.deepEqual(left.sort(), ['address 10.9.9.1 on front', 'address 10.9.9.9 on port']);
+});
+
 testInside('a lost address is a hint only on a link that is up and configured', async host => {
   await host.run(ADD);
   host.watches.watch(address);

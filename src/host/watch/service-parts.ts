@@ -8,8 +8,9 @@ import { describeNeedOfLinux, platform } from '../../system/platform/platform.ts
 import type { ProcessEntry } from '../../system/process-table.ts';
 import type { AgentEvent } from '../agents/agent-runner.ts';
 import type { Log } from '../log.ts';
-import { isObjectAgent } from './host-objects.ts';
+import { isAddressAgent, isObjectAgent } from './host-objects.ts';
 import { type HostTraitOptions, HostTraits } from './host-traits.ts';
+import { deleteAddresses } from './left-addresses.ts';
 import { waitUntilSettled } from './pid-files.ts';
 import { describeProcess, readUptimeTicks } from './process-handle.ts';
 import { withMark } from './process-mark.ts';
@@ -98,8 +99,12 @@ export class ServiceParts {
       find: () => this.#countListing(this.#findRemains(agent)),
       settle: (main, limitMs) => waitUntilSettled(agent, main, limitMs),
       kill: async signal => (await this.kill(agent, signal)).processes,
-      log: (level, text) => this.#options.log(level, `stop of ${agent.resource} ${text}`),
+      log: this.#logStopOf(agent),
     });
+  }
+
+  #logStopOf({ resource }: Service): Log['write'] {
+    return (level, text) => this.#options.log(level, `stop of ${resource} ${text}`);
   }
 
   /** Called with each event of an agent. Posts it at once, or with the parts for `listsParts`, or with a trait for `self-heal`. */
@@ -171,6 +176,8 @@ export class ServiceParts {
   }
 
   async #list(agent: Spawn, status: number): Promise<readonly string[]> {
+    if (agent.repeatsStop && isAddressAgent(agent))
+      await deleteAddresses(this.#objects.list(agent), this.#logStopOf(agent));
     if (isObjectAgent(agent)) return this.#objects.list(agent);
     if (agent.action === 'stop') return this.#describe(agent, (await this.#findRemains(agent)).own);
     const unit = this.#options.findUnit(agent.agent);

@@ -2,7 +2,7 @@
  * `verify-stop`: a stop counts only when the host has no part of the service left: no process, address or mount. Invariants:
  *
  * 1. A stop that the agent reports as done is repeated while a part is left. All its runs share one timeout. The host
- *    ends the processes that the agent does not end: see `host/watch/verified-stop.ts`.
+ *    ends the processes and addresses that the agent leaves: see `verified-stop.ts` and `left-addresses.ts` in `host/watch`.
  * 2. A failure of the first run counts at once. After a repetition only the parts count: it may have met the service in a change.
  * 3. The result of an active service without any part has `NO_PARTS_REASON`, from which the health warns.
  * 4. A probe does not take the place of the stop: it fails if it misses the parts of a service that this node has started.
