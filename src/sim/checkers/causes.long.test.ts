@@ -159,6 +159,26 @@ test('orderings are checked during a failover', () => {
   }
 });
 
+test('a frozen host may make one start out of order, if that was planned before the freeze', () => {
+  const { world, nodeOf } = startCluster([{ kind: 'order', first: 'db', second: 'web', score: 'INFINITY' }]);
+  const host = nodeOf('web');
+  host.freeze();
+  const startAfterStop = (computedAt: number, starts: number) => {
+    const findFor = ({ action }) => ({
+      computedAt,
+      membership: { quorate: action === 'start', members: [], peers: [] },
+    });
+    const checker = new ConstraintOrderChecker(world, { findFor });
+    const run = { node: host.member.name, parameters: {} };
+    checker.actionStarted({ ...run, service: 'db', action: 'stop' });
+    checker.actionEnded({ ...run, service: 'db', action: 'stop' }, 0);
+    for (let i = 0; i < starts; i += 1) checker.actionStarted({ ...run, service: 'web', action: 'start' });
+  };
+  startAfterStop(world.now, 1);
+  assert.throws(() => startAfterStop(world.now, 2), { checker: 'constraint-order' });
+  assert.throws(() => startAfterStop(world.now + 1, 1), { checker: 'constraint-order' });
+});
+
 test('the cluster has recovered from a broken node when the others run its services', () => {
   const { world, nodeOf, run } = startCluster();
   const node = nodeOf('db');

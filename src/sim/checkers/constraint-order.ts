@@ -59,8 +59,8 @@ export class ConstraintOrderChecker extends Checker {
   readonly #states = new Map<string, Map<NodeName, State>>();
   /** Members of groups in which a service with `on-fail=block` has failed and has not been stopped since. */
   readonly #blockers = new Map<string, readonly string[]>();
-  /** By service: the nodes that were frozen when a partition without quorum stopped it. They can still have an order to start the next one. */
-  readonly #unawareNodes = new Map<string, Set<NodeName>>();
+  /** By service: the nodes that were frozen when a partition without quorum stopped it, and since when. */
+  readonly #unawareNodes = new Map<string, Map<NodeName, number>>();
 
   constructor(world: World, plans: Plans) {
     super();
@@ -83,7 +83,11 @@ export class ConstraintOrderChecker extends Checker {
     if (action === 'stop' && plan?.membership.quorate === false)
       this.#unawareNodes.set(
         id,
-        new Set(this.#world.nodes.flatMap(({ isFrozen, member }) => (isFrozen ? member.name : []))),
+        new Map(
+          this.#world.nodes.flatMap(({ frozenAt, member }) =>
+            frozenAt === undefined ? [] : [[member.name, frozenAt]],
+          ),
+        ),
       );
     if (action === 'stop' || action === 'migrate_to') this.#set(service, node, 'uncertain');
   }
@@ -96,13 +100,20 @@ export class ConstraintOrderChecker extends Checker {
       isMember(membership, node) || readRemoteStates(plan.cib).get(node)?.isFenced === false;
     if (nodes.some(isPresent)) this.#world.verdicts.judge('constraint-order');
     else if (isHidden) this.#reject(text, 'optional-ordering');
-    else if (this.#unawareNodes.get(first)?.delete(host)) this.#reject(text, 'unreachable-service');
+    else if (this.#takeFrozenStart(first, plan, host)) this.#reject(text, 'unreachable-service');
     else {
       const isOnAbsentMember = membership.members.some(
         ({ name }) => !membership.peers.includes(name) && this.#isRecorded(plan, first, name),
       );
       this.#reject(text, membership.quorate && !isOnAbsentMember ? undefined : 'unreachable-service');
     }
+  }
+
+  /** No message can withdraw a start that was planned before its host froze. That holds for one start. */
+  #takeFrozenStart(first: string, { computedAt }: Plan, host: NodeName): boolean {
+    const frozenAt = this.#unawareNodes.get(first)?.get(host);
+    this.#unawareNodes.get(first)?.delete(host);
+    return frozenAt !== undefined && computedAt <= frozenAt;
   }
 
   #checkStop(ordering: Ordering, plan: Plan): void {

@@ -8,6 +8,8 @@ import type { World } from '../world/world.ts';
 
 /** A transition, with the facts that its DC had. */
 export interface Plan {
+  /** By the clock of the world. */
+  readonly computedAt: number;
   readonly cib: XmlElement;
   readonly membership: EventOf<'membership'>;
   readonly actions: readonly GraphAction[];
@@ -29,7 +31,12 @@ export class Plans extends Checker {
   }
 
   override transitionComputed({ dc, cib, membership, graph }: ComputedPlan): void {
-    const plan = { cib, membership, actions: graph.synapses.flatMap(({ actions }) => actions) };
+    const plan = {
+      computedAt: this.#world.now,
+      cib,
+      membership,
+      actions: graph.synapses.flatMap(({ actions }) => actions),
+    };
     this.#byDc.set(dc, plan);
     for (const { operation, resource, node } of plan.actions) {
       if (resource === undefined || (operation !== 'start' && operation !== 'stop')) continue;

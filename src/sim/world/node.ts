@@ -39,7 +39,7 @@ export class SimNode extends SimHost {
   #isCutOff = false;
   #corosyncEnd: 'announced' | 'unannounced' | undefined;
   #isPowered = false;
-  #isFrozen = false;
+  #frozenAt: number | undefined;
   #lastPid = 0;
   #protocol = RELEASED_PROTOCOL;
   #postponed: (() => void)[] = [];
@@ -63,7 +63,11 @@ export class SimNode extends SimHost {
     return this.#isPowered;
   }
   get isFrozen(): boolean {
-    return this.#isFrozen;
+    return this.#frozenAt !== undefined;
+  }
+
+  get frozenAt(): number | undefined {
+    return this.#frozenAt;
   }
   get isFenced(): boolean {
     return this.#isFenced;
@@ -139,7 +143,7 @@ export class SimNode extends SimHost {
   /** The function is postponed while the node is frozen. */
   override schedule(delay: number, run: () => void): ScheduledEvent {
     return super.schedule(delay, () => {
-      if (this.#isFrozen) this.#postponed.push(run);
+      if (this.isFrozen) this.#postponed.push(run);
       else run();
     });
   }
@@ -193,7 +197,7 @@ export class SimNode extends SimHost {
     this.note('power off');
     this.#corosyncEnd = undefined;
     this.#isPowered = false;
-    this.#isFrozen = false;
+    this.#frozenAt = undefined;
     this.#postponed = [];
     this.boots += 1;
     // The node had left the cluster, so it will not be fenced. But its services have ended, and a probe would show it.
@@ -215,16 +219,16 @@ export class SimNode extends SimHost {
   }
 
   freeze(): void {
-    if (!this.#isPowered || this.#isFrozen) return;
+    if (!this.#isPowered || this.isFrozen) return;
     this.note('freezes');
-    this.#isFrozen = true;
+    this.#frozenAt = this.world.now;
     this.world.network.freeze(this.index);
   }
 
   thaw(): void {
-    if (!this.#isFrozen) return;
+    if (!this.isFrozen) return;
     this.note('thaws');
-    this.#isFrozen = false;
+    this.#frozenAt = undefined;
     const postponed = this.#postponed;
     this.#postponed = [];
     const incarnation = this.boots;
