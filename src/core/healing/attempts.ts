@@ -20,7 +20,7 @@ import {
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isLastChoice, listAttemptClearings, listChoices } from './choices.ts';
-import { findMissingSetting, isDisruptive } from './coverage.ts';
+import { findMissingSetting, isDisruptive, isUnexamined } from './coverage.ts';
 import { digestSituation } from './pauses.ts';
 import { hasMissedCopy, listOutstanding, listPlaces } from './probes.ts';
 import { isUndoneByRepeatedStop, type Rehearsal, rehearseRetry } from './rehearse.ts';
@@ -186,6 +186,9 @@ function judgeWave(
   const unasked = candidates.filter(candidate => !candidate.retry.isRequested && liftsBar(candidate));
   const starts = unasked.flatMap(candidate => selectStarts(status, rehearsal, candidate, candidates));
   if (isProbed && starts.some(place => isDisruptive(status, place))) return { isHarmless: false };
+  // The probes of a forecast are on paper, and examine no unit.
+  const hasRealProbes = candidates.some(({ retry }) => retry.state === 'probing');
+  if (hasRealProbes && starts.some(place => isUnexamined(status, place))) return { isHarmless: false };
   const objection = findMissingSetting(plan, starts);
   return objection === undefined
     ? { isHarmless: true, rehearsal, clearings }

@@ -12,6 +12,7 @@ import {
   PROBED,
   RUNNING,
   reportCrash,
+  reportProbes,
   run,
   step,
 } from '../../../test/support/clusters/paper-healing.ts';
@@ -175,4 +176,12 @@ test('a web server on a remote node is tried again only if the daemon there has 
   const failed = failStarts(run(load(RUNNING, text)), 'app', ['far']);
   assert.deepEqual(decide(step(failed)).verdict, ['app']);
   assert.equal(decide(step(setAll(failed, 'lrm_rsc_op', 'unit-trait', 'plain'))).verdict, 'probing');
+});
+
+test('a web server whose probe has not examined its unit is not started, and is probed again', () => {
+  const probing = step(bringDown('primitive app systemd:nginx'), PAUSE_MS);
+  const probed = reportProbes({ a: 7, b: 7, c: 7 }, probing, 'app');
+  assert.notDeepEqual(listClearings(setAll(probed, 'lrm_rsc_op', 'unit-trait', 'plain')), []);
+  assert.deepEqual(listClearings(probed), []);
+  assert.equal(readHealingNotes(step(step(probed, PAUSE_MS), HOUR_MS)).retries[0].state, 'probing');
 });

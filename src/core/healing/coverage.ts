@@ -19,6 +19,8 @@ import {
 import { type Failure, findFamily, findLastRecord, listPrimitives } from './services.ts';
 import { needsTicket } from './tickets.ts';
 
+const UNIT_STANDARDS = ['systemd', 'service'];
+
 const listFamiliesWithStorage = memoize((status: ClusterStatus): ReadonlySet<string> => {
   const storage = status.resources
     .flatMap(listPrimitives)
@@ -42,8 +44,8 @@ function isCovered(plan: Schedule, place: Place): boolean {
   if (status.nodes.some(({ name }) => readTrait(name) === 'storage')) return false;
   // Pacemaker's remote daemon does not examine a unit, so even that of a web server may start a database.
   const isRemote = status.nodeByName.get(place.node)?.kind !== 'cluster';
-  const isUnit = ['systemd', 'service'].includes(resource.agent.standard);
-  if (isRemote && isUnit && readTrait(place.node) === undefined) return false;
+  if (isRemote && UNIT_STANDARDS.includes(resource.agent.standard) && readTrait(place.node) === undefined)
+    return false;
   if (isSafeToRetry(resource.agent)) return true;
   // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
   const trait = readTrait(place.node);
@@ -55,6 +57,15 @@ export function isDisruptive(status: ClusterStatus, place: Place): boolean {
   if (findLastRecord(status, place)?.unitTrait !== 'disruptive') return false;
   const resource = findPlacedResource(status, place.resource);
   return resource === undefined || !hasOwnSetting(status, resource);
+}
+
+/** systemd has not answered the probe's questions in time, so the unit may be disruptive, or mount a disk. */
+export function isUnexamined(status: ClusterStatus, place: Place): boolean {
+  const resource = findPlacedResource(status, place.resource);
+  if (resource?.agent === undefined || hasOwnSetting(status, resource)) return false;
+  return (
+    UNIT_STANDARDS.includes(resource.agent.standard) && findLastRecord(status, place)?.unitTrait === undefined
+  );
 }
 
 /** Without `self-heal`, a failed promotion is repeated, too, and without a pause. */

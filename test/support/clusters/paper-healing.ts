@@ -74,8 +74,12 @@ function reportMonitor(cib: XmlElement, result: Omit<SimulatedResult, 'operation
   return draft.toCib();
 }
 
-export function reportProbes(results: Readonly<Record<string, number>>, cib = PROBING): XmlElement {
-  const probe = { resource: 'web', interval: milliseconds(0), expected: 7, parameters: {}, completedAt: now };
+export function reportProbes(
+  results: Readonly<Record<string, number>>,
+  cib = PROBING,
+  resource = 'web',
+): XmlElement {
+  const probe = { resource, interval: milliseconds(0), expected: 7, parameters: {}, completedAt: now };
   return Object.entries(results).reduce(
     (probed, [node, exitStatus]) => reportMonitor(probed, { ...probe, node, exitStatus }),
     cib,
