@@ -199,3 +199,45 @@ test('a maintenance does not send a service back to the node where it kept dying
     assert.deepEqual(cluster.record(8000), []);
   }
 });
+
+/** `db` has kept dying on n1, and has returned there after a failed start on each other node. */
+function failMove() {
+  const cluster = new HealingCluster(
+    'primitive db ocf:heartbeat:mysql op monitor interval=2s\nlocation home db 50: n1',
+  );
+  const repair = cluster.inject({ service: 'db', nodes: ['n2', 'n3'] });
+  const starts = [1, 2, 3].flatMap(() => {
+    cluster.kill('db');
+    return cluster.record(8000, /^start db n[23]/);
+  });
+  assert.deepEqual([starts.length, cluster.record(90_000), cluster.locate('db')], [2, [], ['n1']]);
+  return { cluster, repair };
+}
+
+test('a failover uses a node where the move of a dying service has failed', () => {
+  const { cluster, repair } = failMove();
+  repair();
+  cluster.change('location home db -inf: n1');
+  assert.equal(cluster.record(5000, /^start db/).length, 1);
+  assert.match(cluster.locate('db').join(), /^n[23]$/);
+});
+
+test('a failover tries such a node only once', () => {
+  const { cluster } = failMove();
+  cluster.change('location home db -inf: n1');
+  assert.deepEqual(cluster.record(90_000, /^start db/).toSorted(), ['start db n2', 'start db n3']);
+});
+
+test('an attempt with slow probes does not wait for the hanging start of an unrelated service', () => {
+  const cluster = new HealingCluster('primitive web ocf:heartbeat:nginx op monitor interval=2s');
+  cluster.bringDown('web')();
+  cluster.inject({ service: 'web', actions: ['probe'], monitorFailureShare: 0, duration: 15_000 });
+  cluster.inject({ service: 'db', hangShare: 1 });
+  // The ends of these starts use up the early runs of the scheduler.
+  cluster.inject({ service: 'mail', startFailureShare: 0, duration: 14_000 });
+  cluster.inject({ service: 'news', startFailureShare: 0, duration: 17_000 });
+  cluster.change(
+    ['db', 'mail', 'news'].map(id => `primitive ${id} ocf:heartbeat:mysql op start timeout=900s`).join('\n'),
+  );
+  assert.equal(cluster.record(50_000, /^start web/).length, 1);
+});

@@ -8,7 +8,7 @@ import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 /** Runs on node2, unless its second argument is `everywhere`. Its first argument is its end. */
 const PROGRAM = `#!/bin/sh
 [ "$(uname -n)$2" != node2 ] || exec sleep infinity
-sleep 2
+sleep \${LIFE:-2}
 eval "$1"
 `;
 const run = (words: string) => `ExecStart=/usr/local/bin/shop ${words}`;
@@ -23,7 +23,7 @@ const UNITS = {
   requiring: `${run('false')}\n[Unit]\nRequires=volume.service`,
   wanting: `${run('false')}\n[Unit]\nWants=volume.service`,
   listening: `${run('false')}\n[Unit]\nRequires=listening.socket`,
-  saved: run('false'),
+  saved: `${run('false')}\nEnvironment=LIFE=1`,
 };
 
 testOnHosts(

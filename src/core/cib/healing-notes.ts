@@ -76,6 +76,10 @@ export interface CrashLoop extends Place {
   readonly avoided: readonly string[];
   /** The primitives that its last move has started elsewhere. */
   readonly moved: readonly string[];
+  /** During that move, the nodes where none of them has failed. */
+  readonly spares: readonly string[];
+  /** The starts that have failed on such nodes: see `healing/spare-nodes.ts`. */
+  readonly failedStarts: readonly string[];
 }
 
 export interface HealingNotes {
@@ -129,15 +133,28 @@ const readLoop = (xml: XmlElement): CrashLoop => ({
   turns: readNames(xml, 'turns'),
   avoided: readNames(xml, 'avoided'),
   moved: readNames(xml, 'moved'),
+  spares: readNames(xml, 'spares'),
+  failedStarts: readNames(xml, 'failed-starts'),
 });
 
-const formatLoop = ({ crashes, call, turns, avoided, moved, ...place }: CrashLoop): XmlElement =>
+const formatLoop = ({
+  crashes,
+  call,
+  turns,
+  avoided,
+  moved,
+  spares,
+  failedStarts,
+  ...place
+}: CrashLoop): XmlElement =>
   formatEntry('crash_loop', place, {
     crashes,
     call,
     turns: turns.join(' '),
     avoided: avoided.join(' '),
     moved: moved.join(' '),
+    spares: spares.join(' '),
+    'failed-starts': failedStarts.join(' '),
   });
 
 const readRetries = memoize(

@@ -48,21 +48,17 @@ test('a failure after more than a minute begins the count again', () =>
 for (const [text, nodes] of [
   [
     '; primitive ip ocf:heartbeat:IPaddr2; primitive files ocf:heartbeat:Filesystem; group all ip files shop',
-    'aab',
+    'aaa',
   ],
+  ['; primitive ip ocf:heartbeat:IPaddr2; group all ip shop', 'aab'],
   ['; primitive db ocf:heartbeat:mysql; group all db shop', 'aaa'],
   ['; colocation near inf: mail shop', 'aaa'],
   ['; primitive ip ocf:heartbeat:IPaddr2; group others ip; colocation near inf: others shop', 'aaa'],
   ['; primitive job systemd:job; group all shop job; location only job rule -inf: #uname ne a', 'aaa'],
-  ['; primitive files ocf:heartbeat:Filesystem params force_unmount=false; group all files shop', 'aaa'],
   ['op start on-fail=block', 'aaa'],
   ['; property start-failure-is-fatal=false', 'aaa'],
   ['meta migration-threshold=0', 'aaa'],
   ['meta migration-threshold=50', 'aaa'],
-  [
-    '; primitive files ocf:heartbeat:Filesystem; group all files shop; primitive db ocf:heartbeat:mysql meta maintenance=true; order late files db',
-    'aaa',
-  ],
   ['meta self-heal=false', 'aaa'],
 ])
   test(`a dying service ${nodes === 'aab' ? 'moves' : 'stays'} with "${text}"`, () =>
@@ -90,7 +86,14 @@ for (const [trait, node, text = ''] of [
   ['unknown', 'a'],
   ['beside-used-storage', 'b'],
   ['beside-used-storage', 'a', WITH_FILES],
-  ['plain', 'b', WITH_FILES],
+  ['plain', 'a', WITH_FILES],
+  ['short-lived', 'b', WITH_FILES],
+  ['short-lived', 'a', WITH_FILES.replace('Filesystem', 'Filesystem params force_unmount=false')],
+  [
+    'short-lived',
+    'a',
+    `${WITH_FILES}; primitive db ocf:heartbeat:mysql meta maintenance=true; order late files db`,
+  ],
 ])
   test(`a dying unit whose trait is ${trait} ${node === 'a' ? 'stays' : 'moves'}${text && ' with a file system'}`, () => {
     const mark = xml => (xml.name === 'lrm_rsc_op' ? withAttribute(xml, 'unit-trait', trait) : xml);
@@ -116,7 +119,11 @@ test('monitors that time out move no file system, because nothing has looked for
 test('a dying init script stays', () => assert.equal(crash(start('', 'lsb:shop'), THREE).nodes, 'aaa'));
 
 test('a dying service neither moves to a node without its gateway, nor stays there', () => {
-  const watched = start('; primitive ping ocf:pacemaker:ping params host_list=gateway; clone pings ping');
+  const watch = id =>
+    start(
+      `; primitive ping ocf:pacemaker:ping params host_list=gateway; clone pings ping; location online ${id} rule -1: pingd eq 0`,
+    );
+  const watched = watch('shop');
   const cut = (cib, ...nodes) => {
     const draft = new CibDraft(cib);
     for (const node of nodes) draft.setTransientAttribute(node, 'pingd', '0');
@@ -124,6 +131,7 @@ test('a dying service neither moves to a node without its gateway, nor stays the
   };
   assert.equal(crash(cut(watched, 'b', 'c'), THREE).nodes, 'aaa');
   assert.equal(crash(cut(watched, 'a', 'b', 'c'), THREE).nodes, 'aab');
+  assert.equal(crash(cut(watch('mail'), 'b', 'c'), THREE).nodes, 'aab', 'only another service needs it');
   const moved = crash(watched, THREE).cib;
   assert.equal(locate(run(step(cut(moved, 'c')))), 'b');
   assert.equal(locate(run(step(cut(moved, 'b')))), 'a');

@@ -6,7 +6,8 @@
  * 2. Each node has one turn. Then the service returns to the first one, and stays until it has run for a minute.
  * 3. No service is down because it avoids a node: `schedule` drops that ban if no other node is left, and a start that reports
  *    "not configured" on the new node bars only that one.
- * 4. No service avoids a node for one that has lost a connection: it would run out of reach of its clients.
+ * 4. No service avoids a node for one that has lost a connection of its family: it would run out of reach of its clients.
+ * 5. Storage follows only a unit whose start Pacemaker would count as failed. The bad release may have migrated the data.
  */
 
 import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
@@ -17,7 +18,6 @@ import { EXECUTION } from '../model/operation-status.ts';
 import { INFINITY } from '../model/score.ts';
 import { isFailure, isPending, type OperationRecord } from '../operation-history/operation-record.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
-import { listFailedTests } from '../scheduler/explain/connectivity.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { hasFailureOn, listAvoidedNodes } from '../status/avoided-nodes.ts';
 import type { ClusterStatus, FailedOperation, ResourceStatus } from '../status/cluster-status.ts';
@@ -26,15 +26,17 @@ import { findPlacedResource, getServiceId, healsItself } from '../status/healing
 import { readOnFail } from '../status/history/apply-record.ts';
 import { mayUseStorage } from './coverage.ts';
 import { findClusterHold } from './holds.ts';
+import { isWorseConnected } from './lost-connections.ts';
 import { rehearse } from './rehearse.ts';
 import { countCopies, findFamily, findLastRecord, listPrimitives } from './services.ts';
+import { followSpares, listUntouchedNodes } from './spare-nodes.ts';
 
 const MAX_CRASHES = 3;
 
 export function followCrashLoops(plan: Schedule): readonly CrashLoop[] {
   const { status } = plan;
-  const known = readHealingNotes(status.cib).loops.flatMap(loop => dropClearedNodes(status, loop) ?? []);
-  const loops = new Map(known.map(loop => [loop.resource, loop]));
+  const known = readHealingNotes(status.cib).loops.flatMap(loop => dropClearedNodes(plan, loop) ?? []);
+  const loops = new Map(known.map(loop => [loop.resource, followSpares(plan, loop)]));
   for (const { resource, node, call, isEarly } of status.failures.flatMap(
     failure => readCrash(status, failure) ?? [],
   )) {
@@ -48,6 +50,8 @@ export function followCrashLoops(plan: Schedule): readonly CrashLoop[] {
       turns: [],
       avoided: old?.avoided ?? [],
       moved: old?.moved ?? [],
+      spares: [],
+      failedStarts: old?.failedStarts ?? [],
     };
     // A good run has ended the loop. The service does not return to the nodes that it has left, but each gets a new turn.
     if (!isEarly) {
@@ -61,11 +65,13 @@ export function followCrashLoops(plan: Schedule): readonly CrashLoop[] {
     loops.set(resource.id, moved ?? counted);
   }
   return [...loops.values()].filter(
-    ({ crashes, turns, avoided }) => crashes + turns.length + avoided.length > 0,
+    ({ crashes, turns, avoided, failedStarts }) =>
+      crashes + turns.length + avoided.length + failedStarts.length > 0,
   );
 }
 
-function dropClearedNodes(status: ClusterStatus, loop: CrashLoop): CrashLoop | undefined {
+function dropClearedNodes(plan: Schedule, loop: CrashLoop): CrashLoop | undefined {
+  const { status } = plan;
   const resource = status.resourceById.get(loop.resource);
   if (resource === undefined || !healsItself(resource)) return undefined;
   return {
@@ -73,16 +79,12 @@ function dropClearedNodes(status: ClusterStatus, loop: CrashLoop): CrashLoop | u
     crashes: hasFailureOn(status, resource, loop.node) ? loop.crashes : 0,
     turns: loop.turns.filter(node => hasFailureOn(status, resource, node)),
     avoided: listAvoidedNodes(status, resource).filter(
-      node => !resource.activeOn.some(({ name }) => isWorseConnected(status, name, node)),
+      node =>
+        !resource.activeOn.some(({ name }) =>
+          isWorseConnected(plan, { resource: resource.id, node: name }, node),
+        ),
     ),
   };
-}
-
-function isWorseConnected(status: ClusterStatus, name: string, otherName: string): boolean {
-  const node = status.nodeByName.get(name);
-  const other = status.nodeByName.get(otherName);
-  if (node === undefined || other === undefined) return false;
-  return listFailedTests(status, node).some(test => test.value < Number(other.attributes.get(test.name)));
 }
 
 interface Crash {
@@ -116,6 +118,7 @@ function isSafeToLeave(
   record: OperationRecord,
 ): boolean {
   if (agent === undefined || !permitsMove(agent, record.unitTrait)) return false;
+  if (record.unitTrait !== 'short-lived' && hasRelative(status, id, isStorage)) return false;
   // The unmount would kill a backup or a restore, or leave the disk mounted in a container. After a timeout, the host was not searched for these.
   const mayBeInUse = record.unitTrait === 'beside-used-storage' || record.executionStatus !== EXECUTION.done;
   return !mayBeInUse || !mayUseStorage(status, id);
@@ -137,8 +140,9 @@ function chooseMove(
   all: ReadonlyMap<string, CrashLoop>,
 ): CrashLoop | undefined {
   const { status } = plan;
-  if (findClusterHold(status, resource.id) !== undefined || hasUnmanagedRelative(status, resource))
-    return undefined;
+  if (findClusterHold(status, resource.id) !== undefined) return undefined;
+  // A rehearsal shows no interruption of such a resource, although it loses its file system or its address.
+  if (hasRelative(status, resource.id, ({ flags }) => !flags.managed)) return undefined;
   const turns = [...new Set([...loop.turns, loop.node])];
   const onward = rehearseMove(plan, resource, { ...loop, turns, avoided: turns }, all);
   if (onward !== undefined || loop.node === turns[0]) return onward;
@@ -146,11 +150,17 @@ function chooseMove(
   return rehearseMove(plan, resource, { ...loop, turns, avoided: turns.slice(1) }, all);
 }
 
-/** A rehearsal shows no interruption of such a resource, although it loses its file system or its address. */
-const hasUnmanagedRelative = (status: ClusterStatus, { id }: ResourceStatus): boolean =>
+const hasRelative = (
+  status: ClusterStatus,
+  id: string,
+  matches: (other: ResourceStatus) => boolean,
+): boolean =>
   status.resources
     .flatMap(listPrimitives)
-    .some(other => !other.flags.managed && findFamily(status, other.id) === findFamily(status, id));
+    .some(other => matches(other) && findFamily(status, other.id) === findFamily(status, id));
+
+const isStorage = ({ agent }: ResourceStatus): boolean =>
+  agent !== undefined && classifyAgent(agent) === 'storage';
 
 function rehearseMove(
   plan: Schedule,
@@ -169,7 +179,9 @@ function rehearseMove(
     end.resourceById
       .get(resource.id)
       ?.activeOn.some(
-        ({ name }) => !next.avoided.includes(name) && !isWorseConnected(status, name, next.node),
+        ({ name }) =>
+          !next.avoided.includes(name) &&
+          !isWorseConnected(plan, { resource: resource.id, node: name }, next.node),
       ) === true;
   // A later member of the group is stopped for each recovery, but may be unable to follow.
   const isComplete = status.resources.every(
@@ -177,7 +189,8 @@ function rehearseMove(
   );
   if (interrupted.length > 0 || !hasArrived || !isComplete) return undefined;
   if (!started.every(place => leavesAfterFailedStart(status, place))) return undefined;
-  return { ...next, moved: [...new Set(started.map(place => place.resource))] };
+  const moved = [...new Set(started.map(place => place.resource))];
+  return { ...next, moved, spares: listUntouchedNodes(status, moved) };
 }
 
 /** Otherwise a broken target would keep the service down, although the node that it has left may be well again. */

@@ -1,6 +1,5 @@
 /** The service notes for the next transition, with or without `self-heal`. They change no schedule: `health/service-states.ts` reads them. */
 
-import { memoize } from '../base/memoize.ts';
 import { earliest, type Instant, instant } from '../base/time.ts';
 import { listProcedures } from '../cib/procedure-records.ts';
 import { type Probation, readServiceNotes, type ServiceNotes } from '../cib/service-notes.ts';
@@ -22,13 +21,12 @@ import {
 } from '../health/service-states.ts';
 import { listPrimitiveIds, listTies, traceDependents } from '../health/ties.ts';
 import { findUnhealthyNodes } from '../health/unhealthy-nodes.ts';
-import { listFailedTests } from '../scheduler/explain/connectivity.ts';
-import { getRuleValues } from '../scheduler/explain/rule-values.ts';
 import { isStalled } from '../scheduler/explain/waits.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { findPlacedResource, getServiceId } from '../status/healing-settings.ts';
 import { getActionAttribute } from '../transition/actions.ts';
+import { listLostConnections } from './lost-connections.ts';
 import { findFamily, listExecutedActions } from './services.ts';
 
 /** After the demotion of a primary, the agents of its replicas need a monitor or two to name the next one. */
@@ -115,29 +113,11 @@ const listFaultyNodes = (status: ClusterStatus): ReadonlySet<string | undefined>
     ...status.nodes.flatMap(({ name, failStandby }) => (failStandby ? name : [])),
   ]);
 
-/** For each node, the families with a location rule on a connection that it has lost. */
-const indexCutOffFamilies = memoize(
-  ({ status, cluster }: Schedule) =>
-    new Map(
-      cluster.nodes.map(node => {
-        const rules = listFailedTests(status, node.status).flatMap(({ name }) =>
-          cluster.locations.filter(location =>
-            getRuleValues(location, node).some(read => read.name === name),
-          ),
-        );
-        return [
-          node.name,
-          new Set(rules.map(({ resource }) => findFamily(status, getServiceId(resource.status)))),
-        ];
-      }),
-    ),
-);
-
 const lacksConnection = (plan: Schedule, { top, copies }: Supply): boolean =>
   copies.some(
     ({ resource, node }) =>
       listCutOffAddresses(plan.status).has(resource) ||
-      indexCutOffFamilies(plan).get(node.name)?.has(findFamily(plan.status, top.id)),
+      listLostConnections(plan, { resource: top.id, node: node.name }).length > 0,
   );
 
 /** The services whose interruption is intended. */

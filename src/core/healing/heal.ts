@@ -3,7 +3,7 @@
  *
  * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, delays a shutdown, and writes notes that the status reads.
  * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing, and has started only resources that
- *    `coverage.ts` or a person allows.
+ *    `coverage.ts` or a person allows. The exception is a failure that healing itself has caused: see `spare-nodes.ts`.
  * 3. Before a retry, each resource that it would start has had a new probe on each node, unless that probe would elect a primary.
  * 4. Without a resource that has `self-heal`, the schedule is that of the CIB.
  */
@@ -32,6 +32,7 @@ import { keepFoundCopies, requestProbes } from './probes.ts';
 import { clearFencedCounts, clearOnPaper } from './rehearse.ts';
 import { MAX_PAUSE_MS } from './retry-states.ts';
 import { findFamily, listExecutedActions } from './services.ts';
+import { clearNeededSpares } from './spare-nodes.ts';
 
 export interface Healing extends HealingStep {
   /** The schedule to execute, and the CIB that it was computed from. */
@@ -97,7 +98,11 @@ function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | '
   ];
   return {
     notes: { ...notes, retries, kept: old.kept, deferredAt: isDeferred ? waitingSince : 0, fenced },
-    clearings: [...clearings, ...old.clearings],
+    clearings: [
+      ...clearings,
+      ...old.clearings,
+      ...notes.loops.flatMap(loop => clearNeededSpares(plan, loop)),
+    ],
     deadline: earliest(...times.filter(time => time > now).map(instant)),
   };
 }
@@ -120,7 +125,9 @@ function hasOtherWork(plan: Schedule, retries: readonly Retry[]): boolean {
 }
 
 function listTimes(retry: Retry, now: number): readonly number[] {
-  if (retry.state === 'probing') return [retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS];
+  // The result of a probe does not run the scheduler while a start of another service hangs. So the DC looks again, after twice the time.
+  if (retry.state === 'probing')
+    return [retry.at + Math.max(WAVE_MS, 2 * (now - retry.at)), retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS];
   if (retry.state === 'trying') return [retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS, retry.due];
   if (getHoldKind(retry) === 'procedure') return [now + PROCEDURE_CHECK_MS];
   return awaitsAttempt(retry) || retry.state === 'recovered' ? [retry.due] : [];

@@ -13,6 +13,7 @@ interface Agent {
  * `halted`: a command outside of the cluster has stopped it. `beside-used-storage`: a process outside of the cluster uses a
  * file system of the cluster on its host. `plain`: none of these. A unit without a trait was not examined.
  * `disruptive`: a web server or an endless unit whose start would now start or stop another unit.
+ * `short-lived`: it has ended so soon that Pacemaker would count its start as failed.
  * `run-by-hand`: the host has a copy that the probe has missed. An OCF agent has no other trait, except after an early crash.
  */
 const UNIT_TRAITS = [
@@ -23,6 +24,7 @@ const UNIT_TRAITS = [
   'beside-used-storage',
   'run-by-hand',
   'disruptive',
+  'short-lived',
   'plain',
 ] as const;
 export type UnitTrait = (typeof UNIT_TRAITS)[number];

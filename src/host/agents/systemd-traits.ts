@@ -78,6 +78,18 @@ async function readPolicy(unit: Unit, state: UnitState): Promise<RestartPolicy> 
   };
 }
 
+/** Pacemaker 2.1 checks a unit this long after its start. */
+const START_CHECK_US = 2_000_000;
+
+/** Both times are 0 if systemd has unloaded the unit. */
+async function isShortLived(unit: Unit, state: UnitState): Promise<boolean> {
+  const [beganUs, endedUs] = await Promise.all([
+    unit.readNumber(state, 'Unit.ActiveEnterTimestampMonotonic'),
+    unit.readNumber(state, 'Unit.ActiveExitTimestampMonotonic'),
+  ]);
+  return endedUs > beganUs && endedUs - beganUs <= START_CHECK_US;
+}
+
 interface LastStart {
   readonly timeMs: number;
   /** The restart policy then decides on the attempts, and is worth a reload. */
@@ -177,6 +189,7 @@ export class UnitTraits {
         journal ?? (await readJournal(name, { sinceMs: start.timeMs, timeoutMs: JOURNAL_TIMEOUT_MS }));
       if (lines === undefined) return undefined;
       if (lines.some(({ jobType }) => jobType === 'stop')) return 'halted';
+      if (await isShortLived(unit, state)) return 'short-lived';
     }
     return (await this.#restartsEndlessly(unit, state, { mayReload: hasStopped, signal }))
       ? 'endless'
