@@ -178,10 +178,10 @@ test('a fencing does not wait for another node after the loss of a ticket', () =
 
 test('one fencing is dropped after an hour of good running, and two of one node stay', () => {
   const list = (cib, delayMs) =>
-    healAfter(afterFencings(cib, ['c', 'b', 'b']), delayMs).notes.fenced.map(({ node }) => node);
-  assert.deepEqual(list(RUNNING, HOUR_MS - 1), ['c', 'b', 'b']);
+    healAfter(afterFencings(cib, ['a', 'b', 'b']), delayMs).notes.fenced.map(({ node }) => node);
+  assert.deepEqual(list(RUNNING, HOUR_MS - 1), ['a', 'b', 'b']);
   assert.deepEqual(list(RUNNING, HOUR_MS), ['b', 'b']);
-  assert.deepEqual(list(STOPPED, HOUR_MS), ['c', 'b', 'b']);
+  assert.deepEqual(list(STOPPED, HOUR_MS), ['a', 'b', 'b']);
 });
 
 test('the fencing for an attempt bars its node, and ends the attempts on all', () => {
@@ -216,13 +216,4 @@ test('the status names a barred node while the service runs on another', () => {
   assert.deepEqual(JSON.stringify(retryOutline(status, {})).match(/does not start on \w+/g), [
     'does not start on b',
   ]);
-});
-
-test('a fencing is dropped when the resource has run on that node for a minute, even if it has crashed then', () => {
-  for (const cib of [RUNNING, report(RUNNING, 'web_monitor_10000@a=7')]) {
-    const list = delayMs =>
-      healAfter(afterFencings(cib, ['a', 'b']), delayMs).notes.fenced.map(({ node }) => node);
-    assert.deepEqual(list(59_000), ['a', 'b']);
-    assert.deepEqual(list(60_000), ['b']);
-  }
 });

@@ -10,7 +10,6 @@ import { hasIncarnation, isSameBoot, readIncarnation } from '../cib/incarnations
 import { isSamePlace } from '../cib/note-fields.ts';
 import { countVotesWithout } from '../health/quorum.ts';
 import { getPrimitiveId, listPrimitiveIds, listTies } from '../health/ties.ts';
-import { EARLY_CRASH_MS } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
@@ -182,22 +181,10 @@ function isInForce(status: ClusterStatus, failure: FencedFailure): boolean {
   // The node was removed, or the resource has a new definition.
   if (!status.nodeByName.has(failure.node) || !failures.includes(failure)) return false;
   if (failure.isCounted || failure.isDeferred || isBraked(failures, failure.node)) return true;
-  if (isCured(status, failure)) return false;
   // Two fencings a year apart are no loop.
   const nodes = instances.filter(isWorking).flatMap(({ activeOn }) => activeOn);
   return !nodes.some(({ name: node }) => {
     const startedAt = (findLastRecord(status, { resource: failure.resource, node })?.lastChange ?? 0) * 1000;
     return Math.max(startedAt, failure.time) + GOOD_RUNNING_MS <= status.now;
   });
-}
-
-/** The resource has run on the rebooted node. The scheduler runs before each stop, so this needs no timer. */
-function isCured(status: ClusterStatus, failure: FencedFailure): boolean {
-  const last = findLastRecord(status, failure);
-  if (last?.executionStatus !== EXECUTION.done || isFault(last)) return false;
-  if (!['start', 'promote', 'migrate_from'].includes(last.operation ?? '')) return false;
-  // With `on-fail=fence`, the start from before the failure stays until the fencing.
-  if (listRecordsAt(status, failure).some(({ transitionKey }) => transitionKey === failure.result))
-    return false;
-  return (last.lastChange ?? 0) * 1000 + (last.executionTime ?? 0) + EARLY_CRASH_MS <= status.now;
 }

@@ -2,7 +2,7 @@
  * The brake of `self-heal`. Suppose a resource fails its start and its stop. The fencing clears its fail count, so the rebooted node
  * tries again, and would be fenced without end. So the DC keeps such a failure (`healing/brake.ts`), and here it takes effect:
  *
- * 1. One fencing has no effect, because the reboot may have cured the node. It has if the resource then runs there for a minute.
+ * 1. One fencing has no effect, because the reboot may have cured the node.
  * 2. After the second fencing of a node, or after one for the stop of an attempt, the resource does not start there.
  * 3. A failed stop on such a node, or in an attempt, blocks the resource. It never counts as stopped. `healing/failed-stops.ts` decides
  *    when the stop is repeated, and when the node is fenced.

@@ -1,4 +1,3 @@
-import { findNodeState } from '../../core/cib/node-state.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
@@ -12,7 +11,6 @@ import { Checker, type ComputedPlan } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
 
 const MAX_FENCINGS = 2;
-const CURE_MS = 60_000;
 
 /** A failed stop, or a failure with `on-fail=fence`. */
 interface FatalFailure {
@@ -29,18 +27,9 @@ interface FatalFailure {
   isFenced: boolean;
 }
 
-/** By the record of its start, because the clocks of the hosts can differ. */
-function hasRunAgain({ cib, now }: ComputedPlan, { service, node }: FatalFailure): boolean {
-  const state = findNodeState(cib, node);
-  const last = state && [...walk(state)].find(xml => idOf(xml) === `${service}_last_0`);
-  if (last === undefined || attribute(last, 'rc-code') !== '0') return false;
-  const hasArrived = /^(?:start|promote|migrate_from)$/.test(attribute(last, 'operation') ?? '');
-  return hasArrived && Number(attribute(last, 'last-rc-change')) * 1000 + CURE_MS <= now;
-}
-
 /**
  * `fencing-loop`: a service is not started on a node that was fenced twice for its failed stop. The count outlasts other faults.
- * It begins again after a cleanup or a change of the resource, when the service has run on that node for a minute, and with the loss of the whole status.
+ * It begins again after a cleanup or a change of the resource, and with the loss of the whole status.
  */
 export class BrakeChecker extends Checker {
   readonly #world: World;
@@ -102,10 +91,7 @@ export class BrakeChecker extends Checker {
   }
 
   /** A fencing counts if the DC had the failed stop of a member. The DC passes its status on to its peers. */
-  override transitionComputed(plan: ComputedPlan): void {
-    const { cib, membership, graph } = plan;
-    for (const failure of this.#failures)
-      if (failure.isFenced && hasRunAgain(plan, failure)) failure.witnesses.clear();
+  override transitionComputed({ cib, membership, graph }: ComputedPlan): void {
     const world = this.#world;
     const peers = this.#listProcesses(membership.peers);
     for (const { node, stop, witnesses, isFenced } of this.#failures) {
