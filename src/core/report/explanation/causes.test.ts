@@ -111,3 +111,12 @@ test('a service stays down during an attempt to start it', () => {
     ['web'],
   );
 });
+
+test('an offline node does not hide the ban that keeps the first member of a group stopped', () => {
+  const cluster = new HealingCluster(
+    'primitive ip Dummy\nprimitive web Dummy\ngroup site ip web\nlocation ban2 site -inf: n2\nlocation ban3 site -inf: n3',
+  );
+  cluster.destroy('n1');
+  cluster.run(60_000);
+  assert.match(explainSubject(computePlan(cluster), 'web'), /ip will not run, because.*ban2/s);
+});
