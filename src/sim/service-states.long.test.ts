@@ -366,3 +366,17 @@ test('a slow start that a person has asked for gets no advice either', () => {
   assert.match(cluster.ask('shop'), /^shop is being started/);
   assert.doesNotMatch(cluster.ask('shop'), /To change this/);
 });
+
+for (const [service, host] of [
+  ['mail', 'node3'],
+  ['db-clone', 'node1'],
+])
+  test(`${service} is never well while its host returns from a reset in maintenance mode`, () => {
+    const cluster = new WatchedCluster(service);
+    cluster.change('property maintenance-mode=true');
+    cluster.run(5000);
+    cluster.node(host).reset();
+    cluster.run(60_000);
+    assert.deepEqual(cluster.states, ['running', 'unknown', 'down']);
+    assert.deepEqual(cluster.verdicts, ['well', 'not well']);
+  });

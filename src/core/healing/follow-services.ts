@@ -13,6 +13,7 @@ import {
   hasNewBoot,
   hasPendingChange,
   identifyBoots,
+  isUnprobed,
   judgeStability,
   listOffParts,
   listSupplies,
@@ -85,7 +86,12 @@ export function followServices(plan: Schedule): {
   // A cluster that starts, or regains the quorum, has not seen the begin of an outage.
   const begin = known.dc === '' || !status.quorate ? 0 : status.now;
   const down = new Map(
-    [...interrupted].filter(id => !changing.has(id)).map(id => [id, known.down.get(id) ?? begin]),
+    supplies
+      .filter(({ top }) => interrupted.has(top.id) && !changing.has(top.id))
+      .filter(
+        supply => known.down.has(supply.top.id) || hasFault(status, supply) || !isUnprobed(status, supply),
+      )
+      .map(({ top: { id } }) => [id, known.down.get(id) ?? begin]),
   );
   // An instance that a serving clone has given up never ends its probation.
   const isAwaited = (probation: Probation): boolean =>

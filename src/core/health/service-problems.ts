@@ -8,13 +8,14 @@ import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getServiceId } from '../status/healing-settings.ts';
 import { listCutOffAddresses } from './carriers.ts';
-import { mayOutlastStop } from './copies.ts';
+import { listCopies, listLeaves, mayOutlastStop } from './copies.ts';
 import { listMissingMembers } from './expectations.ts';
 import { hasCurrentNotes } from './probations.ts';
 import type { Finding } from './problems.ts';
-import type { ResourceRow } from './rows.ts';
+import type { ResourceRow, RowService } from './rows.ts';
 import { listTroubledRows, type TroubledRow } from './service-rows.ts';
 import {
+  awaitsJoin,
   findGap,
   hasPendingChange,
   isBeforeJoin,
@@ -39,20 +40,9 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
   );
   return troubled.flatMap(({ row: { id, cells, agent }, service }): Finding | readonly [] => {
     const common = { severity: 'failed', subject: id, since: service.since } as const;
-    if (isBeforeJoin(status))
-      return {
-        ...common,
-        kind: 'not-running',
-        text: `${id} may be down`,
-        details: 'This node has not joined a DC yet.',
-      };
-    if (service.state === 'unknown' && mayOutlastStop(status, id))
-      return {
-        ...common,
-        kind: 'not-running',
-        text: `${id} may be down`,
-        details: 'Its stop has failed, so it may also still run.',
-      };
+    const doubt = describeDoubt(status, id, service);
+    if (doubt !== undefined)
+      return { ...common, kind: 'not-running', text: `${id} may be down`, details: doubt };
     // The lost node or the missing quorum is the problem.
     if (service.state === 'unknown') return [];
     if (service.state === 'unstable')
@@ -75,6 +65,16 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
       details: inaction || details,
     };
   });
+}
+
+function describeDoubt(status: ClusterStatus, id: string, { state }: RowService): string | undefined {
+  if (isBeforeJoin(status)) return 'This node has not joined a DC yet.';
+  if (state !== 'unknown') return undefined;
+  if (mayOutlastStop(status, id)) return 'Its stop has failed, so it may also still run.';
+  const resource = indexResources(status).get(id);
+  const copies = resource && listLeaves(resource).flatMap(leaf => listCopies(status, leaf));
+  const joining = copies?.find(copy => awaitsJoin(status, copy));
+  return joining && `${joining.node.name} has not reported its services yet.`;
 }
 
 function describeInaction(resource: ResourceStatus | undefined): string {

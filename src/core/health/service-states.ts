@@ -78,7 +78,7 @@ export const listSupplies = memoize((status: ClusterStatus): readonly Supply[] =
 
 type Gap = Pick<ServiceState, 'parts' | 'lacksPrimary'>;
 
-/** What the service lacks if it has only the copies that pass the test. */
+/** The missing parts of the service if it has only the copies that pass the test. */
 export function findGap(
   { top, needed, copies, needsPrimary }: Supply,
   counts: (copy: Copy) => boolean,
@@ -160,9 +160,9 @@ function judgeService(
   if (listUnreachableNodes(status).length > 0 || isBeforeJoin(status)) return { ...gap, state: 'unknown' };
   if (hasOnlyFailedToStop(status, supply)) return { ...gap, state: 'unknown', since };
   if (hasFault(status, supply) || hasUnstablePrimitive(status, id)) return { ...gap, state: 'down', since };
-  if (supply.needed.some(leaf => listUnprobedNodes(status, leaf).length > 0))
-    // No probe follows the cleanup of an unmanaged clone, so its failure stays the last fact.
-    return hasUnrecoveredPart(status, id) ? { ...gap, state: 'down', since } : { ...gap, state: 'unknown' };
+  if (isUnprobed(status, supply))
+    // No probe follows the cleanup of an unmanaged clone, so its outage stays the last fact.
+    return hasNotedOutage(status, id) ? { ...gap, state: 'down', since } : { ...gap, state: 'unknown' };
   if (!hasCurrentNotes(status))
     return looksIntended(status, supply) ? { ...gap, state: 'changing' } : { ...gap, state: 'down', since };
   const { changing, down } = readServiceNotes(status.cib);
@@ -174,7 +174,7 @@ function judgeService(
     : { ...gap, state: 'down', since };
 }
 
-/** What is not meant to run: the service, some of its members, or its primary. */
+/** The ids of the parts that are not meant to run: the whole service, some of its members, or its primary. */
 export function listOffParts({ top, needed, needsPrimary }: Supply): readonly string[] {
   if (needed.length === 0) return [top.id];
   const neededIds = new Set(needed.map(getDisplayId));
@@ -187,7 +187,7 @@ export function listOffParts({ top, needed, needsPrimary }: Supply): readonly st
   return isDemoted ? [...members, toPrimary(top.id)] : members;
 }
 
-/** All that the service lacks was not meant to run at the last transition. */
+/** Each missing part of the service was not meant to run at the last transition. */
 export function wasOff({ cib }: ClusterStatus, supply: Supply): boolean {
   const { off } = readServiceNotes(cib);
   if (off.has(supply.top.id)) return true;
@@ -205,13 +205,17 @@ export function isLeftBehind({ node, resource: { flags } }: Copy): boolean {
   return !node.online || (node.nodeState !== undefined && hasLeftCleanly(node.nodeState));
 }
 
-/** Of a service whose last results are all good. */
+/** Until its join, a returning node has the operation history from before its loss. That history ends no outage. */
+export const awaitsJoin = ({ cib }: ClusterStatus, { node, resource }: Copy): boolean =>
+  node.pending && readServiceNotes(cib).down.has(getServiceId(resource));
+
+/** The doubts about a service whose last results are all good. */
 function judgeReach(status: ClusterStatus, supply: Supply): Verdict | undefined {
   const findGapWithout = (test: (copy: Copy) => boolean) =>
     supply.copies.some(test) ? findGap(supply, copy => isWorkingCopy(copy) && !test(copy)) : undefined;
   if (findGapWithout(({ resource }) => listCutOffAddresses(status).has(resource)))
     return { state: 'down', parts: [...new Set(supply.needed.map(getDisplayId))] };
-  const unwatched = findGapWithout(isLeftBehind);
+  const unwatched = findGapWithout(copy => isLeftBehind(copy) || awaitsJoin(status, copy));
   return unwatched && { ...unwatched, state: 'unknown' };
 }
 
@@ -226,7 +230,12 @@ function hasOnlyFailedToStop(status: ClusterStatus, supply: Supply): boolean {
   return findGap(supply, copy => isWorkingCopy(copy) || isBlockedByStop(status, copy)) === undefined;
 }
 
-const hasUnrecoveredPart = ({ cib }: ClusterStatus, id: string): boolean =>
+/** An unmanaged clone without an operation history may run. */
+export const isUnprobed = (status: ClusterStatus, { needed }: Supply): boolean =>
+  needed.some(leaf => listUnprobedNodes(status, leaf).length > 0);
+
+const hasNotedOutage = ({ cib }: ClusterStatus, id: string): boolean =>
+  readServiceNotes(cib).down.has(id) ||
   readServiceNotes(cib).probations.some(({ service, until }) => service === id && until === 0);
 
 /** Neither a move nor a cleanup ends a crash loop. A single instance of a clone does not count. */

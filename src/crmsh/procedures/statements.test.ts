@@ -1,4 +1,4 @@
-/** What the health and the procedures say during planned work. */
+/** The findings of the health and the output of the procedures during planned work. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createProcedureBench, SERVICES } from '../../../test/support/clusters/procedure-fixture.ts';
