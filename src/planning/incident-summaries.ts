@@ -7,7 +7,7 @@ import {
   describeCause,
   describeCost,
   isResolved,
-  listAwaitedServices,
+  listCountedAbsences,
   listTroubles,
 } from '../core/events/trouble.ts';
 
@@ -44,11 +44,6 @@ export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly In
     .slice(-MAX_INCIDENTS)
     .map((incident): IncidentSummary => {
       const { causes, decisions, actions, absences } = describeIncident(incident);
-      // A deleted service never returns, but it is not down either.
-      const awaited = listAwaitedServices(incident.absences, events);
-      const costs = incident.absences.filter(
-        ({ resource, to }) => to !== undefined || awaited.includes(resource),
-      );
       return {
         id: incident.events[0]?.id ?? '',
         time: formatTime(incident.begin),
@@ -59,7 +54,7 @@ export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly In
               ? 'resolved'
               : 'open',
         title: describeCause(incident),
-        cost: describeCost({ ...incident, absences: costs }),
+        cost: describeCost({ ...incident, absences: listCountedAbsences(incident, events) }),
         causes,
         decisions,
         actions: actions.map(({ time, text, ok }) => ({

@@ -45,6 +45,8 @@ interface OpenAbsence {
   /** A node without quorum has ended its own copy, and could not see the others. */
   readonly isOfMinority: boolean;
   readonly hasClockStep?: boolean;
+  /** The cluster has settled without the service, so no other node had a copy. */
+  readonly isConfirmed?: boolean;
 }
 
 /** Nodes without quorum cannot distinguish the loss of others from their own isolation. */
@@ -156,7 +158,7 @@ class AbsenceReader {
       // The author of a second loss can have missed the first one. The node has not joined between them.
       const isEarlier = cause.kind === 'fencing' && known.loss?.node === cause.node && from < known.from;
       this.#open.set(resource, { ...known, ...(isEarlier && { from }), loss: undefined, isCutOff });
-    }
+    } else if (loss.hasQuorum && loss.node === known.loss?.node) known.hasRejoined = false;
   }
 
   #end(end: EventOfKind<'result'>): void {
@@ -167,7 +169,11 @@ class AbsenceReader {
     this.#lastReturns.set(resource, end);
     // After a refresh, the copies on other nodes are unknown until their probes.
     const isFoundElsewhere =
-      operation === 'probe' && open !== undefined && 'node' in open.cause && open.cause.node !== end.node;
+      operation === 'probe' &&
+      open !== undefined &&
+      !open.isConfirmed &&
+      'node' in open.cause &&
+      open.cause.node !== end.node;
     // Another instance runs, and has not been started since: the majority has kept it.
     const isKeptByMajority = open?.isOfMinority === true && !end.isAlone;
     const hasSurvived =
@@ -212,14 +218,21 @@ class AbsenceReader {
       if (absence.loss?.node === event.node && absence.loss.hasQuorum) absence.loss = undefined;
   }
 
-  /** If a lost node returns and the cluster has nothing to start, its services have continued. */
+  /** If a lost node returns and the cluster has nothing to start, its services have continued, unless the DC lists them as down. */
   #withdrawLosses(event: EventOfKind<'joined' | 'settled'>): void {
     if (event.kind === 'settled') for (const resource of event.running ?? []) this.#open.delete(resource);
     for (const [resource, absence] of this.#open) {
       if (event.kind === 'joined') absence.hasRejoined ||= endsSeparation(event, absence.loss);
-      else if (event.hasQuorum && absence.loss !== undefined && (absence.hasRejoined || isDoubtful(absence)))
-        this.#open.delete(resource);
+      else if (event.hasQuorum) this.#settle(resource, absence, event);
     }
+  }
+
+  #settle(resource: string, absence: OpenAbsence, { troubled }: EventOfKind<'settled'>): void {
+    if (isDoubtful(absence)) this.#open.delete(resource);
+    else if (absence.loss !== undefined && !absence.hasRejoined) return;
+    else if (troubled?.includes(resource))
+      this.#open.set(resource, { ...absence, loss: undefined, isConfirmed: true });
+    else if (absence.loss !== undefined) this.#open.delete(resource);
   }
 }
 

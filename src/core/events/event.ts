@@ -163,6 +163,10 @@ const FACT = variants('kind', {
     closed: optional(NAMES),
     /** The primitives that have not run for a minute since a relapse. */
     unstable: optional(NAMES),
+    /** The primitives of the record whose service is down or unstable. */
+    troubled: optional(NAMES),
+    /** The `outage` of each event `healing` that has not ended. */
+    outages: optional(list(TEXT)),
   }),
   /** `self-heal` has found a service down, has given it up after two fencings, or has started it. `outage` connects these. */
   healing: open({

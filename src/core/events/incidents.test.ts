@@ -162,3 +162,8 @@ test('a restart after a join is a trouble only for a second copy', () => {
   assert.equal(describeCause(restartFor(twice)), twice);
   assert.deepEqual(listTroubles(restartFor('its parameters have changed')), []);
 });
+
+test('the cause of a split of two nodes is the loss of the fenced one', () => {
+  const events = createEvents([lose('n2', 'n1'), lose('n1', 'n2'), DECISION, FENCING, ...RETURN]);
+  assert.match(describeCause(listRecordedIncidents(events)[0]), /^n2 was lost/);
+});

@@ -62,7 +62,7 @@ export function findLosses(incident: RecordedIncident, events: readonly ClusterE
     .filter(loss => !events.some(event => event.order > loss.order && endsLoss(event, loss)));
   const last = incident.events.at(-1);
   return {
-    services: [...listAwaitedServices(incident.absences, events), ...incident.unstable],
+    services: [...listAwaitedServices(listOwnAndInherited(incident, events), events), ...incident.unstable],
     nodes: [...new Set(nodes.map(({ node }) => node))],
     weaknesses: last?.kind === 'weakness' && !last.isOver ? [last.text] : [],
   };
@@ -83,18 +83,52 @@ export function listAwaitedServices(
   return open.flatMap(({ resource, cause }) => ((closings.get(resource) ?? 0) > cause.order ? [] : resource));
 }
 
-/** The cluster has nothing more to do for the incident, and all that it has taken away is back. */
-export const isResolved = (incident: RecordedIncident, events: readonly ClusterEvent[]): boolean =>
-  incident.isComplete && Object.values(findLosses(incident, events)).flat().length === 0;
+/** The primitives that have failed or ended in the incident. */
+export const listAffected = (incident: RecordedIncident): readonly string[] => [
+  ...incident.absences.map(({ resource }) => resource),
+  ...listTroubles(incident).flatMap(listPrimitives),
+];
 
-/** After a split, the record has both views. The side with the quorum decides which node was lost. */
+export function listPrimitives(event: ClusterEvent): readonly string[] {
+  if (event.kind === 'lost' || event.kind === 'fencing')
+    return event.services.map(({ resource }) => resource);
+  return 'resource' in event ? [event.resource] : [];
+}
+
+const listEnds = memoize((events: readonly ClusterEvent[]) =>
+  events.filter(event => event.kind === 'settled').filter(({ hasQuorum }) => hasQuorum),
+);
+
+/** Since the incident, the DC has never found all of its services well. A fence device, for example, has no absence that shows that. */
+function isStillTroubled(incident: RecordedIncident, events: readonly ClusterEvent[]): boolean {
+  const affected = new Set(listAffected(incident));
+  const own = new Set(incident.events.flatMap(event => (event.kind === 'healing' ? event.outage : [])));
+  const ends = listEnds(events);
+  const lastGood = ends.findLast(
+    ({ troubled, outages }) =>
+      !troubled?.some(id => affected.has(id)) && !outages?.some(name => own.has(name)),
+  );
+  const lastOwn = incident.events.findLast(event => event.kind === 'settled' || isFault(event));
+  return lastGood !== ends.at(-1) && (lastGood?.order ?? 0) < (lastOwn?.order ?? 0);
+}
+
+/** For the alerts, the page and the API: the cluster has nothing more to do for the incident, and all that it has taken away is back. */
+export const isResolved = (incident: RecordedIncident, events: readonly ClusterEvent[]): boolean =>
+  incident.isComplete &&
+  Object.values(findLosses(incident, events)).flat().length === 0 &&
+  !isStillTroubled(incident, events);
+
+/** After a split, the record has both views. The side with the quorum decides which node was lost; if both have it, the fencing does. */
 function findFirstFault(events: readonly ClusterEvent[]): ClusterEvent | undefined {
   const first = events.find(isFault);
-  if (first?.kind !== 'lost' || first.hasQuorum) return first;
-  return (
-    events.find(event => event.kind === 'lost' && event.hasQuorum && first.observers.includes(event.node)) ??
-    first
-  );
+  if (first?.kind !== 'lost') return first;
+  const loser = events.filter(isNodeLoss).find(({ kind }) => kind === 'fencing')?.node;
+  const isWinningView = (event: ClusterEvent): boolean =>
+    event.kind === 'lost' &&
+    event.hasQuorum &&
+    first.observers.includes(event.node) &&
+    (!first.hasQuorum || (event.node === loser && event.observers.includes(first.node)));
+  return events.find(isWinningView) ?? first;
 }
 
 /** The first fault, or else the first cause. */
@@ -118,21 +152,31 @@ export function describeLaterFailure({ events }: RecordedIncident): string {
 const listAllAbsences = memoize(listAbsences);
 
 /** A start that fails after a cleanup is a new incident within an older outage, which is its cost, too. */
-export function listInheritedAbsences(
+function listOwnAndInherited(
   incident: RecordedIncident,
   events: readonly ClusterEvent[],
 ): readonly RecordedAbsence[] {
   const failures = incident.events.filter(isFault).filter(event => event.kind === 'result');
-  return listAllAbsences(events).filter(
+  const inherited = listAllAbsences(events).filter(
     ({ resource, cause, end }) =>
-      !incident.events.includes(cause) &&
       failures.some(
         failure =>
           failure.resource === resource &&
           cause.order < failure.order &&
           (end === undefined || failure.order < end.order),
-      ),
+      ) && !incident.events.includes(cause),
   );
+  return [...inherited, ...incident.absences];
+}
+
+/** The absences for the cost of an incident. A deleted service never returns, but it is not down either. */
+export function listCountedAbsences(
+  incident: RecordedIncident,
+  events: readonly ClusterEvent[],
+): readonly RecordedAbsence[] {
+  const absences = listOwnAndInherited(incident, events);
+  const awaited = new Set(listAwaitedServices(absences, events));
+  return absences.filter(({ resource, to }) => to !== undefined || awaited.has(resource));
 }
 
 /** The outcome of the last fencing of each node. A lost node is fenced as a matter of course. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ALERT, collectAlerts } from '../../../../test/support/clusters/incident-alerts.ts';
 import { RecordedCluster } from '../../../../test/support/clusters/recorded-cluster.ts';
+import { summarizeIncidents } from '../../../planning/incident-summaries.ts';
 import { formatMark } from '../../cib/procedure-records.ts';
 import { listRecordedIncidents } from '../../events/incidents.ts';
 import { isResolved } from '../../events/trouble.ts';
@@ -13,6 +14,10 @@ function startCluster(text = '') {
 
 const listTexts = alerts => alerts.map(alert => `${alert.CRM_alert_incident_state}: ${alert.CRM_alert_desc}`);
 const listStates = alerts => alerts.map(alert => `${alert.CRM_alert_kind} ${alert.CRM_alert_incident_state}`);
+const listPage = cluster =>
+  summarizeIncidents(cluster.readEvents('node2')).flatMap(({ state, cost }) =>
+    state === 'routine' ? [] : `${state}: ${cost}`,
+  );
 const BOTH = ['incident open', 'incident resolved'];
 
 test('each crash of a service gives one alert with its story, and one when it is resolved; routine work gives none', () => {
@@ -269,8 +274,10 @@ test('the reset of a host in maintenance mode is resolved only when its services
   take(5000);
   cluster.node('node3').reset();
   assert.deepEqual(listStates(take(120_000)), ['incident open']);
+  assert.match(listPage(cluster).join(), /^open: .*mail.* are down$/);
   cluster.change('property maintenance-mode=false');
   assert.deepEqual(listStates(take(40_000)), ['incident resolved']);
+  assert.match(listPage(cluster).join(), /^resolved: \w+ was away for 2 min/);
 });
 
 test('a split in maintenance mode is resolved when the node returns with its services', () => {
@@ -281,6 +288,54 @@ test('a split in maintenance mode is resolved when the node returns with its ser
   const open = take(60_000);
   assert.deepEqual(listStates(open), ['incident open', 'incident open']);
   cluster.world.network.partition([0, 0, 0]);
-  const last = new Map([...open, ...take(60_000)].map(alert => [alert.CRM_alert_incident, alert]));
-  for (const alert of last.values()) assert.equal(alert.CRM_alert_incident_state, 'resolved');
+  assert.deepEqual(listStates(take(60_000)), ['incident resolved', 'incident resolved']);
+  assert.deepEqual(listPage(cluster), ['resolved: ']);
+});
+
+test('the return of a node that has booted without quorum opens no alert', () => {
+  const { cluster, take } = startCluster();
+  cluster.world.network.partition([0, 0, 1]);
+  assert.match(listTexts(take(120_000)).at(-1), /^open: no quorum/);
+  cluster.world.network.partition([0, 0, 0]);
+  assert.deepEqual([...new Set(listStates(take(60_000)))], ['incident resolved']);
+});
+
+const CLEANUP = { kind: 'controller', operation: 'refresh', failuresOnly: true };
+
+test('a start that fails again after a cleanup is open on the page, too', () => {
+  const { cluster, take } = startCluster();
+  const behave = cluster.world.agentBehaviour.bind(cluster.world);
+  cluster.world.agentBehaviour = run => ({ ...behave(run), startFailureShare: 1 });
+  cluster.kill('mail');
+  take(40_000);
+  cluster.send(CLEANUP, 'crm');
+  take(40_000);
+  assert.deepEqual(listPage(cluster), ['open: mail is down', 'open: mail is down']);
+});
+
+test('the incident of a fence device is open on the page until the device runs', () => {
+  const { cluster, take } = startCluster();
+  const { world } = cluster;
+  const behave = world.fencingBehaviour;
+  world.fencingBehaviour = () => ({ ...world.settings.fencing, failureShare: 1 });
+  cluster.change('primitive spare stonith:fence_apc');
+  assert.deepEqual(listStates(take(90_000)), ['incident open']);
+  assert.deepEqual(listPage(cluster), ['open: ']);
+  world.fencingBehaviour = behave;
+  cluster.send(CLEANUP, 'crm');
+  assert.deepEqual(listStates(take(30_000)), ['incident resolved']);
+  assert.deepEqual(listPage(cluster), ['resolved: ']);
+});
+
+test('a start by hand on another node keeps the downtime in the record', () => {
+  const { cluster, take } = startCluster();
+  const { truth } = cluster.world;
+  const copy = truth.activeOn('mail').get('node3');
+  cluster.change('rsc_defaults rsc-options: is-managed=false');
+  cluster.kill('mail');
+  take(60_000);
+  truth.set('mail', 'node1', copy);
+  cluster.send({ kind: 'controller', operation: 'refresh' }, 'crm');
+  take(30_000);
+  assert.match(listPage(cluster).join(), /^resolved: mail was away for /);
 });

@@ -20,19 +20,20 @@ import {
   describeFencings,
   describeLaterFailure,
   findLosses,
+  isResolved,
   type Losses,
-  listInheritedAbsences,
+  listAffected,
+  listCountedAbsences,
   listLastFencings,
   listTroubles,
 } from '../../events/trouble.ts';
+import { formatWeaknessId } from '../../events/weaknesses.ts';
 import { formatTimestamp } from '../../model/iso8601.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { createAlerts } from '../alerts.ts';
 import { hostNow, ruleTime } from '../host-clock.ts';
-import { listOpenOutages } from './retries.ts';
 import { isInTrouble } from './service-states.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
-import { isDeleted } from './settling.ts';
 import {
   type AlertedIncident,
   type IncidentWatch,
@@ -130,14 +131,9 @@ function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident):
   const isSettled =
     incident.isComplete && hasPassed(awaitsScheduler ? MAX_DELAY_MS : CHECK_INTERVAL_MS, incident.end, turn);
   const losses = findPresentLosses(incident, record.events, cib);
-  // The record drops the absences of a node that returns without a start, but in maintenance nothing starts what has ended.
-  const hosted = troubles.flatMap(trouble => (trouble.kind === 'lost' ? trouble.services : []));
-  // A service that has returned can be down again for a later incident.
-  const isServed = ![...incident.absences, ...hosted, ...troubles].some(
-    part => 'resource' in part && isInTrouble(cib, part.resource),
-  );
-  const isWell =
-    isSettled && isServed && Object.values(losses).flat().length === 0 && membership?.quorate === true;
+  // The reader of an alert takes it for the present state, and a service that has returned can be down again for a later incident.
+  const isServed = membership?.quorate === true && !listAffected(incident).some(id => isInTrouble(cib, id));
+  const isWell = isSettled && isServed && isResolved(incident, record.events);
   return { incident, troubles, losses, isSettled, isWell };
 }
 
@@ -163,22 +159,29 @@ function resolveOtherAlerts(
   return isWaiting;
 }
 
-/** A deleted resource and a removed node never return. */
+/** A node is online a moment before the record has its join. */
 function findPresentLosses(
   incident: RecordedIncident,
   events: readonly ClusterEvent[],
   cib: XmlElement,
 ): Losses {
-  const absences = [...listInheritedAbsences(incident, events), ...incident.absences];
-  const { services, nodes, weaknesses } = findLosses({ ...incident, absences }, events);
+  const losses = findLosses(incident, events);
   const offline = listNodeStates(cib).filter(state => !isOnline(state));
-  return {
-    services: [
-      ...new Set([...services.filter(id => !isDeleted(cib, id)), ...listOpenOutages(cib, incident.events)]),
-    ],
-    weaknesses,
-    nodes: offline.map(nameOf).filter(name => nodes.includes(name)),
-  };
+  return { ...losses, nodes: offline.map(nameOf).filter(name => losses.nodes.includes(name)) };
+}
+
+/** The events of another partition arrive when the split is over. That partition has sent its own alerts. */
+function isOfEndedSplit(
+  { env, state }: Turn,
+  trouble: ClusterEvent,
+  known: AlertedIncident | undefined,
+): boolean {
+  if (trouble.kind === 'lost') return known !== undefined && !trouble.observers.includes(env.node.name);
+  return (
+    trouble.kind === 'weakness' &&
+    trouble.weakness === formatWeaknessId('quorum') &&
+    state.membership?.quorate === true
+  );
 }
 
 /** Sends the alert that is due. Returns `undefined` while a trouble waits for its alert. */
@@ -207,7 +210,9 @@ function advance(
     ]),
   ];
   const id = known?.id ?? troubles[0]?.id ?? '';
-  const fresh = troubles.find(({ order }) => order > (known?.order ?? since));
+  const fresh = troubles.find(
+    trouble => trouble.order > (known?.order ?? since) && !isOfEndedSplit(turn, trouble, known),
+  );
   const order = Math.max(since, troubles.at(-1)?.order ?? 0);
   // The node that ran the agents then has reported this incident, unless no alert was configured.
   if (known === undefined && fresh === undefined)
@@ -261,12 +266,7 @@ function sendAlert(
   );
   const missing = losses.nodes.length > 0 && `${formatList(losses.nodes)} not back yet`;
   const unreachable = cib === undefined || membership?.quorate ? [] : listUnreachable(incident, cib);
-  // A deleted service never returns, but it is not down either.
-  const absences = [
-    ...listInheritedAbsences(incident, record.events),
-    ...incident.absences,
-    ...unreachable,
-  ].filter(({ resource, to }) => to !== undefined || !(cib && isDeleted(cib, resource)));
+  const absences = [...listCountedAbsences(incident, record.events), ...unreachable];
   const summary = [
     describeCause({ ...incident, events }),
     describeLaterFailure(incident),

@@ -44,7 +44,7 @@ import { observeFenceRun, observePanic, reportPause } from './own-host.ts';
 import { answerRequest, observeRequest } from './requests.ts';
 import { observeResults } from './results.ts';
 import { observeRetries } from './retries.ts';
-import { hasFewerTroubles } from './service-states.ts';
+import { haveTroublesChanged } from './service-states.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
 import { repeatEnd } from './settling.ts';
 import {
@@ -225,7 +225,11 @@ function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void 
     if ((current ?? old)?.name === 'tickets') observeTickets(turn, before, after);
     if ((current ?? old)?.name === 'procedure') requestWeaknessCheck(turn);
     if (current?.name === RETRIES) observeRetries(turn, before, after);
-    if (current?.name === SERVICE_NOTES && hasFewerTroubles({ before, after })) repeatEnd(turn);
+    if (
+      [SERVICE_NOTES, RETRIES].some(name => name === (current ?? old)?.name) &&
+      haveTroublesChanged({ before, after })
+    )
+      repeatEnd(turn);
     if (current?.name !== 'node_state') continue;
     observeResults(turn, after, old, current);
     observeNodeState(turn, after, old, current);

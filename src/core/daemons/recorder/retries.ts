@@ -79,9 +79,5 @@ export function omitAttempts(
 }
 
 /** A fence device or a replica has no downtime, but its incident lasts as long as its outage. */
-export function listOpenOutages(cib: XmlElement, events: readonly ClusterEvent[]): readonly string[] {
-  const outages = new Set(events.flatMap(event => (event.kind === 'healing' ? event.outage : [])));
-  return readHealingNotes(cib).retries.flatMap(retry =>
-    retry.state !== 'recovered' && outages.has(nameOutage(retry)) ? retry.id : [],
-  );
-}
+export const listOpenOutages = (cib: XmlElement | undefined): readonly string[] =>
+  readHealingNotes(cib).retries.flatMap(retry => (retry.state === 'recovered' ? [] : nameOutage(retry)));

@@ -3,6 +3,8 @@
 import { memoize } from '../../base/memoize.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findBrokenProbation, identifyRun, readServiceNotes } from '../../cib/service-notes.ts';
+import type { ClusterEvent } from '../../events/event.ts';
+import { listPrimitives } from '../../events/trouble.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import {
   concernsPrimary,
@@ -11,6 +13,7 @@ import {
   readOperationRecords,
 } from '../../operation-history/operation-record.ts';
 import { idOf, walk, type XmlElement } from '../../xml/element.ts';
+import { listOpenOutages } from './retries.ts';
 import { findLastAction, getBundleId, isCloned } from './services.ts';
 
 const indexServices = memoize(
@@ -51,7 +54,7 @@ export function findRelapse(
   return findBrokenProbation(probations, { ...place, service: findService(cib, resource) }, now)?.resource;
 }
 
-export const listUnstable = (cib: XmlElement | undefined): readonly string[] => [
+const listUnstable = (cib: XmlElement | undefined): readonly string[] => [
   ...new Set(
     readServiceNotes(cib).probations.flatMap(({ resource, isUnstable }) => (isUnstable ? resource : [])),
   ),
@@ -64,10 +67,27 @@ export function isInTrouble(cib: XmlElement, resource: string): boolean {
   return down.has(id) || probations.some(({ service, isUnstable }) => isUnstable && service === id);
 }
 
-/** No event marks the end of a probation, or the good monitor after the expiry of an ignored failure. */
-export const hasFewerTroubles = ({
+function listTroubled(cib: XmlElement | undefined, events: readonly ClusterEvent[]): readonly string[] {
+  if (cib === undefined || (readServiceNotes(cib).down.size === 0 && listUnstable(cib).length === 0))
+    return [];
+  return [...new Set(events.flatMap(listPrimitives))].filter(id => isInTrouble(cib, id)).sort();
+}
+
+/** The states for an event `settled`. */
+export function describeTroubles(cib: XmlElement | undefined, events: readonly ClusterEvent[]) {
+  const [unstable, troubled, outages] = [listUnstable(cib), listTroubled(cib, events), listOpenOutages(cib)];
+  return {
+    ...(unstable.length > 0 && { unstable }),
+    ...(troubled.length > 0 && { troubled }),
+    ...(outages.length > 0 && { outages }),
+  };
+}
+
+const listDown = (cib: XmlElement): readonly string[] => [...readServiceNotes(cib).down.keys()];
+
+/** The notes can arrive after the end of their transition, and no event marks the end of a probation. */
+export const haveTroublesChanged = ({
   before,
   after,
 }: Readonly<Record<'before' | 'after', XmlElement>>): boolean =>
-  listUnstable(after).length < listUnstable(before).length ||
-  readServiceNotes(after).down.size < readServiceNotes(before).down.size;
+  [listUnstable, listDown, listOpenOutages].some(list => list(before).join() !== list(after).join());

@@ -10,7 +10,7 @@ import { listAwaitedServices } from '../../events/trouble.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { hasJoined } from './nodes.ts';
-import { listUnstable } from './service-states.ts';
+import { describeTroubles } from './service-states.ts';
 import { getBundleId, isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
 import { listKnownEvents, reportFact, type Turn } from './state.ts';
 
@@ -18,21 +18,19 @@ export function reportEnd(turn: Turn, { hasLateEvents } = { hasLateEvents: false
   const { membership, cib } = turn.state;
   const events = listKnownEvents(turn);
   const last = events.findLast(event => event.kind !== 'input' && !isAside(event) && !('attempt' in event));
-  const unstable = listUnstable(cib);
+  const troubles = describeTroubles(cib, events);
   const isRecorded =
     last === undefined ||
     (last.kind === 'settled' &&
       last.author === turn.env.node.name &&
-      (last.unstable ?? []).join() === unstable.join());
+      (['unstable', 'troubled', 'outages'] as const).every(
+        list => last[list]?.join() === troubles[list]?.join(),
+      ));
   if (isRecorded && !hasLateEvents) return;
   const hasQuorum = membership?.quorate === true;
   const corrections = hasQuorum && cib !== undefined ? findCorrections(turn, cib, events) : {};
   if (!isRecorded || Object.keys(corrections).length > 0)
-    reportFact(
-      turn,
-      { kind: 'settled', hasQuorum, ...corrections, ...(unstable.length > 0 && { unstable }) },
-      { isUrgent: false },
-    );
+    reportFact(turn, { kind: 'settled', hasQuorum, ...corrections, ...troubles }, { isUrgent: false });
 }
 
 /** The events of another partition can arrive after the last transition, and begin an incident that has ended. */
@@ -61,7 +59,7 @@ function findCorrections({ state: { goneNodes } }: Turn, cib: XmlElement, events
   return { ...(running.length > 0 && { running }), ...(closed.length > 0 && { closed }) };
 }
 
-export function isDeleted(cib: XmlElement, resource: string): boolean {
+function isDeleted(cib: XmlElement, resource: string): boolean {
   const ids = idIndexOf(cib);
   return (
     ids.get(stripInstanceNumber(resource)) === undefined && ids.get(getBundleId(resource))?.name !== 'bundle'
