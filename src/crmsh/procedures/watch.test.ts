@@ -1,84 +1,17 @@
 /** Procedures on simulated hosts, where a service dies after a good start. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import {
+  breakService,
+  createSite,
+  define,
+  listPatched,
+  ROLL,
+} from '../../../test/support/hosts/dying-service.ts';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { interruptProcedures } from '../../../test/support/hosts/procedure-sweep.ts';
-import { createOverview } from '../../core/health/overview.ts';
-import { selectWarnings } from '../../core/health/problems.ts';
-import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { readCib } from '../../sim/steered-cluster.ts';
 
-const define = (id: string, interval = '2s') =>
-  `primitive ${id} ocf:pacemaker:Dummy op monitor interval=${interval}`;
 const WITH_DISK = `primitive disk ocf:heartbeat:Filesystem; ${define('till')}; group shop disk till; location shop-home shop 50: b`;
-const ROLL = 'cluster roll patch';
-
-/** `web` runs on b, and no failure moves it. */
-function createSite(statements = ''): ProcedureSite {
-  const site = new ProcedureSite();
-  site.cluster.configure(`${define('web')}; ${statements}`, ['web']);
-  return site;
-}
-
-/** From now on, the service ends on a, this long after each start. */
-function breakService({ cluster }: ProcedureSite, id: string, lifeSeconds: number): void {
-  let age = 0;
-  const tick = (): void => {
-    age = cluster.locate(id).includes('a') ? age + 1 : 0;
-    if (age > lifeSeconds) cluster.world.truth.set(id, 'a', undefined);
-    cluster.node('a').schedule(1000, tick);
-  };
-  tick();
-}
-
-const listPatched = ({ log }: ProcedureSite) => log.filter(line => line.startsWith('command')).join();
-
-for (const [title, statements, lifeSeconds] of [
-  ['at once', '', 1],
-  ['after 25 s', '', 25],
-  ['with an infinite stickiness', 'rsc_defaults resource-stickiness=INFINITY', 1],
-  ['on its preferred node', 'location web-home web 500: a', 1],
-])
-  test(`a roll gives a service back that dies ${title}`, async () => {
-    const site = createSite(statements);
-    breakService(site, 'web', lifeSeconds);
-    const { status, output, errors } = await site.crm(ROLL);
-    assert.equal(status, 2);
-    assert.equal(listPatched(site), 'command a');
-    assert.match(output, /give web back to b/);
-    assert.match(errors, /the monitor of web has failed on a.*the roll has changed a\./s);
-    assert.doesNotMatch(errors, /is down/);
-    site.cluster.run(20_000);
-    assert.deepEqual(site.cluster.locate('web'), ['b']);
-    const abort = await site.crm('cluster roll --abort');
-    assert.match(abort.output, /^The roll is given up/);
-    assert.match(abort.errors, /the roll has changed a, and then stopped: the monitor of web/);
-    assert.doesNotMatch(site.readConfiguration(), /cli-/);
-  });
-
-test('after a bad roll is given up, the health warns until the cleanup, and not of a later failure', async () => {
-  const site = createSite();
-  const readWarnings = () => {
-    site.cluster.run(70_000);
-    const node = site.cluster.node('b');
-    const { problems } = createOverview(readClusterStatus({ cib: readCib(node), now: node.clock() }));
-    return selectWarnings(problems)
-      .map(({ text }) => text)
-      .join();
-  };
-  breakService(site, 'web', 1);
-  await site.crm(ROLL);
-  await site.crm('cluster roll --abort');
-  assert.match(readWarnings(), /web failed on a in a roll that was given up/);
-  site.cluster.request(site.cluster.node('b'), {
-    kind: 'controller',
-    operation: 'refresh',
-    failuresOnly: true,
-  });
-  assert.doesNotMatch(readWarnings(), /roll/);
-  assert.match((await site.crm('resource switchover web a')).errors, /the monitor of web has failed on a/);
-  assert.doesNotMatch(readWarnings(), /roll/);
-});
 
 test('a roll has a rare monitor run, and waits for its result', async () => {
   const site = createSite(`${define('rare', '1h')}; location rare-home rare 50: b`);
@@ -148,17 +81,6 @@ test('a service with storage stays off the old host whose standby ends for anoth
   site.cluster.run(5000);
   assert.equal((await site.crm(ROLL)).status, 0);
   assert.doesNotMatch(site.readConfiguration(), /cli-/);
-});
-
-test('the watches of a good roll take less than a minute for each host', async () => {
-  async function measure(options: string): Promise<number> {
-    const site = createSite();
-    const begin = site.cluster.world.queue.now;
-    assert.equal((await site.crm(`${ROLL} ${options}`)).status, 0);
-    return site.cluster.world.queue.now - begin;
-  }
-  const addedMs = (await measure('')) - (await measure('--watch 0'));
-  assert.ok(addedMs >= 90_000 && addedMs < 120_000, `${addedMs} ms`);
 });
 
 for (const line of ['node drain b', 'resource switchover rare a', 'cluster drill fence b -y'])
