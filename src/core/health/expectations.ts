@@ -1,5 +1,6 @@
 /** The state that the configuration requires of a resource, and the parts that are missing from it. */
 
+import { readServiceNotes } from '../cib/service-notes.ts';
 import {
   getActiveNodes,
   getDisplayId,
@@ -10,6 +11,8 @@ import {
   isDisabled,
 } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { getServiceId } from '../status/healing-settings.ts';
+import { endsWithFailure } from '../status/history/doubts.ts';
 import { findAwaitedTicket } from './tickets.ts';
 
 /**
@@ -25,6 +28,14 @@ export function isStoppedOnPurpose(resource: ResourceStatus): boolean {
     if (getTargetRole(part) === 'Stopped') return true;
   return resource.kind === 'primitive' ? isLeftover(resource) : getParts(resource).every(isStoppedOnPurpose);
 }
+
+/** No probe finds a fence device, so after a refresh it is stopped until the cluster may start it. The fencer uses it anyway. */
+export const isIdleDevice = (status: ClusterStatus, resource: ResourceStatus): boolean =>
+  resource.flags.fenceDevice &&
+  !resource.flags.managed &&
+  !isActive(resource, 'any') &&
+  !readServiceNotes(status.cib).down.has(getServiceId(resource)) &&
+  !status.nodes.some(node => endsWithFailure(status, resource, node));
 
 /** Part of a stopped replica in a bundle with another active one. Like a clone, the bundle still provides its service. */
 export function isInSpareReplica(resource: ResourceStatus): boolean {

@@ -11,6 +11,7 @@ import type { ClusterStatus, NodeStatus, ResourceKind, ResourceStatus } from '..
 import { endsWithFailure, listUnprobedNodes } from '../status/history/doubts.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import {
+  isIdleDevice,
   isInSpareReplica,
   isLeftover,
   isStoppedOnPurpose,
@@ -165,6 +166,8 @@ function judgeInactiveRow({ instances, status, isMinority }: RowInput): Judgemen
   if (status.options.stopAll || instances.every(isStoppedOnPurpose))
     return { state: 'off', remark: 'stopped' };
   if (isMinority) return UNKNOWN_FROM_HERE;
+  if (instances.every(instance => isIdleDevice(status, instance)))
+    return { state: 'off', remark: 'not monitored' };
   const ticket = instances[0] && findAwaitedTicket(status, instances[0]);
   if (ticket !== undefined) return { state: 'off', remark: `waits for ticket ${ticket}` };
   return instances.every(isInSpareReplica)

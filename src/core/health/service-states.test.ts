@@ -374,6 +374,13 @@ test('a service that is down comes before a fence device', () => {
   assert.equal(createOverview(status).problems[0].text, 'shop is not running');
 });
 
+test('a fence device that waits for the end of a maintenance is off, unless it has failed', () => {
+  const [resources, options] = [formatDevice('shop', {}), { 'maintenance-mode': 'true' }];
+  const status = readStatedCluster({ resources, options });
+  assert.equal(judgeServices(status).get('shop').state, 'off');
+  assert.equal(new Shop(resources, options).report('monitor', 'failed').service.state, 'down');
+});
+
 test('until the fencing for its failed stop, a service may still run, unless it had crashed', () => {
   const start = () =>
     new Shop(formatShop() + formatDevice('power', {}), { 'stonith-enabled': 'true' }).writeNotes();

@@ -28,7 +28,7 @@ import {
   listCopies,
   listLeaves,
 } from './copies.ts';
-import { isStoppedOnPurpose, needsPrimary } from './expectations.ts';
+import { isIdleDevice, isStoppedOnPurpose, needsPrimary } from './expectations.ts';
 import { hasCurrentNotes, indexUnstable, isCopyAt } from './probations.ts';
 import { findAwaitedTicket } from './tickets.ts';
 import { toPrimary } from './ties.ts';
@@ -65,7 +65,11 @@ export const listSupplies = memoize((status: ClusterStatus): readonly Supply[] =
     .map(top => {
       const leaves = top.bundle?.replicas.map(({ container, child = container }) => child) ?? listLeaves(top);
       const needed = leaves.filter(
-        leaf => !status.options.stopAll && !isStoppedOnPurpose(leaf) && !findAwaitedTicket(status, leaf),
+        leaf =>
+          !status.options.stopAll &&
+          !isStoppedOnPurpose(leaf) &&
+          !findAwaitedTicket(status, leaf) &&
+          !isIdleDevice(status, leaf),
       );
       return {
         top,

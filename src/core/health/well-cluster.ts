@@ -30,10 +30,14 @@ export function describeWellCluster(status: ClusterStatus, { resources }: Overvi
   const changing = select(
     ({ service, state }) => service?.state === 'changing' || (service?.state === 'off' && state === 'busy'),
   );
-  const unwatched = select(({ id, service }) => service?.state === 'unknown' || unwatchedIds.has(id));
+  const unwatched = select(
+    ({ id, service, remark }) =>
+      service?.state === 'unknown' || remark === 'not monitored' || unwatchedIds.has(id),
+  );
   // A failure can have stopped the replica of a bundle.
   const off = select(
-    ({ kind, state, remark }) => kind === 'primitive' && state === 'off' && remark !== 'stopped replica',
+    ({ kind, state, remark }) =>
+      kind === 'primitive' && state === 'off' && remark !== 'stopped replica' && remark !== 'not monitored',
   );
   const blockedIds = status.resources.flatMap(top =>
     hasPart(top, ({ flags }) => flags.blocked) ? top.id : [],
