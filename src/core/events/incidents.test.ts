@@ -107,8 +107,8 @@ test('the cause of a split is the loss that the side with the quorum has seen', 
     services: [],
   };
   const ofMajority = { ...ofMinority, node: 'b', hasQuorum: true, observers: ['a', 'c'] };
-  assert.match(describeCause({ events: [ofMinority, ofMajority] }), /^b was lost/);
-  assert.match(describeCause({ events: [ofMinority] }), /^a was lost: b cannot reach it/);
+  assert.match(describeCause({ events: [ofMinority, ofMajority], unseenEnds: [] }), /^b was lost/);
+  assert.match(describeCause({ events: [ofMinority], unseenEnds: [] }), /^a was lost: b cannot reach it/);
 });
 
 const STOP = {

@@ -6,6 +6,7 @@ import { listAbsences, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';
 import { describeEvent } from './sentences.ts';
+import { isProvenEnd, listSuspectedEnds, type UnseenEnd } from './unseen-ends.ts';
 import { listWeaknessPeriods } from './weaknesses.ts';
 
 export interface RecordedIncident {
@@ -14,6 +15,7 @@ export interface RecordedIncident {
   readonly events: readonly ClusterEvent[];
   /** Those that began in this incident. They can end in a later one. */
   readonly absences: readonly RecordedAbsence[];
+  readonly unseenEnds: readonly UnseenEnd[];
   /** The primitives that keep failing, and have not run for a minute yet. */
   readonly unstable: readonly string[];
   /** The cluster has nothing more to do. */
@@ -204,6 +206,7 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
   );
   for (const event of events) if (event.kind === 'pause') addPause(groups, event);
   const absences = Map.groupBy(listAbsences(events), ({ cause }) => cause);
+  const suspected = Map.groupBy(listSuspectedEnds(events), ({ join }) => join);
   const relapses = listOpenRelapses(events);
   const isBackground = (event: ClusterEvent): boolean =>
     isScore(event) ||
@@ -223,6 +226,9 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
         end: Math.max(begin, end) as Instant,
         events,
         absences: own,
+        unseenEnds: events
+          .flatMap(event => suspected.get(event) ?? [])
+          .filter(end => isProvenEnd(end, events, own)),
         unstable: events.flatMap(event =>
           event.kind === 'result' && relapses.has(event) ? event.resource : [],
         ),

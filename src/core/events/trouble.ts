@@ -42,7 +42,8 @@ const listInterruptions = ({ absences }: RecordedIncident): readonly RecordedAbs
  * loss of a gateway, for example. Empty for routine work.
  */
 export function listTroubles(incident: RecordedIncident): readonly ClusterEvent[] {
-  const faults = incident.events.filter(isFault);
+  const joins = new Set(incident.unseenEnds.map(({ join }) => join));
+  const faults = incident.events.filter(event => isFault(event) || joins.has(event));
   if (faults.length > 0) return faults;
   if (incident.events.some(isIntended) && describeSecondCopy(incident.events) === undefined) return [];
   return listInterruptions(incident).map(({ cause }) => cause);
@@ -85,7 +86,7 @@ export function listAwaitedServices(
 
 /** The primitives that have failed or ended in the incident. */
 export const listAffected = (incident: RecordedIncident): readonly string[] => [
-  ...incident.absences.map(({ resource }) => resource),
+  ...[...incident.absences, ...incident.unseenEnds].map(({ resource }) => resource),
   ...listTroubles(incident).flatMap(listPrimitives),
 ];
 
@@ -132,7 +133,10 @@ function findFirstFault(events: readonly ClusterEvent[]): ClusterEvent | undefin
 }
 
 /** The first fault, or else the first cause. */
-export function describeCause({ events }: RecordedIncident): string {
+export function describeCause({ events, unseenEnds }: RecordedIncident): string {
+  const ended = [...new Set(unseenEnds.map(({ resource }) => resource))];
+  if (ended.length > 0 && !events.some(isFault))
+    return `${formatList(ended)} went down without a recorded stop, as in a power cut`;
   const secondCopy = describeSecondCopy(events);
   if (secondCopy !== undefined && !events.some(isFault)) return secondCopy;
   const tests = [isCause, isScore, (event: ClusterEvent) => describeEvent(event).length > 0];

@@ -188,7 +188,30 @@ test('a node that boots alone gives an alert, which is resolved when the service
   cluster.misbehave('web', 'start', 'node1', { duration: 15_000 });
   for (const name of ['node1', 'node3']) cluster.node(name).powerOn();
   assert.deepEqual(take(15_000), []);
-  assert.deepEqual(listTexts(take(60_000)), [`resolved: ${text}`]);
+  const texts = listTexts(take(60_000)).filter(other => !other.includes('power cut'));
+  assert.deepEqual(texts, [`resolved: ${text}`]);
+});
+
+test('a clean stop and start of all hosts is routine', () => {
+  const { cluster, take } = startCluster();
+  for (const node of cluster.world.nodes) node.supervisor.handle({ kind: 'shut-down' });
+  take(40_000);
+  for (const node of cluster.world.nodes) node.reset(25_000);
+  assert.deepEqual(listTexts(take(70_000)), []);
+  assert.deepEqual(listPage(cluster), []);
+});
+
+test('a reset of all hosts gives an alert, which stays open in maintenance mode', () => {
+  const { cluster, take } = startCluster();
+  for (const node of cluster.world.nodes) node.reset(25_000);
+  assert.deepEqual(listStates(take(70_000)), BOTH);
+  cluster.change('property maintenance-mode=true');
+  take(5000);
+  for (const node of cluster.world.nodes) node.reset(25_000);
+  assert.match(listTexts(take(70_000)).join(), /^open: [^:]* went down without a recorded stop[^:]*$/);
+  assert.match(listPage(cluster).at(-1), /^open/);
+  cluster.change('property maintenance-mode=false');
+  assert.deepEqual(listStates(take(40_000)), ['incident resolved']);
 });
 
 test('the subject has a fencing that fails', () => {
