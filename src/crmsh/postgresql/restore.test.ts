@@ -84,7 +84,7 @@ test('the plan names the node with all commits, and the commands that keep them'
   const { output } = await hosts.crm(`${FINISH} --plan`);
   assert.match(
     output,
-    /confirmed are on b\. .*\n.*delete cli-restore-postgresql-on-a\n.*postgresql replace=a/,
+    /confirmed are on b, but none that clients have made on a .*\n.*delete cli-restore-postgresql-on-a\n.*postgresql replace=a/,
   );
 });
 

@@ -69,8 +69,9 @@ export function describeWayBack({ id, node }: RestoreGoal, facts: RestoreFacts):
   if (keepers.length === 0) return [];
   const isBanned = findRestoredNode(facts.status.cib, id) !== undefined;
   const isManual = facts.copies.some(copy => copy.name === node && copy.isManual);
+  const exception = isManual ? `, but none that clients have made on ${node} since your work there` : '';
   return [
-    `All commits that the cluster has confirmed are on ${formatList(keepers)}. To continue with those data instead, and give up what only ${node} has, run:`,
+    `All commits that the cluster has confirmed are on ${formatList(keepers)}${exception}. To continue with those data instead, and give up what only ${node} has, run:`,
     ...(isBanned ? [`  crm -w configure delete ${nameRestoreBan(id, node)}`] : []),
     ...(isManual ? [`  ${formatScript('postgresql', id, `replace=${node}`)}`] : []),
   ];
