@@ -142,7 +142,7 @@ test('a move of the group cancels the start of a member that has failed on all n
 
 test('a dying service returns if its address is not configured on the other nodes', () => {
   const cluster = new HealingCluster(
-    'primitive ip ocf:heartbeat:IPaddr2\nprimitive db ocf:heartbeat:mysql op monitor interval=2s\ngroup site ip db\nlocation home site 50: n1',
+    'primitive ip ocf:heartbeat:IPaddr2\nprimitive db ocf:heartbeat:mysql op monitor interval=2s meta self-heal=true\ngroup site ip db\nlocation home site 50: n1',
   );
   cluster.inject({ service: 'ip', nodes: ['n2', 'n3'], failureStatus: 6 });
   const starts = [1, 2, 3].flatMap(() => {
@@ -187,7 +187,7 @@ test('the instances of a clone return after a threshold, also with on-fail=ignor
 });
 
 test('a maintenance does not send a service back to the node where it kept dying', () => {
-  const web = 'primitive web ocf:heartbeat:nginx op monitor interval=5s';
+  const web = 'primitive web ocf:heartbeat:nginx op monitor interval=5s meta self-heal=true';
   const cluster = new HealingCluster(`${web}\nlocation home web 100: n1`);
   for (let i = 0; i < 3; i += 1) {
     cluster.kill('web');
@@ -195,21 +195,22 @@ test('a maintenance does not send a service back to the node where it kept dying
   }
   assert.notDeepEqual(cluster.locate('web'), ['n1']);
   for (const value of [true, false]) {
-    cluster.change(`${web} meta maintenance=${value}`);
+    cluster.change(`${web} maintenance=${value}`);
     assert.deepEqual(cluster.record(8000), []);
   }
 });
 
 /** `db` has kept dying on n1, and has returned there after a failed start on each other node. */
 function failMove() {
-  const cluster = new HealingCluster(
-    'primitive db ocf:heartbeat:mysql op monitor interval=2s\nlocation home db 50: n1',
-  );
+  const db = 'primitive db ocf:heartbeat:mysql op monitor interval=2s';
+  const cluster = new HealingCluster(`${db} meta self-heal=true\nlocation home db 50: n1`);
   const repair = cluster.inject({ service: 'db', nodes: ['n2', 'n3'] });
   const starts = [1, 2, 3].flatMap(() => {
     cluster.kill('db');
     return cluster.record(8000, /^start db n[23]/);
   });
+  // Like a short-lived unit under the default, it gets no attempts from now on.
+  cluster.change(db);
   assert.deepEqual([starts.length, cluster.record(90_000), cluster.locate('db')], [2, [], ['n1']]);
   return { cluster, repair };
 }

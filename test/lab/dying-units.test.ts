@@ -8,13 +8,19 @@ import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 /** Runs on node2, unless its second argument is `everywhere`. Its first argument is its end. */
 const PROGRAM = `#!/bin/sh
 [ "$(uname -n)$2" != node2 ] || exec sleep infinity
-sleep \${LIFE:-2}
+sleep \${LIFE:-1}
 eval "$1"
 `;
 const run = (words: string) => `ExecStart=/usr/local/bin/shop ${words}`;
 const UNITS = {
   failing: `${run('false')}\nPrivateTmp=yes\n[Unit]\nWants=network-online.target`,
   ending: run('true'),
+  stopping: `${run('false')}\nExecStop=/bin/echo quit\nRestart=always`,
+  forking: 'Type=forking\nExecStart=sh -c "shop true &"',
+  notifying:
+    'Type=notify\nNotifyAccess=all\nExecStart=sh -c "sleep 3; systemd-notify --ready; exec shop false"',
+  chosen: `${run('false')}\nEnvironment=LIFE=4`,
+  working: `${run('true')}\nEnvironment=LIFE=4`,
   broken: run('false everywhere'),
   halted: run('"systemctl stop halted"'),
   java: run('"trap \'exit 143\' TERM; systemctl stop java"'),
@@ -23,11 +29,11 @@ const UNITS = {
   requiring: `${run('false')}\n[Unit]\nRequires=volume.service`,
   wanting: `${run('false')}\n[Unit]\nWants=volume.service`,
   listening: `${run('false')}\n[Unit]\nRequires=listening.socket`,
-  saved: `${run('false')}\nEnvironment=LIFE=1`,
+  saved: run('false'),
 };
 
 testOnHosts(
-  'a unit that keeps ending moves, unless a person stops it, or the move would leave or kill something',
+  'a unit that ends just after each start moves, unless a person stops it, or the move would leave or kill something',
   2,
   async hosts => {
     await new Cluster(hosts).start(buildPresentPackage(hosts));
@@ -46,7 +52,7 @@ testOnHosts(
     await hosts.executeOnAll('chmod +x /usr/local/bin/shop /usr/local/bin/mounting; systemctl daemon-reload');
     const statements = Object.keys(UNITS).map(
       name =>
-        `primitive ${name} systemd:${name} op monitor interval=2s timeout=100s\nlocation ${name}-home ${name} 100: node1`,
+        `primitive ${name} systemd:${name} op monitor interval=2s timeout=100s${name === 'chosen' ? ' meta self-heal=true' : ''}\nlocation ${name}-home ${name} 100: node1`,
     );
     statements.push(
       'primitive files Filesystem device=data directory=/srv/data fstype=tmpfs op monitor interval=60s\ngroup store files saved',
@@ -57,7 +63,7 @@ testOnHosts(
     );
     const countStarts = async (host, name) =>
       Number(await hosts.execute(host, `cat /run/${name}.starts 2>/dev/null | wc -l`));
-    for (const name of Object.keys(UNITS).slice(2))
+    for (const name of Object.keys(UNITS).slice(Object.keys(UNITS).indexOf('working')))
       await waitUntil(
         `${name} is restarted on node1`,
         async () => (await countStarts('node1', name)) >= 8 || wait(2000, false),
@@ -69,7 +75,12 @@ testOnHosts(
     assert.deepEqual(Object.fromEntries(starts), {
       failing: 1,
       ending: 1,
-      broken: 3,
+      stopping: 1,
+      forking: 1,
+      notifying: 1,
+      chosen: 1,
+      working: 0,
+      broken: 2,
       halted: 0,
       java: 0,
       container: 0,

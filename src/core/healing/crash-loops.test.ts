@@ -15,20 +15,21 @@ import { rewrite } from '../scheduler/explain/edit-parts.ts';
 import { attribute, withAttribute } from '../xml/element.ts';
 import { clearOnPaper } from './rehearse.ts';
 
-const start = (text = '', agent = 'ocf:heartbeat:anything') =>
+const start = (text = '', agent = 'ocf:heartbeat:anything', meta = 'meta self-heal=true') =>
   run(
     load(
       RUNNING,
-      `primitive shop ${agent} op monitor interval=10s ${text}\nlocation first shop 100: a; location second shop 50: b`,
+      `primitive shop ${agent} ${meta} op monitor interval=10s ${text}\nlocation first shop 100: a; location second shop 50: b`,
     ),
   );
 const locate = cib => healAfter(cib).plan.status.resourceById.get('shop').activeOn[0]?.name;
 
 /** Returns the node after each recovery. All starts are at `now`. */
-function crash(cib, lifetimesMs) {
+function crash(cib, lifetimesMs, traits = []) {
   let nodes = '';
-  for (const lifeMs of lifetimesMs) {
-    const failed = reportCrash(cib, { resource: 'shop', node: locate(cib) }, lifeMs);
+  for (const [i, lifeMs] of lifetimesMs.entries()) {
+    const mark = xml => (xml.name === 'lrm_rsc_op' ? withAttribute(xml, 'unit-trait', traits[i]) : xml);
+    const failed = rewrite(reportCrash(cib, { resource: 'shop', node: locate(cib) }, lifeMs), mark);
     // The scheduler can run twice for one failure.
     cib = step(run(step(step(failed))));
     nodes += locate(cib);
@@ -48,7 +49,7 @@ test('a failure after more than a minute begins the count again', () =>
 for (const [text, nodes] of [
   [
     '; primitive ip ocf:heartbeat:IPaddr2; primitive files ocf:heartbeat:Filesystem; group all ip files shop',
-    'aaa',
+    'aab',
   ],
   ['; primitive ip ocf:heartbeat:IPaddr2; group all ip shop', 'aab'],
   ['; primitive db ocf:heartbeat:mysql; group all db shop', 'aaa'],
@@ -59,7 +60,6 @@ for (const [text, nodes] of [
   ['; property start-failure-is-fatal=false', 'aaa'],
   ['meta migration-threshold=0', 'aaa'],
   ['meta migration-threshold=50', 'aaa'],
-  ['meta self-heal=false', 'aaa'],
 ])
   test(`a dying service ${nodes === 'aab' ? 'moves' : 'stays'} with "${text}"`, () =>
     assert.equal(crash(start(text), THREE).nodes, nodes));
@@ -86,8 +86,9 @@ for (const [trait, node, text = ''] of [
   ['unknown', 'a'],
   ['beside-used-storage', 'b'],
   ['beside-used-storage', 'a', WITH_FILES],
-  ['plain', 'a', WITH_FILES],
+  ['plain', 'b', WITH_FILES],
   ['short-lived', 'b', WITH_FILES],
+  ['short-lived-beside-used-storage', 'a', WITH_FILES],
   ['short-lived', 'a', WITH_FILES.replace('Filesystem', 'Filesystem params force_unmount=false')],
   [
     'short-lived',
@@ -96,12 +97,31 @@ for (const [trait, node, text = ''] of [
   ],
 ])
   test(`a dying unit whose trait is ${trait} ${node === 'a' ? 'stays' : 'moves'}${text && ' with a file system'}`, () => {
-    const mark = xml => (xml.name === 'lrm_rsc_op' ? withAttribute(xml, 'unit-trait', trait) : xml);
-    let cib = start(text, 'systemd:shop');
-    for (const lifeMs of THREE)
-      cib = step(run(step(rewrite(reportCrash(cib, { resource: 'shop', node: 'a' }, lifeMs), mark))));
-    assert.equal(locate(cib), node);
+    assert.equal(locate(crash(start(text, 'systemd:shop'), THREE, Array(3).fill(trait)).cib), node);
   });
+
+const SHORT = 'short-lived';
+
+for (const [traits, nodes, lifeMs = 10_000] of [
+  [['endless', 'plain', 'plain'], 'aaa'],
+  [['plain', SHORT, SHORT], 'aab'],
+  [[SHORT, 'plain', SHORT], 'aaa'],
+  [[SHORT, SHORT], 'ab', 120_000],
+  [[SHORT, 'short-lived-beside-used-storage'], 'ab'],
+])
+  test(`as a default, the crashes ${traits} with a monitor after ${lifeMs} ms lead to ${nodes}`, () =>
+    assert.equal(
+      crash(start('', 'systemd:shop', ''), Array(traits.length).fill(lifeMs), traits).nodes,
+      nodes,
+    ));
+
+test('an agent moves only with a setting of its own or of its group', () =>
+  assert.deepEqual(
+    ['', 'meta self-heal=false', '; group all shop meta self-heal=true'].map(
+      text => crash(start(text, undefined, ''), THREE).nodes,
+    ),
+    ['aaa', 'aaa', 'aab'],
+  ));
 
 test('monitors that time out move no file system, because nothing has looked for its users', () => {
   const timeOut = xml =>

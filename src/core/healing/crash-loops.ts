@@ -1,19 +1,26 @@
 /**
  * Suppose node1 has a bad release, whose program ends just after each start. No start fails, so the service would be restarted there for
- * ever. After three such failures in a row it moves. Invariants:
+ * ever. After a few such failures in a row it moves. Invariants:
  *
  * 1. Beyond the recovery that is due anyway, the move interrupts only addresses and storage of the service.
  * 2. Each node has one turn. Then the service returns to the first one, and stays until it has run for a minute.
  * 3. No service is down because it avoids a node: `schedule` drops that ban if no other node is left, and a start that reports
  *    "not configured" on the new node bars only that one.
  * 4. No service avoids a node for one that has lost a connection of its family: it would run out of reach of its clients.
- * 5. Storage follows only a unit whose start Pacemaker would count as failed. The bad release may have migrated the data.
+ * 5. As a default, only a unit moves whose start Pacemaker would count as failed. Any other service works between its crashes, and the
+ *    spare node may be worse.
  */
 
 import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
 import { isTrue } from '../model/boolean.ts';
-import { classifyAgent, EARLY_CRASH_MS, permitsMove } from '../model/known-agents.ts';
+import {
+  classifyAgent,
+  EARLY_CRASH_MS,
+  isBesideUsedStorage,
+  isShortLived,
+  permitsMove,
+} from '../model/known-agents.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { INFINITY } from '../model/score.ts';
 import { isFailure, isPending, type OperationRecord } from '../operation-history/operation-record.ts';
@@ -22,7 +29,7 @@ import type { Schedule } from '../scheduler/schedule.ts';
 import { hasFailureOn, listAvoidedNodes } from '../status/avoided-nodes.ts';
 import type { ClusterStatus, FailedOperation, ResourceStatus } from '../status/cluster-status.ts';
 import { readParameters } from '../status/configuration/attribute-sets.ts';
-import { findPlacedResource, getServiceId, healsItself } from '../status/healing-settings.ts';
+import { findPlacedResource, getServiceId, hasOwnSetting, healsItself } from '../status/healing-settings.ts';
 import { readOnFail } from '../status/history/apply-record.ts';
 import { mayUseStorage } from './coverage.ts';
 import { findClusterHold } from './holds.ts';
@@ -32,12 +39,14 @@ import { countCopies, findFamily, findLastRecord, listPrimitives } from './servi
 import { followSpares, listUntouchedNodes } from './spare-nodes.ts';
 
 const MAX_CRASHES = 3;
+/** Each can take an interval of the monitor. A single one may be chance. */
+const MAX_SHORT_LIVES = 2;
 
 export function followCrashLoops(plan: Schedule): readonly CrashLoop[] {
   const { status } = plan;
   const known = readHealingNotes(status.cib).loops.flatMap(loop => dropClearedNodes(plan, loop) ?? []);
   const loops = new Map(known.map(loop => [loop.resource, followSpares(plan, loop)]));
-  for (const { resource, node, call, isEarly } of status.failures.flatMap(
+  for (const { resource, node, call, isEarly, limit } of status.failures.flatMap(
     failure => readCrash(status, failure) ?? [],
   )) {
     const old = loops.get(resource.id);
@@ -58,10 +67,14 @@ export function followCrashLoops(plan: Schedule): readonly CrashLoop[] {
       loops.set(resource.id, loop);
       continue;
     }
-    const counted = { ...loop, crashes: (old?.node === node ? old.crashes : 0) + 1, turns: old?.turns ?? [] };
+    const turns = old?.turns ?? [];
+    if (limit === undefined) {
+      loops.set(resource.id, { ...loop, turns });
+      continue;
+    }
+    const counted = { ...loop, crashes: (old?.node === node ? old.crashes : 0) + 1, turns };
     // A move that was ruled out is rehearsed again after as many failures.
-    const moved =
-      counted.crashes % MAX_CRASHES === 0 ? chooseMove(plan, resource, counted, loops) : undefined;
+    const moved = counted.crashes % limit === 0 ? chooseMove(plan, resource, counted, loops) : undefined;
     loops.set(resource.id, moved ?? counted);
   }
   return [...loops.values()].filter(
@@ -93,6 +106,8 @@ interface Crash {
   /** Of the start. */
   readonly call: number;
   readonly isEarly: boolean;
+  /** So many early crashes in a row move the service. Absent if this one does not count. */
+  readonly limit: number | undefined;
 }
 
 /** A failed monitor whose recovery has not begun. */
@@ -107,9 +122,13 @@ function readCrash(
   const start = findLastRecord(status, { resource: id, node: node.name });
   if (start?.operation !== 'start' || isPending(start) || isFailure(start) || start.call > record.call)
     return undefined;
+  const run = { resource, node: node.name, call: start.call };
+  // The node has measured that life, however late the monitor was.
+  if (isShortLived(record.unitTrait)) return { ...run, isEarly: true, limit: MAX_SHORT_LIVES };
   // Both times are from the clock of that node.
   const lifeMs = ((record.lastChange ?? 0) - (start.lastChange ?? 0)) * 1000 - (start.executionTime ?? 0);
-  return { resource, node: node.name, call: start.call, isEarly: lifeMs <= EARLY_CRASH_MS };
+  const limit = hasOwnSetting(status, resource) ? MAX_CRASHES : undefined;
+  return { ...run, isEarly: lifeMs <= EARLY_CRASH_MS, limit };
 }
 
 function isSafeToLeave(
@@ -118,9 +137,8 @@ function isSafeToLeave(
   record: OperationRecord,
 ): boolean {
   if (agent === undefined || !permitsMove(agent, record.unitTrait)) return false;
-  if (record.unitTrait !== 'short-lived' && hasRelative(status, id, isStorage)) return false;
   // The unmount would kill a backup or a restore, or leave the disk mounted in a container. After a timeout, the host was not searched for these.
-  const mayBeInUse = record.unitTrait === 'beside-used-storage' || record.executionStatus !== EXECUTION.done;
+  const mayBeInUse = isBesideUsedStorage(record.unitTrait) || record.executionStatus !== EXECUTION.done;
   return !mayBeInUse || !mayUseStorage(status, id);
 }
 
@@ -158,9 +176,6 @@ const hasRelative = (
   status.resources
     .flatMap(listPrimitives)
     .some(other => matches(other) && findFamily(status, other.id) === findFamily(status, id));
-
-const isStorage = ({ agent }: ResourceStatus): boolean =>
-  agent !== undefined && classifyAgent(agent) === 'storage';
 
 function rehearseMove(
   plan: Schedule,

@@ -46,7 +46,12 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
     // The lost node or the missing quorum is the problem.
     if (service.state === 'unknown') return [];
     if (service.state === 'unstable')
-      return { ...common, kind: 'unstable', text: `${id} is unstable`, details: UNSTABLE_REASON };
+      return {
+        ...common,
+        kind: 'unstable',
+        text: `${id} is unstable`,
+        details: UNSTABLE_REASON + suggestMove(status, id),
+      };
     const inaction = describeInaction(indexResources(status).get(id));
     const mark = inaction === '' ? '' : LAST_KNOWN;
     if (!service.lacksPrimary)
@@ -65,6 +70,14 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
       details: inaction || details,
     };
   });
+}
+
+function suggestMove(status: ClusterStatus, id: string): string {
+  const resource = indexResources(status).get(id);
+  const service = resource && status.resourceById.get(getServiceId(resource));
+  if (!service?.flags.managed || service.kind === 'clone' || service.kind === 'bundle') return '';
+  if (status.nodes.filter(({ online }) => online).length < 2) return '';
+  return ` If its host is the cause, run "crm resource move ${service.id} NODE", and "crm resource clear ${service.id}" after the repair.`;
 }
 
 function describeDoubt(status: ClusterStatus, id: string, { state }: RowService): string | undefined {

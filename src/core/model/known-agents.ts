@@ -13,7 +13,7 @@ interface Agent {
  * `halted`: a command outside of the cluster has stopped it. `beside-used-storage`: a process outside of the cluster uses a
  * file system of the cluster on its host. `plain`: none of these. A unit without a trait was not examined.
  * `disruptive`: a web server or an endless unit whose start would now start or stop another unit.
- * `short-lived`: it has ended so soon that Pacemaker would count its start as failed.
+ * `short-lived`: it has ended so soon that Pacemaker would count its start as failed. `short-lived-beside-used-storage`: both.
  * `run-by-hand`: the host has a copy that the probe has missed. An OCF agent has no other trait, except after an early crash.
  */
 const UNIT_TRAITS = [
@@ -25,12 +25,19 @@ const UNIT_TRAITS = [
   'run-by-hand',
   'disruptive',
   'short-lived',
+  'short-lived-beside-used-storage',
   'plain',
 ] as const;
 export type UnitTrait = (typeof UNIT_TRAITS)[number];
 
 export const parseUnitTrait = (text: string | undefined): UnitTrait | undefined =>
   UNIT_TRAITS.find(trait => trait === text);
+
+export const isShortLived = (trait: UnitTrait | undefined): boolean =>
+  trait === 'short-lived' || trait === 'short-lived-beside-used-storage';
+
+export const isBesideUsedStorage = (trait: UnitTrait | undefined): boolean =>
+  trait === 'beside-used-storage' || trait === 'short-lived-beside-used-storage';
 
 /** A crash within this time after a start counts towards the move of a service that keeps dying. */
 export const EARLY_CRASH_MS = 60_000;

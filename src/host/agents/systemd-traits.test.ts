@@ -5,8 +5,10 @@ import {
   isEndless,
   mayControlService,
   mayDetachWorker,
+  mayHaveOuterWorker,
   mayHoldClaim,
   mayScriptMount,
+  measureLifeMs,
 } from './systemd-traits.ts';
 
 const PATIENT = { restart: 'always', pauseUs: 5e6, intervalUs: 10e6, burst: 5, hasExceptions: false };
@@ -63,6 +65,26 @@ test('a command may leave a worker if it opens a session, or starts a unit or a 
     assert.ok(mayDetachWorker(line), line);
   for (const line of ['runuser -u app work', 'systemctl is-active db', '/usr/bin/gosu app work'])
     assert.ok(!mayDetachWorker(line), line);
+});
+
+test('a stop command keeps a short-lived unit only if it names a worker outside', () => {
+  const keeps = (line, scripts = [], isShortLived = true) =>
+    mayHaveOuterWorker([{ setting: 'ExecStop', line }], scripts, { isShortLived });
+  assert.ok(!keeps('shop quit'));
+  assert.ok(keeps('shop quit', [], false));
+  assert.ok(keeps('shop quit', ['docker stop shop']));
+  for (const line of ['systemctl stop worker', 'lxc-stop shop']) assert.ok(keeps(line), line);
+});
+
+test('the journal has the end of a unit that systemd has unloaded', async () => {
+  const measure = text =>
+    measureLifeMs(
+      { readNumber: async () => 0 },
+      {},
+      { startedAtMs: 1000, lines: [{ text, timeMs: 1500, isFromSystemd: true }] },
+    );
+  assert.equal(await measure('shop.service: Deactivated successfully.'), 500);
+  assert.ok((await measure('Started shop.service.')) > 2000);
 });
 
 test('a command controls another service if it starts or stops one', () => {

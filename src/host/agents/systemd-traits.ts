@@ -57,9 +57,23 @@ export const mayControlService = (text: string): boolean =>
 const isOwnStop = ({ setting, line }: UnitCommand): boolean =>
   setting === 'ExecStop' && !SIGNAL_PROGRAM.test(line);
 
-/** After a crash, systemd can skip the stop command that ends a container or another worker outside of the unit. */
-const mayHaveOuterWorker = (commands: readonly UnitCommand[], scripts: readonly string[]): boolean =>
-  commands.some(isOwnStop) || [...commands.map(({ line }) => line), ...scripts].some(mayDetachWorker);
+const OUTER_PROGRAM =
+  /(?:^|[\s/'";&|(])(?:virsh|lxc|incus|machinectl|nerdctl|ctr|runc|supervisorctl|ssh)[\s-]/;
+
+/**
+ * After a crash, systemd can skip the stop command that ends a container or another worker outside of the unit. A short-lived unit
+ * serves nobody where it is, so there a command or a script must name such a worker.
+ */
+export function mayHaveOuterWorker(
+  commands: readonly UnitCommand[],
+  scripts: readonly string[],
+  { isShortLived }: { readonly isShortLived: boolean },
+): boolean {
+  const texts = [...commands.map(({ line }) => line), ...scripts];
+  if (texts.some(mayDetachWorker)) return true;
+  if (!commands.some(isOwnStop)) return false;
+  return !isShortLived || texts.some(text => mayControlService(text) || OUTER_PROGRAM.test(text));
+}
 
 async function readPolicy(unit: Unit, state: UnitState): Promise<RestartPolicy> {
   const [restart, pauseUs, intervalUs, burst, exceptions] = await Promise.all([
@@ -79,15 +93,23 @@ async function readPolicy(unit: Unit, state: UnitState): Promise<RestartPolicy> 
 }
 
 /** Pacemaker 2.1 checks a unit this long after its start. */
-const START_CHECK_US = 2_000_000;
+const START_CHECK_MS = 2000;
+const END_LINE = /: (?:Deactivated successfully|Succeeded|Failed with result)/;
 
-/** Both times are 0 if systemd has unloaded the unit. */
-async function isShortLived(unit: Unit, state: UnitState): Promise<boolean> {
+/** How long the unit was active, at most. */
+export async function measureLifeMs(
+  unit: Unit,
+  state: UnitState,
+  { startedAtMs, lines }: { readonly startedAtMs: number; readonly lines: readonly JournalLine[] },
+): Promise<number> {
   const [beganUs, endedUs] = await Promise.all([
     unit.readNumber(state, 'Unit.ActiveEnterTimestampMonotonic'),
     unit.readNumber(state, 'Unit.ActiveExitTimestampMonotonic'),
   ]);
-  return endedUs > beganUs && endedUs - beganUs <= START_CHECK_US;
+  if (endedUs > beganUs) return (endedUs - beganUs) / 1000;
+  // After a clean exit, systemd unloads the unit, and both times are 0.
+  const end = lines.findLast(({ isFromSystemd, text }) => isFromSystemd && END_LINE.test(text));
+  return (end?.timeMs ?? Date.now()) - startedAtMs;
 }
 
 interface LastStart {
@@ -182,14 +204,16 @@ export class UnitTraits {
     const killMode = await unit.readProperty(state, 'Service.KillMode');
     if (killMode === 'process' || killMode === 'none') return 'lingering';
     if (start?.isEnded === false) {
-      if (mayHaveOuterWorker(commands, scripts) && !isKnown) return 'lingering';
       if (await hasCompanion(unit, state)) return 'lingering';
       // Only the journal distinguishes `systemctl stop` from a program that has ended by itself.
       const lines =
         journal ?? (await readJournal(name, { sinceMs: start.timeMs, timeoutMs: JOURNAL_TIMEOUT_MS }));
       if (lines === undefined) return undefined;
       if (lines.some(({ jobType }) => jobType === 'stop')) return 'halted';
-      if (await isShortLived(unit, state)) return 'short-lived';
+      const lifeMs = await measureLifeMs(unit, state, { startedAtMs: start.timeMs, lines });
+      const isShortLived = lifeMs <= START_CHECK_MS;
+      if (mayHaveOuterWorker(commands, scripts, { isShortLived }) && !isKnown) return 'lingering';
+      if (isShortLived) return 'short-lived';
     }
     return (await this.#restartsEndlessly(unit, state, { mayReload: hasStopped, signal }))
       ? 'endless'

@@ -83,12 +83,17 @@ export class HostTraits {
       return undefined;
     }
     if (!this.#active.has(agent.resource)) return this.#findMissedCopy(agent, start);
-    if (start === undefined || performance.now() > start.earlyUntil) return undefined;
+    const isShortLived = event.unitTrait === 'short-lived';
+    if (start === undefined || (!isShortLived && performance.now() > start.earlyUntil)) return undefined;
     if (!permitsMove(agent.agent, event.unitTrait)) return undefined;
     const signal = AbortSignal.timeout(this.#options.searchMs ?? SEARCH_MS);
     // Without proof, the worst counts. The workers of a unit are known from systemd.
     const worst = event.unitTrait === undefined ? 'lingering' : 'beside-used-storage';
-    return rejectOnAbort(this.#search(agent, start, signal), signal).catch(() => worst);
+    return rejectOnAbort(this.#search(agent, start, signal), signal)
+      .catch((): UnitTrait => worst)
+      .then(trait =>
+        isShortLived && trait === 'beside-used-storage' ? 'short-lived-beside-used-storage' : trait,
+      );
   }
 
   /** An attempt would start a second copy. Or its stop command would end the first one, by the common pid file. */

@@ -64,7 +64,7 @@ test('a service that keeps dying moves with its address, but not with a database
       .map(step => step.slice(-2))
       .filter((node, i, nodes) => node !== nodes[i - 1]);
   assert.equal(listNodes({}).length, 2);
-  const configuration = `${realService('sql', 'mysql')}${realService('web', 'nginx')}group site sql web\n`;
+  const configuration = `${realService('sql', 'mysql')}${realService('web', 'nginx')}group site sql web meta self-heal=true\n`;
   assert.deepEqual(listNodes({ configuration }), ['n2']);
   const turns = listNodes({
     begin: scene => keepCrashing(toStage(scene), { service: 'web', durationMs: 200_000 }),

@@ -118,7 +118,7 @@ ${service('app', 'r1')}location only app rule -inf: #uname ne r1\n`,
     },
   },
   'dying-service': {
-    configuration: SITE,
+    configuration: `${SITE.trimEnd()} meta self-heal=true\n`,
     begin: scene => keepCrashing(toStage(scene), { service: 'web', node: 'n2', durationMs: 60_000 }),
     stops: ['address'],
   },
