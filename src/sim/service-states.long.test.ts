@@ -380,3 +380,10 @@ for (const [service, host] of [
     assert.deepEqual(cluster.states, ['running', 'unknown', 'down']);
     assert.deepEqual(cluster.verdicts, ['well', 'not well']);
   });
+
+test('a stop of the whole cluster is no change after which a service returns', () => {
+  const cluster = new WatchedCluster('mail');
+  for (const node of cluster.world.nodes) node.supervisor.handle({ kind: 'shut-down' });
+  for (let ms = 0; ms < 5000 && cluster.states.length === 1; ms++) cluster.run(1);
+  assert.deepEqual(cluster.states, ['running', 'down']);
+});

@@ -17,6 +17,7 @@ import { listTroubledRows, type TroubledRow } from './service-rows.ts';
 import {
   awaitsJoin,
   findGap,
+  findUnreportedNode,
   hasPendingChange,
   isBeforeJoin,
   isLeftBehind,
@@ -85,16 +86,20 @@ function describeDoubt(status: ClusterStatus, id: string, { state }: RowService)
   if (state !== 'unknown') return undefined;
   if (mayOutlastStop(status, id)) return 'Its stop has failed, so it may also still run.';
   const resource = indexResources(status).get(id);
-  const copies = resource && listLeaves(resource).flatMap(leaf => listCopies(status, leaf));
-  const joining = copies?.find(copy => awaitsJoin(status, copy));
-  return joining && `${joining.node.name} has not reported its services yet.`;
+  const leaves = resource === undefined ? [] : listLeaves(resource);
+  const copies = leaves.flatMap(leaf => listCopies(status, leaf));
+  // `findUnwatchedServices` reports these.
+  const unreported = copies.some(isLeftBehind) ? undefined : findUnreportedNode(status, leaves);
+  const joining = copies.find(copy => awaitsJoin(status, copy))?.node ?? unreported;
+  return joining && `${joining.name} has not reported its services yet.`;
 }
 
 function describeInaction(resource: ResourceStatus | undefined): string {
   if (resource === undefined || resource.flags.managed || resource.flags.blocked) return '';
+  const refresh = `If you have started it by hand, run "crm resource refresh ${resource.id}".`;
   return resource.flags.maintenance
-    ? MAINTENANCE_REASON
-    : 'It is unmanaged, so the cluster does not start it.';
+    ? `${MAINTENANCE_REASON} ${refresh} End the maintenance when the work is done.`
+    : `It is unmanaged, so the cluster does not start it. ${refresh} Have it managed again when the work is done.`;
 }
 
 export const findUnwatchedServices = (

@@ -24,8 +24,9 @@ export function addServiceStates(
 
 function correctRow(row: ResourceRow, { state, parts }: ServiceState): ResourceRow {
   if (state === 'changing' && row.state === 'failed') return { ...row, state: 'busy', remark: 'waiting' };
-  const isUnstable = state === 'unstable' && (row.parent === null || parts.includes(row.id));
-  return isUnstable ? { ...row, state: 'failed', remark: 'unstable' } : row;
+  if (row.parent !== null && !parts.includes(row.id)) return row;
+  if (state === 'unknown' && row.remark === 'not running') return { ...row, state, remark: 'not probed' };
+  return state === 'unstable' ? { ...row, state: 'failed', remark: 'unstable' } : row;
 }
 
 export interface TroubledRow {

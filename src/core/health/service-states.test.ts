@@ -340,6 +340,22 @@ test('the state of a service in maintenance is marked as old', () => {
   );
 });
 
+test('a probe that begins before the notes arrive is no outage', () => {
+  assert.equal(new Shop().writeNotes().report('monitor', 'pending').service.state, 'changing');
+});
+
+test('a service in maintenance may run on a node that is joining', () => {
+  const { problems, resources } = createOverview(
+    readStatedCluster({
+      resources: formatPrimitive('shop', { maintenance: 'true' }),
+      options: { 'stonith-enabled': 'true' },
+      nodes: { n1: 'online', n2: 'joining' },
+    }),
+  );
+  assert.equal(problems[0].text, 'shop may be down');
+  assert.equal(resources[0].state, 'unknown');
+});
+
 test('the begin of an outage is not claimed for a service that has failed later', () => {
   const web = { id: 'web', since: '2026-01-01T10:00:00Z' };
   assert.equal(qualifyOutageBegin([web, { ...web, id: 'db' }]), '');

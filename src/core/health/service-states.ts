@@ -13,9 +13,10 @@ import { hasLeftCleanly } from '../cib/node-state.ts';
 import { listDeletedCrashes, readServiceNotes } from '../cib/service-notes.ts';
 import { hashText } from '../events/record.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
+import { isPending, type OperationRecord } from '../operation-history/operation-record.ts';
 import { getDisplayId, isImplicitConnection } from '../report/status/resource-properties.ts';
 import { listOutages } from '../report/status/retries.ts';
-import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { findPlacedResource, getPlaceId, getServiceId } from '../status/healing-settings.ts';
 import { endsWithFailure, listUnprobedNodes } from '../status/history/doubts.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
@@ -38,7 +39,7 @@ export const SERVICE_STATES = ['running', 'changing', 'unstable', 'down', 'unkno
 export interface ServiceState {
   readonly id: string;
   /**
-   * `changing`: the cluster moves, restarts or starts it, and no fault is the reason. `unstable`: it is started, but has failed again
+   * `changing`: the cluster moves, restarts, starts or probes it, and no fault is the reason. `unstable`: it is started, but has failed again
    * soon after a start. `unknown`: it may run on a node that is lost or has left in maintenance, or in another partition. `off`: it is not meant to run here.
    */
   readonly state: (typeof SERVICE_STATES)[number];
@@ -59,12 +60,14 @@ export interface Supply {
   readonly needsPrimary: boolean;
 }
 
+const listServingLeaves = (top: ResourceStatus): readonly ResourceStatus[] =>
+  top.bundle?.replicas.map(({ container, child = container }) => child) ?? listLeaves(top);
+
 export const listSupplies = memoize((status: ClusterStatus): readonly Supply[] =>
   status.resources
     .filter(top => !top.flags.removed && !isImplicitConnection(top))
     .map(top => {
-      const leaves = top.bundle?.replicas.map(({ container, child = container }) => child) ?? listLeaves(top);
-      const needed = leaves.filter(
+      const needed = listServingLeaves(top).filter(
         leaf =>
           !status.options.stopAll &&
           !isStoppedOnPurpose(leaf) &&
@@ -147,7 +150,7 @@ function judgeService(
   supply: Supply,
   { isSimulated }: { readonly isSimulated: boolean },
 ): Verdict {
-  if (supply.needed.length === 0) return { state: 'off' };
+  if (supply.needed.length === 0) return { state: outlastsRequest(status, supply) ? 'running' : 'off' };
   const missing = findGap(supply, isWorkingCopy);
   const instability = isSimulated ? undefined : judgeStability(status, supply);
   const doubt = isSimulated || missing !== undefined ? undefined : judgeReach(status, supply);
@@ -164,19 +167,45 @@ function judgeService(
   if (listUnreachableNodes(status).length > 0 || isBeforeJoin(status)) return { ...gap, state: 'unknown' };
   if (hasOnlyFailedToStop(status, supply)) return { ...gap, state: 'unknown', since };
   if (hasFault(status, supply) || hasUnstablePrimitive(status, id)) return { ...gap, state: 'down', since };
-  if (isUnprobed(status, supply))
+  if (isUnprobed(status, supply) || findUnreportedNode(status, supply.needed))
     // No probe follows the cleanup of an unmanaged clone, so its outage stays the last fact.
     return hasNotedOutage(status, id) ? { ...gap, state: 'down', since } : { ...gap, state: 'unknown' };
-  if (!hasCurrentNotes(status))
-    return looksIntended(status, supply) ? { ...gap, state: 'changing' } : { ...gap, state: 'down', since };
+  return { ...gap, ...(findIntendedChange(status, supply) ?? { state: 'down', since }) };
+}
+
+function findIntendedChange(status: ClusterStatus, supply: Supply): Verdict | undefined {
+  if (isClusterStopping(status)) return undefined;
+  if (!hasCurrentNotes(status)) return looksIntended(status, supply) ? { state: 'changing' } : undefined;
+  const { id } = supply.top;
   const { changing, down } = readServiceNotes(status.cib);
   const isIntended =
     changing.has(id) ||
     (!down.has(id) && (wasOff(status, supply) || (!hasNewBoot(status) && awaitsProbe(status, supply))));
-  return isIntended
-    ? { ...gap, state: 'changing', since: changing.get(id) }
-    : { ...gap, state: 'down', since };
+  return isIntended ? { state: 'changing', since: changing.get(id) } : undefined;
 }
+
+/** The cluster stops no unmanaged service, whatever the configuration requests. */
+function outlastsRequest(status: ClusterStatus, supply: Supply): boolean {
+  const needed = listServingLeaves(supply.top);
+  const copies = needed.flatMap(leaf => (leaf.flags.managed ? [] : listCopies(status, leaf)));
+  return (
+    copies.length > 0 &&
+    findGap({ ...supply, needed, copies }, copy => isWorkingCopy(copy) && !isLeftBehind(copy)) === undefined
+  );
+}
+
+/** No node is left to start a service again. */
+const isClusterStopping = ({ nodes }: ClusterStatus): boolean =>
+  nodes.every(({ kind, online, shutdown }) => kind !== 'cluster' || !online || shutdown);
+
+/** A node keeps its unmanaged services over a restart of the cluster software, and its join deletes their operation history. */
+export const findUnreportedNode = (
+  status: ClusterStatus,
+  leaves: readonly ResourceStatus[],
+): NodeStatus | undefined =>
+  leaves.every(({ flags }) => flags.managed)
+    ? undefined
+    : status.nodes.find(({ kind, pending }) => kind === 'cluster' && pending);
 
 /** The ids of the parts that are not meant to run: the whole service, some of its members, or its primary. */
 export function listOffParts({ top, needed, needsPrimary }: Supply): readonly string[] {
@@ -258,6 +287,9 @@ export const identifyBoots = memoize(({ cib, nodes }: ClusterStatus): string =>
 export const hasNewBoot = (status: ClusterStatus): boolean =>
   readServiceNotes(status.cib).boots !== identifyBoots(status);
 
+const lacksResult = (records: readonly OperationRecord[] | undefined): boolean =>
+  records === undefined || (records.length > 0 && records.every(isPending));
+
 /** A cleanup deletes the operation history of a running service a moment before the DC can note that. */
 function awaitsProbe({ nodes, nodeHistories }: ClusterStatus, supply: Supply): boolean {
   if (hasPendingChange(supply)) return false;
@@ -268,7 +300,7 @@ function awaitsProbe({ nodes, nodeHistories }: ClusterStatus, supply: Supply): b
       online &&
       !pending &&
       kind !== 'guest' &&
-      ids.some(id => !findResourceHistory(nodeHistories.get(name), id)),
+      ids.some(id => lacksResult(findResourceHistory(nodeHistories.get(name), id)?.records)),
   );
 }
 

@@ -45,7 +45,7 @@ export function describeWellCluster(status: ClusterStatus, { resources }: Overvi
   const blocked = formatList(blockedIds);
   const exceptions = [
     blocked && `partly blocked: ${blocked}`,
-    changing && `planned work on ${changing}`,
+    changing && `planned work or probes on ${changing}`,
     unwatched && `not monitored: ${unwatched}`,
     off && `stopped on purpose: ${off}`,
   ];

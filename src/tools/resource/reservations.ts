@@ -45,11 +45,16 @@ function judgeCopies(
   if (others.some(copy => copy.resource.pendingAction === 'stop'))
     return 'may be partly stopped: a stop has begun';
   if (missing.length > 0) return formatMissing(missing);
-  if (copies.every(copy => copy.resource.flags.maintenance)) return UNWATCHED;
+  const flaw = findServiceFlaw(status, resource);
+  if (copies.some(copy => !copy.resource.flags.maintenance)) return flaw;
+  return flaw === undefined ? UNWATCHED : `${flaw}, and ${UNWATCHED}`;
+}
+
+function findServiceFlaw(status: ClusterStatus, resource: ResourceStatus): string | undefined {
   const id = getServiceId(resource);
   const service = judgeServices(status).get(id);
   if (service?.lacksPrimary)
-    return service.state === 'unknown' ? 'without a known primary' : 'without a primary';
+    return service.state === 'down' ? 'without a primary' : 'without a known primary';
   if (
     service?.state === 'down' &&
     [...listCutOffAddresses(status)].some(address => getServiceId(address) === id)

@@ -38,6 +38,13 @@ for (const [words, scenario] of [
   ],
   ['running, but without a primary', { running: 'primitive db Dummy; clone site db meta promotable=true' }],
   [
+    'running, but without a primary, and only by its last known state: no monitor runs in maintenance',
+    {
+      running: 'primitive db Dummy; clone site db meta promotable=true',
+      change: 'property maintenance-mode=true',
+    },
+  ],
+  [
     'not running, but only as far as this partition can tell',
     { running: '', change: SITE, event: { quorum: false, nodesFailed: ['n2'] } },
   ],

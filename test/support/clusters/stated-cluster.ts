@@ -23,6 +23,7 @@ export interface ClusterFacts {
 
 const NODE_STATES = {
   online: 'in_ccm="true" crmd="online" join="member" expected="member"',
+  joining: 'in_ccm="true" crmd="online" join="pending" expected="down"',
   lost: 'in_ccm="false" crmd="offline" join="member" expected="member"',
   offline: 'in_ccm="false" crmd="offline" join="down" expected="down"',
 };

@@ -52,7 +52,8 @@ export function noteTransition(turn: Turn, transition: number): void {
     running: new Set<number>(),
     inputFile: undefined,
   };
-  updateState(turn, { computation: undefined, unreported, problems });
+  const foundDown = new Set(result.services?.down.keys());
+  updateState(turn, { computation: undefined, foundDown, unreported, problems });
 }
 
 /** The decisions of a transition with probes wait until these have confirmed them, or their actions begin. `active` is the transition of the DC. */

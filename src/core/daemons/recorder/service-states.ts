@@ -15,6 +15,7 @@ import {
 import { idOf, walk, type XmlElement } from '../../xml/element.ts';
 import { listOpenOutages } from './retries.ts';
 import { findLastAction, getBundleId, isCloned } from './services.ts';
+import type { Turn } from './state.ts';
 
 const indexServices = memoize(
   ({ children }: XmlElement) =>
@@ -67,15 +68,22 @@ export function isInTrouble(cib: XmlElement, resource: string): boolean {
   return down.has(id) || probations.some(({ service, isUnstable }) => isUnstable && service === id);
 }
 
-function listTroubled(cib: XmlElement | undefined, events: readonly ClusterEvent[]): readonly string[] {
-  if (cib === undefined || (readServiceNotes(cib).down.size === 0 && listUnstable(cib).length === 0))
+function listTroubled({ cib, foundDown }: Turn['state'], events: readonly ClusterEvent[]): readonly string[] {
+  if (cib === undefined || foundDown.size + readServiceNotes(cib).down.size + listUnstable(cib).length === 0)
     return [];
-  return [...new Set(events.flatMap(listPrimitives))].filter(id => isInTrouble(cib, id)).sort();
+  return [...new Set(events.flatMap(listPrimitives))]
+    .filter(id => isInTrouble(cib, id) || foundDown.has(findService(cib, id)))
+    .sort();
 }
 
 /** The states for an event `settled`. */
-export function describeTroubles(cib: XmlElement | undefined, events: readonly ClusterEvent[]) {
-  const [unstable, troubled, outages] = [listUnstable(cib), listTroubled(cib, events), listOpenOutages(cib)];
+export function describeTroubles(state: Turn['state'], events: readonly ClusterEvent[]) {
+  const { cib } = state;
+  const [unstable, troubled, outages] = [
+    listUnstable(cib),
+    listTroubled(state, events),
+    listOpenOutages(cib),
+  ];
   return {
     ...(unstable.length > 0 && { unstable }),
     ...(troubled.length > 0 && { troubled }),

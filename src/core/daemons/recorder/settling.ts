@@ -18,7 +18,7 @@ export function reportEnd(turn: Turn, { hasLateEvents } = { hasLateEvents: false
   const { membership, cib } = turn.state;
   const events = listKnownEvents(turn);
   const last = events.findLast(event => event.kind !== 'input' && !isAside(event) && !('attempt' in event));
-  const troubles = describeTroubles(cib, events);
+  const troubles = describeTroubles(turn.state, events);
   const isRecorded =
     last === undefined ||
     (last.kind === 'settled' &&

@@ -97,6 +97,8 @@ export interface State {
   readonly goneNodes: ReadonlySet<string>;
   /** The version of the CIB of the last scheduler run, and its result. */
   readonly computation: { readonly version: string; readonly result?: ComputedTransition } | undefined;
+  /** The services that the last transition has found down. Its notes can reach the CIB after its end. */
+  readonly foundDown: ReadonlySet<string>;
   readonly unreported: UnreportedTransition | undefined;
   /** The decisions of the last transition, by subject. */
   readonly decided: ReadonlyMap<string, readonly OpenDecision[]>;
@@ -130,6 +132,7 @@ export const INITIAL_STATE: State = {
   lastSeen: new Map(),
   goneNodes: new Set(),
   computation: undefined,
+  foundDown: new Set(),
   unreported: undefined,
   decided: new Map(),
   problems: [],
