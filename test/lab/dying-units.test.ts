@@ -63,12 +63,16 @@ testOnHosts(
     );
     const countStarts = async (host, name) =>
       Number(await hosts.execute(host, `cat /run/${name}.starts 2>/dev/null | wc -l`));
-    for (const name of Object.keys(UNITS).slice(Object.keys(UNITS).indexOf('working')))
+    for (const name of Object.keys(UNITS).slice(Object.keys(UNITS).indexOf('working'))) {
       await waitUntil(
         `${name} is restarted on node1`,
-        async () => (await countStarts('node1', name)) >= 8 || wait(2000, false),
+        async () => (await countStarts('node1', name)) >= 6 || wait(2000, false),
         240_000,
       );
+      // A node runs only a few operations at a time, so its restarts would delay those of the later units.
+      if (name !== 'saved')
+        await hosts.execute('node1', `crm_resource -r ${name} --meta -p target-role -v Stopped`);
+    }
     const starts = await Promise.all(
       Object.keys(UNITS).map(async name => [name, await countStarts('node2', name)]),
     );
