@@ -95,7 +95,7 @@ function listPlanLines(goal: RestoreGoal, facts: Observation): readonly string[]
       ...describeWayBack(goal, facts),
     ];
   return [
-    `Now: archive the last WAL, and stop ${id} on all nodes, with the services that need it.`,
+    `Now: archive the last WAL if the primary runs, and stop ${id} on all nodes, with the services that need it.`,
     `Then you restore ${node} with your backup tool. ${describeOldData(goal, facts)}`,
     'Later, with step=finish:',
     ...finish,
