@@ -33,8 +33,8 @@ export type HoldKind = (typeof HOLDS)[number];
 
 /** The harm that a rehearsal has found. */
 export type Objection =
-  /** The resources that need `self-heal` on themselves. */
-  | { readonly kind: 'no-setting'; readonly resources: readonly string[] }
+  /** The resources that need `self-heal` on themselves. `halt` names a unit and the node on which somebody has stopped it. */
+  | { readonly kind: 'no-setting'; readonly resources: readonly string[]; readonly halt?: string }
   | { readonly kind: 'interruption'; readonly victimList: string };
 
 type DetailedHold =
@@ -146,6 +146,11 @@ function parseScope(text: string): Scope {
   return text === WIDE_SCOPES.cluster ? { kind: 'cluster' } : { kind: 'node', node: text };
 }
 
+function readHalt(xml: XmlElement, name: string): { readonly halt?: string } {
+  const halt = attribute(xml, name);
+  return halt ? { halt } : {};
+}
+
 function readHold(xml: XmlElement): Hold | undefined {
   const kind = HOLDS.find(hold => hold === attribute(xml, 'hold'));
   const subject = readText(xml, 'subject');
@@ -162,7 +167,7 @@ function readHold(xml: XmlElement): Hold | undefined {
     case 'procedure':
       return { kind, command: subject };
     case 'no-setting':
-      return { kind, resources: readNames(xml, 'subject') };
+      return { kind, resources: readNames(xml, 'subject'), ...readHalt(xml, 'halt') };
     case 'interruption':
       return { kind, victimList: subject };
     default:
@@ -172,7 +177,7 @@ function readHold(xml: XmlElement): Hold | undefined {
 
 function readObjection(xml: XmlElement): Objection | undefined {
   const resources = readNames(xml, 'uncovered');
-  if (resources.length > 0) return { kind: 'no-setting', resources };
+  if (resources.length > 0) return { kind: 'no-setting', resources, ...readHalt(xml, 'uncovered-halt') };
   // Release 0.5.0 has these names in the subject of a note without a hold.
   const victimList =
     readText(xml, 'victims') || (attribute(xml, 'hold') === undefined && readText(xml, 'subject'));
@@ -191,7 +196,7 @@ function formatHoldDetails(hold: Hold): AttributeValues {
     case 'procedure':
       return { subject: hold.command };
     case 'no-setting':
-      return { subject: hold.resources.join(' ') };
+      return { subject: hold.resources.join(' '), halt: hold.halt };
     case 'interruption':
       return { subject: hold.victimList };
     default:
@@ -253,6 +258,7 @@ const formatOpenFields = ({ scope, spares, isRequested, objection }: OpenOutage)
   spares: spares.join(' '),
   requested: isRequested || undefined,
   uncovered: objection?.kind === 'no-setting' ? objection.resources.join(' ') : undefined,
+  'uncovered-halt': objection?.kind === 'no-setting' ? objection.halt : undefined,
   victims: objection?.kind === 'interruption' ? objection.victimList : undefined,
 });
 

@@ -93,6 +93,20 @@ test('a unit that systemd would restart without end is covered, unless it may ne
   assert.deepEqual(judge('primitive disk ocf:vendor:Array; group apps disk app'), ['apps']);
 });
 
+test('a stop by hand on one node ends the attempts on all, unless it is older than the outage', () => {
+  const halt = (agoMs, text = 'primitive app systemd:app') =>
+    rewrite(setAll(bringDown(text), 'lrm_rsc_op', 'unit-trait', 'endless'), xml =>
+      xml.name === 'node_state' && attribute(xml, 'uname') === 'c'
+        ? setAll(xml, 'lrm_rsc_op', 'halted-at', String(Math.floor((now - agoMs) / 1000)))
+        : xml,
+    );
+  const { cib, retry } = decide(halt(0));
+  assert.equal(retry.hold?.halt, 'app on c');
+  assert.equal(decide(request(cib)).verdict, 'probing');
+  assert.equal(decide(halt(HOUR_MS)).verdict, 'probing');
+  assert.equal(decide(halt(0, 'primitive app systemd:app meta self-heal=true')).verdict, 'probing');
+});
+
 test('a unit that mounts a disk on one node is tried on none', () => {
   const cib = rewrite(bringDown('primitive app systemd:nginx'), xml =>
     xml.name === 'node_state' && attribute(xml, 'uname') === 'c'

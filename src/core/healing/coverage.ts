@@ -4,8 +4,10 @@
  */
 
 import { memoize } from '../base/memoize.ts';
+import { readHealingNotes } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
 import type { Objection } from '../cib/retry-note.ts';
+import { readServiceNotes } from '../cib/service-notes.ts';
 import { isSafeToRetry, mayBeStorage } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
@@ -31,6 +33,26 @@ const listFamiliesWithStorage = memoize((status: ClusterStatus): ReadonlySet<str
 export const mayUseStorage = (status: ClusterStatus, id: string): boolean =>
   listFamiliesWithStorage(status).has(findFamily(status, id));
 
+/** A person may stop a unit during its last crashes, just before the outage. */
+const EARLY_HALT_MS = 60_000;
+
+/** The nodes on which somebody has stopped the unit in the present outage of its family. systemd would not restart it after that. */
+function listHalts(status: ClusterStatus, { resource }: Place): readonly string[] {
+  const { cib, nodes } = status;
+  const isInOutage = (timeMs: number): boolean =>
+    readHealingNotes(cib)
+      .retries.filter(({ id }) => findFamily(status, id) === findFamily(status, resource))
+      // The note of the attempts begins only when the starts have failed on all nodes.
+      .some(
+        ({ id, since }) =>
+          timeMs + EARLY_HALT_MS >= Math.min(since, readServiceNotes(cib).down.get(id) || since),
+      );
+  return nodes.flatMap(({ name: node }) => {
+    const haltedAt = findLastRecord(status, { resource, node })?.haltedAt;
+    return haltedAt !== undefined && isInOutage(haltedAt * 1000) ? node : [];
+  });
+}
+
 function isCovered(plan: Schedule, place: Place): boolean {
   const { status } = plan;
   const resource = findPlacedResource(status, place.resource);
@@ -47,6 +69,7 @@ function isCovered(plan: Schedule, place: Place): boolean {
   if (isRemote && UNIT_STANDARDS.includes(resource.agent.standard) && readTrait(place.node) === undefined)
     return false;
   if (isSafeToRetry(resource.agent)) return true;
+  if (listHalts(status, place).length > 0) return false;
   // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
   const trait = readTrait(place.node);
   return (trait === 'endless' || trait === 'disruptive') && !mayUseStorage(status, resource.id);
@@ -75,16 +98,18 @@ export const mayClearUnasked = (plan: Schedule, failure: Failure): boolean =>
 /** The hold for an attempt that would start resources at these places. */
 export function findMissingSetting(plan: Schedule, places: readonly Place[]): Objection | undefined {
   const { status } = plan;
-  const ids = places
-    .filter(place => !isCovered(plan, place))
-    .map(place => {
-      const resource = findPlacedResource(status, place.resource);
-      // A setting on the group would not replace `self-heal=false` on a member.
-      return resource === undefined
-        ? place.resource
-        : (findSettingOwner(status, resource)?.id ?? getServiceId(resource));
-    });
+  const uncovered = places.filter(place => !isCovered(plan, place));
+  const [halt] = uncovered.flatMap(place =>
+    listHalts(status, place).map(node => `${place.resource} on ${node}`),
+  );
+  const ids = uncovered.map(place => {
+    const resource = findPlacedResource(status, place.resource);
+    // A setting on the group would not replace `self-heal=false` on a member.
+    return resource === undefined
+      ? place.resource
+      : (findSettingOwner(status, resource)?.id ?? getServiceId(resource));
+  });
   return ids.length === 0
     ? undefined
-    : { kind: 'no-setting', resources: [...new Set(ids.map(stripInstanceNumber))] };
+    : { kind: 'no-setting', resources: [...new Set(ids.map(stripInstanceNumber))], ...(halt && { halt }) };
 }

@@ -1,4 +1,4 @@
-/** The service notes for the next transition, with or without `self-heal`. They change no schedule: `health/service-states.ts` reads them. */
+/** The service notes for the next transition, with or without `self-heal`. `health/service-states.ts` reads them, and `coverage.ts` the begin of an outage. */
 
 import { earliest, type Instant, instant } from '../base/time.ts';
 import { listProcedures } from '../cib/procedure-records.ts';

@@ -356,12 +356,16 @@ export class AgentRunner {
       end.abort();
     };
     this.#running.set(effect, { kill: () => end.abort(), killAfterRecord });
-    void this.#systemd.run({ agent: unit, action }, end.signal).then(async result => {
-      this.#running.delete(effect);
-      if (!end.signal.aborted) this.#recorder.recordEnd(call);
-      await recording;
-      this.#options.post({ kind: 'exited', effect, ...this.#hideSecrets(call, result) });
-    });
+    const isRecurring = Number(call.parameters.CRM_meta_interval) > 0;
+    const watchesStops = this.#options.logFolder !== undefined;
+    void this.#systemd
+      .run({ agent: unit, action, isRecurring, watchesStops }, end.signal)
+      .then(async result => {
+        this.#running.delete(effect);
+        if (!end.signal.aborted) this.#recorder.recordEnd(call);
+        await recording;
+        this.#options.post({ kind: 'exited', effect, ...this.#hideSecrets(call, result) });
+      });
   }
 
   #postOutput({ effect }: Spawn, stdout: string): void {

@@ -52,6 +52,7 @@ export class SystemdConnection {
   readonly #jobResults = new Map<string, string>();
   /** Emits the path of each job that ends. */
   readonly #jobEnds = new EventEmitter().setMaxListeners(0);
+  readonly #listeners: ((message: Message) => void)[] = [];
   #channel: Promise<Channel> | undefined;
   #users = 0;
   #runningReload: Promise<unknown> | undefined;
@@ -75,6 +76,11 @@ export class SystemdConnection {
         this.#channel = undefined;
       }
     }
+  }
+
+  /** Messages arrive only during `use`. */
+  listen(listener: (message: Message) => void): void {
+    this.#listeners.push(listener);
   }
 
   /** Repeats the call until systemd answers. Sends nothing after `signal` has aborted. Rejects with a `Refusal`. */
@@ -141,7 +147,9 @@ export class SystemdConnection {
     const library = await import('@jellybrick/dbus-next');
     // Numbers of jobs may be used again after a restart of systemd.
     this.#jobResults.clear();
-    return new Channel(library, this.#address, ({ interface: name, member, body }) => {
+    return new Channel(library, this.#address, message => {
+      const { interface: name, member, body } = message;
+      for (const listener of this.#listeners) listener(message);
       if (name === MANAGER.interface && member === 'JobRemoved')
         this.#recordJobResult(String(body[1]), String(body[3]));
     });

@@ -155,6 +155,10 @@ export class UnitTraits {
     this.#starts.set(name, { timeMs: Date.now(), hasFailed: !hasSucceeded, isEnded: false });
   }
 
+  hasFailedStart(name: string): boolean {
+    return this.#starts.get(name)?.hasFailed === true;
+  }
+
   /** For a stop on a busy host. It permits only the probes of an attempt, which read the trait again. */
   recallTrait(name: string): UnitTrait | undefined {
     return this.#answers.get(name) ? 'endless' : undefined;

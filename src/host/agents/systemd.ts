@@ -19,6 +19,7 @@ import { describeCause, dropClosingLines, findFailedRequirement } from './system
 import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { type JournalLine, readJournal } from './systemd-journal.ts';
+import { OutsideStops } from './systemd-stops.ts';
 import { UnitTraits } from './systemd-traits.ts';
 import {
   hasOverride,
@@ -36,6 +37,15 @@ export interface SystemdResult {
   readonly stdout: string;
   readonly stderr: string;
   readonly unitTrait?: UnitTrait;
+  readonly haltedAt?: number;
+}
+
+interface UnitCall {
+  readonly agent: string;
+  readonly action: string;
+  readonly isRecurring?: boolean;
+  /** The watch keeps the process alive, so a tool has none. */
+  readonly watchesStops?: boolean;
 }
 
 /** `journal`: the lines since the unit's last start, if the action has read them. */
@@ -75,6 +85,7 @@ export class Systemd {
   readonly #connection: SystemdConnection | undefined;
   readonly #overrideFolder: string;
   readonly #traits: UnitTraits | undefined;
+  readonly #stops = new Map<string, OutsideStops>();
 
   constructor(
     { address, overrideFolder }: SystemdOptions = {
@@ -88,10 +99,28 @@ export class Systemd {
   }
 
   /** Never rejects. Resolves at once when `signal` aborts; systemd then continues a job that it has begun. */
-  async run(
-    { agent, action }: { readonly agent: string; readonly action: string },
-    signal: AbortSignal,
-  ): Promise<SystemdResult> {
+  async run(call: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
+    const { agent, action, isRecurring, watchesStops } = call;
+    if (!watchesStops) return this.#runAction(call, signal);
+    const name = toUnitName(agent);
+    if (action === 'start') this.#watchStops(name);
+    const result = await this.#runAction(call, signal);
+    const isDown = isQuery(action) && result.status === STATUS.stopped;
+    if (isDown || action === 'start' || action === 'stop') this.#watchStops(name);
+    // A unit that has run for long is not watched, but its stop is in the journal.
+    if (result.unitTrait === 'halted') this.#stops.get(name)?.recordStop();
+    const haltedAt = isDown && !isRecurring ? this.#stops.get(name)?.takeLastTime() : undefined;
+    return haltedAt === undefined ? result : { ...result, haltedAt };
+  }
+
+  #watchStops(name: string): void {
+    if (this.#connection === undefined || this.#traits?.recallTrait(name) !== 'endless') return;
+    const stops = this.#stops.get(name) ?? new OutsideStops(this.#connection, name);
+    this.#stops.set(name, stops);
+    stops.watch({ hasFailed: this.#traits.hasFailedStart(name) });
+  }
+
+  async #runAction({ agent, action }: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
     if (action === 'meta-data') return this.#readMetadata(agent);
     const connection = this.#connection;
     if (connection === undefined) return reportImpossibleUnit(action, 'this host does not run systemd');
@@ -99,6 +128,7 @@ export class Systemd {
     const run = new UnitAction(connection, {
       name: toUnitName(agent),
       overrideFolder: this.#overrideFolder,
+      stops: this.#stops.get(toUnitName(agent)),
       signal,
     });
     try {
@@ -180,6 +210,7 @@ async function addJournal(
 interface UnitActionOptions {
   readonly name: string;
   readonly overrideFolder: string;
+  readonly stops: OutsideStops | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -358,6 +389,7 @@ class UnitAction {
       if (!(error instanceof Refusal)) throw error;
       return { state: await this.#readState(), refusal: error };
     }
+    this.#options.stops?.recordOwnJob(job);
     const hasFailed = (): boolean =>
       member !== 'StopUnit' && !['done', 'canceled'].includes(this.#systemd.getJobResult(job) ?? 'done');
     const state = await this.#waitUntil(

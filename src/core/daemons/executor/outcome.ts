@@ -21,6 +21,7 @@ export interface Outcome {
   readonly errorOutput?: string;
   readonly errorLine?: string;
   readonly unitTrait?: UnitTrait;
+  readonly haltedAt?: number;
 }
 
 type AgentOperation = Pick<ExecutorAction, 'agent' | 'operation' | 'asker'>;
@@ -31,6 +32,7 @@ export interface AgentExit {
   readonly stdout: string;
   readonly stderr: string;
   readonly unitTrait?: UnitTrait;
+  readonly haltedAt?: number;
 }
 
 /** Standards with the exit statuses of init scripts. */
@@ -68,6 +70,7 @@ export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome 
     ...exitReason,
     ...output,
     ...(exit.unitTrait && { unitTrait: exit.unitTrait }),
+    ...(exit.haltedAt && { haltedAt: exit.haltedAt }),
   };
 }
 

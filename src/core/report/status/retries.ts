@@ -51,6 +51,7 @@ function formatHold(hold: Hold): string {
     case 'procedure':
       return `"${hold.command}" is running`;
     case 'no-setting':
+      if (hold.halt !== undefined) return `a command outside of the cluster has stopped ${hold.halt}`;
       return `${formatList(hold.resources)} may hold data or need a ticket, and self-heal=true is not set there`;
     case 'interruption':
       return `that would interrupt ${hold.victimList}`;

@@ -206,6 +206,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     ...(exitReason === undefined ? {} : { exitReason }),
     errorLine: result.errorLine,
     unitTrait: result.unitTrait,
+    haltedAt: result.haltedAt,
     changedAt:
       action.interval > 0
         ? changeTimeAfterEarlierRuns(turn, result)

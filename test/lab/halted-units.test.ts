@@ -1,0 +1,59 @@
+/** `self-heal` restarts a unit as systemd would: without end, but not after `systemctl stop`. */
+import assert from 'node:assert/strict';
+import { setTimeout as wait } from 'node:timers/promises';
+import { Cluster } from './cluster.ts';
+import { waitUntil } from './hosts.ts';
+import { buildPresentPackage, testOnHosts } from './lab-test.ts';
+
+const HALTED = ['failed', 'unloaded', 'starting'];
+const UNITS = [...HALTED, 'rotated'];
+const UNIT = `[Service]
+Restart=always
+RestartSec=5
+ExecStartPre=sh -c 'if rm /run/%N.hangs; then sleep 999; fi; test -e /run/repaired'
+ExecStart=sleep infinity
+ExecReload=true
+`;
+
+testOnHosts('a stop by hand ends the attempts for a unit, until a retry or a cleanup', 2, async hosts => {
+  const run = command => hosts.execute('node1', command);
+  const until = command =>
+    waitUntil(command, async () => (await hosts.succeeds('node1', command)) || wait(1000, false), 120_000);
+  const untilRunning = name => until(`crm_mon -1 | grep 'systemd:${name}).*Started'`);
+  await new Cluster(hosts).start(buildPresentPackage(hosts));
+  for (const name of UNITS) await hosts.writeFile(`/etc/systemd/system/${name}.service`, UNIT);
+  const statements = UNITS.map(
+    name =>
+      `primitive ${name} systemd:${name} op start timeout=100s op monitor interval=2s timeout=100s\nlocation ${name}-home ${name} 100: node1`,
+  );
+  await run(
+    `touch /run/starting.hangs; /usr/bin/crm -F configure load update - <<END\nproperty stonith-enabled=false load-threshold=10000%\nrsc_defaults self-heal=true resource-stickiness=1\n${statements.join('\n')}\nEND`,
+  );
+  await until('test ! -e /run/starting.hangs');
+  await run('systemctl stop starting');
+  await until('[ $(crm_mon -1 | grep -cE "(failed|unloaded|rotated) is tried again at") = 3 ]');
+  await run('systemctl reset-failed unloaded; systemctl stop failed unloaded');
+  await run('for verb in try-restart reload restart; do systemctl $verb rotated || true; done');
+  for (const name of HALTED)
+    await until(`crm_mon -1 | grep 'outside of the cluster has stopped ${name} on node1.*retry ${name}'`);
+  await hosts.executeOnAll('touch /run/repaired');
+  await untilRunning('rotated');
+  for (const host of ['node1', 'node2'])
+    assert.equal(await hosts.succeeds(host, `systemctl is-active ${HALTED.join(' ')}`), false);
+
+  await run('/usr/bin/crm resource retry failed');
+  await untilRunning('failed');
+  await hosts.executeOnAll('rm /run/repaired');
+  await run('/usr/bin/crm resource cleanup unloaded');
+  await until('crm_mon -1 | grep "unloaded is tried again at"');
+  await hosts.executeOnAll('touch /run/repaired');
+  await untilRunning('unloaded');
+
+  // The stop of `failed` belongs to its earlier outage.
+  await hosts.executeOnAll('rm /run/repaired; systemctl kill -s KILL failed || true; systemctl stop rotated');
+  await until('crm_mon -1 | grep "outside of the cluster has stopped rotated"');
+  await until('crm_mon -1 | grep "failed is tried again at"');
+  await hosts.executeOnAll('touch /run/repaired');
+  await untilRunning('failed');
+  await run('timeout 60 systemctl stop pacemaker');
+});
