@@ -387,3 +387,41 @@ test('a stop of the whole cluster is no change after which a service returns', (
   for (let ms = 0; ms < 5000 && cluster.states.length === 1; ms++) cluster.run(1);
   assert.deepEqual(cluster.states, ['running', 'down']);
 });
+
+function startUnstableShop(): WatchedCluster {
+  const cluster = new WatchedCluster('shop', `${SHOP}\nlocation home shop 50: node1`);
+  for (let i = 0; i < 2; i += 1) {
+    cluster.kill('shop');
+    cluster.run(12_000);
+  }
+  cluster.states.length = 0;
+  cluster.verdicts.length = 0;
+  return cluster;
+}
+
+test('an unstable shop is not down after a refresh, or a restart of the DC in maintenance', () => {
+  const cluster = startUnstableShop();
+  cluster.send({ kind: 'controller', operation: 'refresh' }, 'crm');
+  cluster.run(4000);
+  assert.deepEqual(cluster.states, ['unstable']);
+  cluster.change('property maintenance-mode=true');
+  cluster.run(2000);
+  assert.equal(cluster.readStatus().dc.name, 'node1');
+  cluster.node('node1').supervisor.handle({ kind: 'shut-down' });
+  cluster.run(5000);
+  cluster.node('node1').startSupervisor();
+  cluster.run(20_000);
+  assert.deepEqual(new Set(cluster.states), new Set(['unstable', 'unknown']));
+  assert.deepEqual([cluster.states.at(-1), cluster.verdicts], ['unstable', ['not well']]);
+  assert.doesNotMatch(JSON.stringify(cluster.listIncidents()), /went down/);
+});
+
+test('an unstable shop gets the advice to move only on the node of its failure', () => {
+  const cluster = startUnstableShop();
+  const advise = () =>
+    createOverview(cluster.readStatus()).problems.find(({ kind }) => kind === 'unstable').details;
+  assert.match(advise(), /crm resource move/);
+  cluster.change('location away shop -inf: node1');
+  cluster.run(8000);
+  assert.doesNotMatch(advise(), /crm resource move/);
+});

@@ -165,6 +165,8 @@ const FACT = variants('kind', {
     unstable: optional(NAMES),
     /** The primitives of the record whose service is down or unstable. */
     troubled: optional(NAMES),
+    /** Those of them that run nowhere, and whose service is down. */
+    down: optional(NAMES),
     /** The `outage` of each event `healing` that has not ended. */
     outages: optional(list(TEXT)),
   }),

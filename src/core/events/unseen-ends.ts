@@ -10,18 +10,25 @@ export interface UnseenEnd {
 }
 
 function followResult(places: Map<string, Set<string>>, event: EventOfKind<'result'>): void {
-  const { resource, node, isAvailable, isAlone, operation } = event;
+  const { resource, node, isAvailable, isAlone, operation, awaySince } = event;
   if (isAvailable) places.set(resource, new Set(isAlone ? [] : places.get(resource)).add(node));
-  else if (operation === 'stop') places.get(resource)?.delete(node);
+  else if (operation === 'stop' || operation === 'demote' || awaySince !== undefined)
+    places.get(resource)?.delete(node);
 }
 
-/** The record has neither a stop of these primitives, nor an exit or a loss of their node. */
+/** A node can exit before its last events are stored, so the request counts already. */
+const isShutdown = (event: EventOfKind<'attribute'>): boolean =>
+  event.name === 'shutdown' && Number(event.value) > 0;
+
+/** The record has neither an end of these primitives, nor a shutdown or a loss of their node. */
 export function listSuspectedEnds(events: readonly ClusterEvent[]): readonly UnseenEnd[] {
   const ends: UnseenEnd[] = [];
   const places = new Map<string, Set<string>>();
   let losses: readonly NodeLoss[] = [];
   for (const event of events) {
     if (event.kind === 'result') followResult(places, event);
+    else if (event.kind === 'attribute' && isShutdown(event))
+      for (const nodes of places.values()) nodes.delete(event.node);
     else if (event.kind === 'left' || (event.kind === 'joined' && event.how === 'start')) {
       const isSeen = event.kind === 'left' || losses.some(({ node }) => node === event.node);
       for (const [resource, nodes] of places)
@@ -32,14 +39,20 @@ export function listSuspectedEnds(events: readonly ClusterEvent[]): readonly Uns
   return ends;
 }
 
-/** In the incident of the join, the cluster has had to start the primitive, or has left it down. */
-export const isProvenEnd = (
-  { resource }: UnseenEnd,
+/** In the incident of the join, no probe has found the primitive, and the cluster has had to start it, or has left it down. */
+export function isProvenEnd(
+  { resource, join }: UnseenEnd,
   events: readonly ClusterEvent[],
   absences: readonly RecordedAbsence[],
-): boolean =>
-  absences.some(absence => absence.hasUnknownBegin && absence.resource === resource) ||
-  events
-    .filter(event => event.kind === 'settled')
-    .findLast(({ hasQuorum }) => hasQuorum)
-    ?.troubled?.includes(resource) === true;
+): boolean {
+  const later = events.slice(events.indexOf(join));
+  const first = later
+    .filter(event => event.kind === 'result')
+    .find(event => event.resource === resource && event.isAvailable);
+  if (first?.outcome === 'active') return false;
+  const last = later.filter(event => event.kind === 'settled').findLast(({ hasQuorum }) => hasQuorum);
+  return (
+    absences.some(absence => absence.hasUnknownBegin && absence.resource === resource) ||
+    last?.down?.includes(resource) === true
+  );
+}

@@ -210,7 +210,9 @@ function findQuorumProblem(input: ProblemInput): readonly Finding[] {
   const { quorate, options } = input.status;
   if (quorate) return [];
   const nodes = input.status.nodes.filter(({ kind }) => kind === 'cluster');
-  const online = `${nodes.filter(node => node.online).length} of ${nodes.length} nodes are online`;
+  const count = nodes.filter(node => node.online).length;
+  // Before its first join, a node has not even itself as online.
+  const online = `${count === 0 ? 'Too few' : `${count} of ${nodes.length}`} nodes are online`;
   const details =
     listUnreachable(input).length > 0
       ? `${online} in this partition, so it starts no service. Whether the services run on other nodes is unknown from here.`

@@ -10,7 +10,7 @@ import { getServiceId } from '../status/healing-settings.ts';
 import { listCutOffAddresses } from './carriers.ts';
 import { listCopies, listLeaves, mayOutlastStop } from './copies.ts';
 import { listMissingMembers } from './expectations.ts';
-import { hasCurrentNotes } from './probations.ts';
+import { hasCurrentNotes, indexUnstable, listCopiesOn } from './probations.ts';
 import type { Finding } from './problems.ts';
 import type { ResourceRow, RowService } from './rows.ts';
 import { listTroubledRows, type TroubledRow } from './service-rows.ts';
@@ -78,6 +78,12 @@ function suggestMove(status: ClusterStatus, id: string): string {
   const service = resource && status.resourceById.get(getServiceId(resource));
   if (!service?.flags.managed || service.kind === 'clone' || service.kind === 'bundle') return '';
   if (status.nodes.filter(({ online }) => online).length < 2) return '';
+  const runsWhereItFailed = indexUnstable(status)
+    .get(service.id)
+    ?.some(probation =>
+      listCopiesOn(status, probation).some(({ node }) => probation.run.startsWith(`${node.name}:`)),
+    );
+  if (!runsWhereItFailed) return '';
   return ` If its host is the cause, run "crm resource move ${service.id} NODE", and "crm resource clear ${service.id}" after the repair.`;
 }
 

@@ -456,3 +456,41 @@ test('a service that is down is a more urgent problem than an unstable one', () 
     ['web', 'shop'],
   );
 });
+
+for (const [subject, resources] of [
+  ['primitive', formatShop()],
+  ['clone', `<clone id="c">${formatShop()}</clone>`],
+])
+  test(`an unstable ${subject} stays unstable while a cleanup probes it`, () => {
+    const shop = new Shop(resources).crashAndRestart().crashAndRestart().deleteRecords();
+    assert.equal(shop.report('monitor', 'pending').service.state, 'unstable');
+    assert.equal(shop.report('stop').service.state, 'down');
+  });
+
+test('a node without quorum does not count 0 nodes before its first join', () => {
+  const status = readStatedCluster({
+    resources: formatShop(),
+    nodes: { n1: 'unseen', n2: 'unseen' },
+    quorate: false,
+  });
+  assert.match(
+    createOverview(status).problems.find(({ kind }) => kind === 'no-quorum').details,
+    /^Too few nodes /,
+  );
+});
+
+test('a move that a DC leaves to its successor is no outage for a minute', () => {
+  const { cib, now } = readStatedCluster({ resources: formatShop(), nodes: { n1: 'online', n2: 'offline' } });
+  const notes = formatServiceNotes({
+    ...readServiceNotes(cib),
+    dc: 'n2',
+    changing: new Map([['shop', now]]),
+  });
+  const noted = withChildren(
+    cib,
+    cib.children.map(xml => (xml.name === 'status' ? withChildren(xml, [...xml.children, notes]) : xml)),
+  );
+  const judge = (delay: number) =>
+    judgeServices(readClusterStatus({ cib: noted, now: instant(now + delay) })).get('shop').state;
+  assert.deepEqual([5000, 60_000].map(judge), ['changing', 'down']);
+});

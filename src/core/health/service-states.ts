@@ -166,8 +166,14 @@ function judgeService(
   if (isSimulated) return { ...gap, state: 'down' };
   if (listUnreachableNodes(status).length > 0 || isBeforeJoin(status)) return { ...gap, state: 'unknown' };
   if (hasOnlyFailedToStop(status, supply)) return { ...gap, state: 'unknown', since };
-  if (hasFault(status, supply) || hasUnstablePrimitive(status, id)) return { ...gap, state: 'down', since };
-  if (isUnprobed(status, supply) || findUnreportedNode(status, supply.needed))
+  if (hasFault(status, supply)) return { ...gap, state: 'down', since };
+  const isUnreported = findUnreportedNode(status, supply.needed) !== undefined;
+  const looping = listLoopingParts(status, id);
+  if (looping.length > 0 && !isUnreported)
+    return lacksOnlyHistory(status, supply)
+      ? { state: 'unstable', parts: looping, since: instability?.since }
+      : { ...gap, state: 'down', since };
+  if (isUnprobed(status, supply) || isUnreported)
     // No probe follows the cleanup of an unmanaged clone, so its outage stays the last fact.
     return hasNotedOutage(status, id) ? { ...gap, state: 'down', since } : { ...gap, state: 'unknown' };
   return { ...gap, ...(findIntendedChange(status, supply) ?? { state: 'down', since }) };
@@ -175,13 +181,27 @@ function judgeService(
 
 function findIntendedChange(status: ClusterStatus, supply: Supply): Verdict | undefined {
   if (isClusterStopping(status)) return undefined;
-  if (!hasCurrentNotes(status)) return looksIntended(status, supply) ? { state: 'changing' } : undefined;
   const { id } = supply.top;
+  if (!hasCurrentNotes(status) && !isHandedOver(status, id))
+    return looksIntended(status, supply) ? { state: 'changing' } : undefined;
   const { changing, down } = readServiceNotes(status.cib);
   const isIntended =
     changing.has(id) ||
     (!down.has(id) && (wasOff(status, supply) || (!hasNewBoot(status) && awaitsProbe(status, supply))));
   return isIntended ? { state: 'changing', since: changing.get(id) } : undefined;
+}
+
+/** A successor of 0.5.0 never replaces the notes, so they count only for this time. */
+const HANDOVER_MS = 60_000;
+
+/** A DC that shuts down stops its services, and can leave their starts to its successor. */
+function isHandedOver({ cib, nodes, now }: ClusterStatus, id: string): boolean {
+  const { dc, changing } = readServiceNotes(cib);
+  const since = changing.get(id);
+  if (since === undefined || Math.abs(now - since) >= HANDOVER_MS) return false;
+  if (nodes.some(({ unclean }) => unclean)) return false;
+  const { shutdown = false, nodeState } = nodes.find(({ name }) => name === dc) ?? {};
+  return shutdown || (nodeState !== undefined && hasLeftCleanly(nodeState));
 }
 
 /** The cluster stops no unmanaged service, whatever the configuration requests. */
@@ -272,10 +292,21 @@ const hasNotedOutage = ({ cib }: ClusterStatus, id: string): boolean =>
   readServiceNotes(cib).probations.some(({ service, until }) => service === id && until === 0);
 
 /** Neither a move nor a cleanup ends a crash loop. A single instance of a clone does not count. */
-const hasUnstablePrimitive = (status: ClusterStatus, id: string): boolean =>
-  indexUnstable(status)
-    .get(id)
-    ?.some(({ node }) => node === '') === true;
+function listLoopingParts(status: ClusterStatus, id: string): readonly string[] {
+  const byPart = Map.groupBy(indexUnstable(status).get(id) ?? [], ({ resource }) => resource);
+  return [...byPart].flatMap(([part, places]) =>
+    status.nodes.every(
+      ({ name, online }) => !online || places.some(({ node }) => node === '' || node === name),
+    )
+      ? part
+      : [],
+  );
+}
+
+/** A cleanup or a join has deleted its results, and nothing shows that it has ended. */
+const lacksOnlyHistory = (status: ClusterStatus, supply: Supply): boolean =>
+  !hasNotedOutage(status, supply.top.id) &&
+  (isUnprobed(status, supply) || (!hasNewBoot(status) && awaitsProbe(status, supply)));
 
 export const identifyBoots = memoize(({ cib, nodes }: ClusterStatus): string =>
   hashText(

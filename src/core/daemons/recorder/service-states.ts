@@ -14,7 +14,7 @@ import {
 } from '../../operation-history/operation-record.ts';
 import { idOf, walk, type XmlElement } from '../../xml/element.ts';
 import { listOpenOutages } from './retries.ts';
-import { findLastAction, getBundleId, isCloned } from './services.ts';
+import { findLastAction, getBundleId, isCloned, isProvidedElsewhere } from './services.ts';
 import type { Turn } from './state.ts';
 
 const indexServices = memoize(
@@ -84,9 +84,13 @@ export function describeTroubles(state: Turn['state'], events: readonly ClusterE
     listTroubled(state, events),
     listOpenOutages(cib),
   ];
+  const down = troubled.filter(
+    id => cib !== undefined && state.foundDown.has(findService(cib, id)) && !isProvidedElsewhere(cib, id, []),
+  );
   return {
     ...(unstable.length > 0 && { unstable }),
     ...(troubled.length > 0 && { troubled }),
+    ...(down.length > 0 && { down }),
     ...(outages.length > 0 && { outages }),
   };
 }

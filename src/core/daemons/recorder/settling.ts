@@ -23,7 +23,7 @@ export function reportEnd(turn: Turn, { hasLateEvents } = { hasLateEvents: false
     last === undefined ||
     (last.kind === 'settled' &&
       last.author === turn.env.node.name &&
-      (['unstable', 'troubled', 'outages'] as const).every(
+      (['unstable', 'troubled', 'down', 'outages'] as const).every(
         list => last[list]?.join() === troubles[list]?.join(),
       ));
   if (isRecorded && !hasLateEvents) return;
