@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createClient, refuse, WRITE } from '../../test/support/clusters/answering-client.ts';
-import { measureDowntimes, performWrite } from './procedure.ts';
+import { describeFailedWrite, measureDowntimes, performWrite } from './procedure.ts';
 
 for (const [refusal, kind] of [
   ['not-connected', 'unknown'],
@@ -23,4 +23,8 @@ test('a service that has not returned is not reported as uninterrupted', () => {
   };
   assert.equal(measureDowntimes([stop], 1), undefined);
   assert.deepEqual(measureDowntimes([stop], 2), []);
+});
+
+test('a change that was applied is not called refused', () => {
+  assert.doesNotMatch(describeFailedWrite('The change was applied but cannot be saved'), /refused/);
 });

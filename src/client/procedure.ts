@@ -94,6 +94,12 @@ export function createMoveSteps(client: ProcedureClient, goal: MoveGoal): Steps<
   };
 }
 
+/** The CIB manager also reports a failure for a change that it has applied, but cannot save or confirm. */
+export const describeFailedWrite = (message: string, hint = ''): string =>
+  message.startsWith('The change was applied')
+    ? message
+    : `the cluster refused the change: ${message}${hint}`;
+
 export async function performWrite(
   client: ProcedureClient,
   { request }: Pick<Write, 'request'>,
@@ -104,7 +110,7 @@ export async function performWrite(
   if (reply.refusal === 'old-data') return { kind: 'outdated' };
   if (reply.refusal === 'not-connected')
     return { kind: 'unknown', lines: [`the cluster has not confirmed the change: ${reply.message}`] };
-  const lines = [`the cluster refused the change: ${reply.message}`];
+  const lines = [describeFailedWrite(reply.message)];
   return { kind: reply.refusal === 'denied' ? 'refused' : 'failed', lines };
 }
 

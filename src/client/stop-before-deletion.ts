@@ -15,7 +15,7 @@ import {
   isCommitted,
   mergeDeletion,
 } from '../planning/procedures/deletion.ts';
-import { type ProcedureClient, performWrite } from './procedure.ts';
+import { describeFailedWrite, type ProcedureClient, performWrite } from './procedure.ts';
 import { runSteps } from './procedure-runner.ts';
 
 type CibRequest = Extract<ClientRequest, { readonly kind: 'cib' }>;
@@ -25,7 +25,7 @@ export type ChangeRefusal = Extract<ClientReply, { readonly ok: false }> & { rea
 export type ChangeReply = Extract<ClientReply, { readonly ok: true }> | ChangeRefusal;
 
 export const describeRefusal = ({ isAborted, message }: ChangeRefusal): string =>
-  isAborted ? message : `the cluster refused the change: ${message}`;
+  isAborted ? message : describeFailedWrite(message);
 
 const compare = (from: XmlElement, to: XmlElement): XmlElement =>
   createPatchset(from, to, { withoutVersions: true }) ?? element('diff');

@@ -31,6 +31,8 @@ export interface Probation extends Place {
   readonly run: string;
   /** It has failed again during the probation. */
   readonly isUnstable: boolean;
+  /** The last failure was a stop that has blocked it, so it may have kept running. */
+  readonly wasBlocked?: true;
   /** The end of the probation; 0 until the primitive runs again. */
   readonly until: number;
 }
@@ -76,6 +78,7 @@ const readNotes = memoize(
       at: readNumber(entry, 'at'),
       run: readText(entry, 'run'),
       isUnstable: readFlag(entry, 'unstable'),
+      ...(readFlag(entry, 'blocked') && { wasBlocked: true as const }),
       until: readNumber(entry, 'until'),
     })),
   }),
@@ -97,8 +100,16 @@ export const formatServiceNotes = ({
   element(SERVICE_NOTES, { dc, boots, off: [...off].join(' ') }, [
     ...formatTimes('down', down),
     ...formatTimes('changing', changing),
-    ...probations.map(({ service, since, at, run, isUnstable, until, ...place }) =>
-      formatEntry('probation', place, { service, since, at, run, unstable: isUnstable, until }),
+    ...probations.map(({ service, since, at, run, isUnstable, wasBlocked, until, ...place }) =>
+      formatEntry('probation', place, {
+        service,
+        since,
+        at,
+        run,
+        unstable: isUnstable,
+        until,
+        ...(wasBlocked && { blocked: true }),
+      }),
     ),
   ]);
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listRecordedIncidents } from './incidents.ts';
-import { describeIncident } from './story.ts';
+import { describeIncident, formatIncident } from './story.ts';
 import { describeCause, describeCost, isResolved, listTroubles } from './trouble.ts';
 
 const lose = (author, node) => ({
@@ -166,4 +166,35 @@ test('a restart after a join is a trouble only for a second copy', () => {
 test('the cause of a split of two nodes is the loss of the fenced one', () => {
   const events = createEvents([lose('n2', 'n1'), lose('n1', 'n2'), DECISION, FENCING, ...RETURN]);
   assert.match(describeCause(listRecordedIncidents(events)[0]), /^n2 was lost/);
+});
+
+test('a power cut is a fault of the incident that brings the quorum, and no other fault hides it', () => {
+  const start = {
+    kind: 'result',
+    resource: 'web',
+    node: 'n1',
+    operation: 'start',
+    outcome: 'ok',
+    isAvailable: true,
+  };
+  const boot = [
+    start,
+    SETTLED,
+    { kind: 'joined', node: 'n1', how: 'start' },
+    { ...SETTLED, hasQuorum: false },
+  ];
+  const quorum = { kind: 'quorum', hasQuorum: true, members: ['n1'], missing: ['n2'] };
+  const describe = (...facts) =>
+    describeCause(
+      listRecordedIncidents(createEvents([...boot, quorum, ...facts, { ...SETTLED, down: ['web'] }])).at(-1),
+    );
+  assert.match(describe(), /^web went down without/);
+  assert.match(describe(lose('n1', 'n2')), /^n2 was lost.*; web went down without/);
+});
+
+test('the story calls no service unstable that is away', () => {
+  const story = { begin: 0, end: 0, causes: [], decisions: [], actions: [], inputs: [], unstable: ['web'] };
+  const format = to => formatIncident({ ...story, absences: [{ resource: 'web', from: 0, to }] }, String);
+  assert.match(format(1), /unstable/);
+  assert.doesNotMatch(format(undefined), /unstable/);
 });

@@ -6,7 +6,7 @@ import { listAbsences, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';
 import { describeEvent } from './sentences.ts';
-import { isProvenEnd, listSuspectedEnds, type UnseenEnd } from './unseen-ends.ts';
+import { deferToQuorum, isProvenEnd, listSuspectedEnds, type UnseenEnd } from './unseen-ends.ts';
 import { listWeaknessPeriods } from './weaknesses.ts';
 
 export interface RecordedIncident {
@@ -206,7 +206,8 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
   );
   for (const event of events) if (event.kind === 'pause') addPause(groups, event);
   const absences = Map.groupBy(listAbsences(events), ({ cause }) => cause);
-  const suspected = Map.groupBy(listSuspectedEnds(events), ({ join }) => join);
+  const ends = listSuspectedEnds(events).map(end => deferToQuorum(end, events));
+  const suspected = Map.groupBy(ends, ({ join }) => join);
   const relapses = listOpenRelapses(events);
   const isBackground = (event: ClusterEvent): boolean =>
     isScore(event) ||

@@ -113,9 +113,9 @@ export function formatIncident(incident: Incident, formatTime: FormatTime): stri
     ),
     ...section(
       'now',
-      (incident.unstable ?? []).map(
-        id => `${id} is unstable: it has not run long enough since its last failure`,
-      ),
+      (incident.unstable ?? [])
+        .filter(id => !absences.some(({ resource, to }) => resource === id && to === undefined))
+        .map(id => `${id} is unstable: it has not run long enough since its last failure`),
     ),
     ...section(
       'why',

@@ -132,11 +132,15 @@ function findFirstFault(events: readonly ClusterEvent[]): ClusterEvent | undefin
   return events.find(isWinningView) ?? first;
 }
 
-/** The first fault, or else the first cause. */
+/** The first fault and the unseen ends, or else the first cause. */
 export function describeCause({ events, unseenEnds }: RecordedIncident): string {
   const ended = [...new Set(unseenEnds.map(({ resource }) => resource))];
-  if (ended.length > 0 && !events.some(isFault))
-    return `${formatList(ended)} went down without a recorded stop, as in a power cut`;
+  if (ended.length === 0) return describeFirstCause(events);
+  const unseen = `${formatList(ended)} went down without a recorded stop, as in a power cut`;
+  return events.some(isFault) ? `${describeFirstCause(events)}; ${unseen}` : unseen;
+}
+
+function describeFirstCause(events: readonly ClusterEvent[]): string {
   const secondCopy = describeSecondCopy(events);
   if (secondCopy !== undefined && !events.some(isFault)) return secondCopy;
   const tests = [isCause, isScore, (event: ClusterEvent) => describeEvent(event).length > 0];

@@ -6,6 +6,7 @@ import { followLosses, type NodeLoss } from './node-losses.ts';
 /** A primitive that ran on a node until the record has a new start of that node. */
 export interface UnseenEnd {
   readonly resource: string;
+  /** The join, or the later gain of the quorum. */
   readonly join: ClusterEvent;
 }
 
@@ -37,6 +38,18 @@ export function listSuspectedEnds(events: readonly ClusterEvent[]): readonly Uns
     losses = followLosses(losses, event);
   }
   return ends;
+}
+
+/** A node that has settled without quorum starts nothing, so the proof is in the incident that brings the quorum. */
+export function deferToQuorum(end: UnseenEnd, events: readonly ClusterEvent[]): UnseenEnd {
+  let hasWaited = false;
+  for (const event of events.slice(events.indexOf(end.join))) {
+    if (event.kind === 'result' && event.resource === end.resource) break;
+    if (event.kind !== 'quorum' && event.kind !== 'settled') continue;
+    if (event.hasQuorum) return hasWaited && event.kind === 'quorum' ? { ...end, join: event } : end;
+    hasWaited ||= event.kind === 'settled';
+  }
+  return end;
 }
 
 /** In the incident of the join, no probe has found the primitive, and the cluster has had to start it, or has left it down. */

@@ -19,7 +19,14 @@ import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts'
 import { findPlacedResource, getServiceId } from '../status/healing-settings.ts';
 import { listRecords } from '../status/history/doubts.ts';
 import { getFailCount } from '../status/history/fail-counts.ts';
-import { type Copy, findStartTime, isWorkingCopy, listCopies, listLeaves } from './copies.ts';
+import {
+  type Copy,
+  findStartTime,
+  isBlockedByStop,
+  isWorkingCopy,
+  listCopies,
+  listLeaves,
+} from './copies.ts';
 
 const PROBATION_MS = 60_000;
 const MONITOR_MARGIN_MS = 10_000;
@@ -105,8 +112,13 @@ export function followProbations(status: ClusterStatus): readonly Probation[] {
     }
     const broken = failure.isCrash ? findBrokenProbation(known, place, status.now) : undefined;
     const isUnstable = broken !== undefined || own?.isUnstable === true;
+    const wasBlocked =
+      !failure.isCrash &&
+      resource.flags.blocked &&
+      listCopies(status, resource).some(copy => isBlockedByStop(status, copy));
     next.set(formatPlace(place), {
       ...place,
+      ...(wasBlocked && { wasBlocked }),
       run,
       isUnstable,
       since: (own ?? broken)?.since ?? status.now,

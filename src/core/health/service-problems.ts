@@ -16,6 +16,7 @@ import type { ResourceRow, RowService } from './rows.ts';
 import { listTroubledRows, type TroubledRow } from './service-rows.ts';
 import {
   awaitsJoin,
+  awaitsProbeAfterStop,
   findGap,
   findUnreportedNode,
   hasPendingChange,
@@ -92,6 +93,8 @@ function describeDoubt(status: ClusterStatus, id: string, { state }: RowService)
   if (state !== 'unknown') return undefined;
   if (mayOutlastStop(status, id)) return 'Its stop has failed, so it may also still run.';
   const resource = indexResources(status).get(id);
+  if (resource !== undefined && awaitsProbeAfterStop(status, getServiceId(resource)))
+    return 'After a failed stop, no probe has shown yet whether it still runs.';
   const leaves = resource === undefined ? [] : listLeaves(resource);
   const copies = leaves.flatMap(leaf => listCopies(status, leaf));
   // `findUnwatchedServices` reports these.

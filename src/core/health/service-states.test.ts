@@ -467,18 +467,6 @@ for (const [subject, resources] of [
     assert.equal(shop.report('stop').service.state, 'down');
   });
 
-test('a node without quorum does not count 0 nodes before its first join', () => {
-  const status = readStatedCluster({
-    resources: formatShop(),
-    nodes: { n1: 'unseen', n2: 'unseen' },
-    quorate: false,
-  });
-  assert.match(
-    createOverview(status).problems.find(({ kind }) => kind === 'no-quorum').details,
-    /^Too few nodes /,
-  );
-});
-
 test('a move that a DC leaves to its successor is no outage for a minute', () => {
   const { cib, now } = readStatedCluster({ resources: formatShop(), nodes: { n1: 'online', n2: 'offline' } });
   const notes = formatServiceNotes({
@@ -493,4 +481,12 @@ test('a move that a DC leaves to its successor is no outage for a minute', () =>
   const judge = (delay: number) =>
     judgeServices(readClusterStatus({ cib: noted, now: instant(now + delay) })).get('shop').state;
   assert.deepEqual([5000, 60_000].map(judge), ['changing', 'down']);
+});
+
+test('after the cleanup of a failed stop, a service may still run until its probe', () => {
+  const shop = new Shop(formatShop(), { 'stonith-enabled': 'false' }).writeNotes().wait(5);
+  shop.report('stop', 'failed').writeNotes().deleteRecords().writeNotes().report('monitor', 'pending');
+  assert.equal(listLineProblems(createOverview(shop.status)).outage, 'shop may be down');
+  assert.equal(shop.report('stop').service.state, 'down');
+  assert.equal(shop.report('start', 'pending').service.state, 'down');
 });

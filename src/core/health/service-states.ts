@@ -167,6 +167,7 @@ function judgeService(
   if (listUnreachableNodes(status).length > 0 || isBeforeJoin(status)) return { ...gap, state: 'unknown' };
   if (hasOnlyFailedToStop(status, supply)) return { ...gap, state: 'unknown', since };
   if (hasFault(status, supply)) return { ...gap, state: 'down', since };
+  if (awaitsProbeAfterStop(status, id)) return { ...gap, state: 'unknown', since };
   const isUnreported = findUnreportedNode(status, supply.needed) !== undefined;
   const looping = listLoopingParts(status, id);
   if (looping.length > 0 && !isUnreported)
@@ -282,6 +283,26 @@ function hasOnlyFailedToStop(status: ClusterStatus, supply: Supply): boolean {
   if (own.length === 0 || own.some(({ since, at }) => since !== at)) return false;
   return findGap(supply, copy => isWorkingCopy(copy) || isBlockedByStop(status, copy)) === undefined;
 }
+
+/** A cleanup has deleted its failed stop, and no probe has shown yet whether it still runs on that node. */
+export function awaitsProbeAfterStop(status: ClusterStatus, id: string): boolean {
+  return readServiceNotes(status.cib).probations.some(
+    ({ service, resource, run, wasBlocked, until }) =>
+      service === id &&
+      wasBlocked &&
+      until === 0 &&
+      !hasNewBoot(status) &&
+      status.nodes.some(
+        ({ name, online }) =>
+          online &&
+          run.startsWith(`${name}:`) &&
+          lacksProbe(findResourceHistory(status.nodeHistories.get(name), resource)?.records),
+      ),
+  );
+}
+
+const lacksProbe = (records: readonly OperationRecord[] = []): boolean =>
+  records.every(record => isPending(record) && record.operation === 'monitor');
 
 /** An unmanaged clone without an operation history may run. */
 export const isUnprobed = (status: ClusterStatus, { needed }: Supply): boolean =>

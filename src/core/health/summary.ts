@@ -49,6 +49,7 @@ export const listDownServices = memoize(
           !parts.every(isDevice) &&
           (service.state !== 'unknown' ||
             lacksNode ||
+            service.since !== null ||
             parts.some(part => part.state === 'failed' || isOnAbsentNode(part))),
       )
       .map(({ row, service: { state, since }, parts }) => ({

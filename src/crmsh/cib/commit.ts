@@ -1,3 +1,4 @@
+import { describeFailedWrite } from '../../client/procedure.ts';
 import type { ChangeRefusal } from '../../client/stop-before-deletion.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { withoutDeletionRequests } from '../../core/cib/deletion-request.ts';
@@ -107,5 +108,5 @@ export async function changeConfiguration(
 function describeRefusal({ refusal, message }: ChangeRefusal): string {
   const isConflict = refusal === 'old-data' || refusal === 'failed';
   const hint = isConflict ? '; another client may have changed the same part of the configuration' : '';
-  return `the cluster refused the change: ${message}${hint}`;
+  return describeFailedWrite(message, hint);
 }

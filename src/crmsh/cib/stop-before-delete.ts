@@ -1,3 +1,4 @@
+import { describeFailedWrite } from '../../client/procedure.ts';
 import type { ChangeRefusal, ChangeReply } from '../../client/stop-before-deletion.ts';
 import { applyPatchset } from '../../core/cib/patchset/apply.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
@@ -7,7 +8,10 @@ import type { ClientRequest } from '../../core/messages/client.ts';
 import type { Session } from '../session/session.ts';
 
 const describeRefusal = ({ refusal, message }: ChangeRefusal): string =>
-  `the cluster refused the change: ${message}${refusal === 'old-data' ? '; another client was faster, so repeat the command' : ''}`;
+  describeFailedWrite(
+    message,
+    refusal === 'old-data' ? '; another client was faster, so repeat the command' : '',
+  );
 
 /** Sends the write of a change, after the stop of the active resources that it deletes. Prints errors. */
 export async function sendChange(
