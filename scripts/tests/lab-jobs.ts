@@ -10,7 +10,7 @@ const ALWAYS =
 
 /** Together these would take too long for each run. */
 const IN_TURN = ['roll', 'exerciser', 'restore', 'drill'];
-/** Each takes more than ten minutes, or downloads many packages, so they run only before a release. */
+/** Each takes more than ten minutes, needs an idle machine, or downloads many packages, so they run only before a release. */
 const CAMPAIGNS = [
   'matrix',
   'night',
@@ -23,6 +23,7 @@ const CAMPAIGNS = [
   'healthy-guides',
   'postgresql',
   'postgresql-judge',
+  'postgresql-idle-cost',
   'postgresql-backups',
   'healing-defaults',
   'clients',
