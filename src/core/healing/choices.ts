@@ -4,7 +4,7 @@ import { memoize } from '../base/memoize.ts';
 import type { Clearing } from '../cib/healing-notes.ts';
 import { formatScope, type OpenRetry, type Scope } from '../cib/retry-note.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
-import { mayClearUnasked } from './coverage.ts';
+import { listHalts, mayClearUnasked } from './coverage.ts';
 import { type Consent, expiresByItself, findHold, isBrakedAt } from './holds.ts';
 import {
   type Failure,
@@ -76,7 +76,10 @@ export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry)
   const last = retry && formatScope(retry.scope);
   const obstacles = listObstacles(service).filter(failure => mayBeCleared(plan, failure, retry ?? UNASKED));
   const isFatal = obstacles.some(failure => failure.isFatal);
-  const next = status.nodes.findIndex(({ name }) => name === last) + 1;
+  const findIndex = (node: string | undefined): number => status.nodes.findIndex(({ name }) => name === node);
+  // A person has stopped the unit there for a repair, so that node has the repaired files.
+  const [repaired] = retry?.isRequested ? obstacles.flatMap(failure => listHalts(status, failure)) : [];
+  const next = repaired === undefined ? findIndex(last) + 1 : findIndex(repaired);
   const nodes = [...status.nodes.slice(next), ...status.nodes.slice(0, next)].filter(
     node =>
       obstacles.some(({ host }) => host === node) ||

@@ -103,6 +103,7 @@ test('a stop by hand on one node ends the attempts on all, unless it is older th
   const { cib, retry } = decide(halt(0));
   assert.equal(retry.hold?.halt, 'app on c');
   assert.equal(decide(request(cib)).verdict, 'probing');
+  assert.deepEqual(decide(request(cib)).retry.scope, { kind: 'node', node: 'c' });
   assert.equal(decide(halt(HOUR_MS)).verdict, 'probing');
   assert.equal(decide(halt(0, 'primitive app systemd:app meta self-heal=true')).verdict, 'probing');
 });

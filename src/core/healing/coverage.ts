@@ -37,7 +37,7 @@ export const mayUseStorage = (status: ClusterStatus, id: string): boolean =>
 const EARLY_HALT_MS = 60_000;
 
 /** The nodes on which somebody has stopped the unit in the present outage of its family. systemd would not restart it after that. */
-function listHalts(status: ClusterStatus, { resource }: Place): readonly string[] {
+export function listHalts(status: ClusterStatus, { resource }: Place): readonly string[] {
   const { cib, nodes } = status;
   const isInOutage = (timeMs: number): boolean =>
     readHealingNotes(cib)
