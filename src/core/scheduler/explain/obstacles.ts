@@ -165,8 +165,8 @@ export function explainAddend(inquiry: Inquiry, place: Place, addend: ScoreAdden
   // The partner's obstacles lead back to the same colocation.
   if (!markExplained(inquiry, `${origin.id} ${origin.constraint ?? origin.dependent.id} ${place.node.id}`))
     return [];
-  // An answer explains the partner only once, and omits the colocations of an unavailable node.
-  const isShown = value < 0 && isAvailable(place.node.defaultCandidate);
+  // An answer explains the partner only once, and omits the colocations of an offline node.
+  const isShown = value < 0 && place.node.status.online;
   const because = isShown ? explainPartner(inquiry, place, origin) : [];
   return reasons.map(reason => ({ ...reason, because }));
 }
