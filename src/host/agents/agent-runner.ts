@@ -51,6 +51,8 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   readonly secretFolder: string;
   /** Folder for records of running agents: see `process-records.ts`. Not needed for a single run of an agent. */
   readonly processRecordFolder?: string;
+  /** For the executor: see `systemd-stops.ts`. */
+  readonly watchRecordFolder?: string;
   /** For the executor: the folder for flight records. Secrets are then hidden in the output, which goes to the log. */
   readonly logFolder?: string;
   readonly agentLog?: AgentLog | undefined;
@@ -119,6 +121,7 @@ export class AgentRunner {
       }, AGENT_LOG_INTERVAL_MS).unref();
     this.#processRecords =
       processRecordFolder === undefined ? undefined : new ProcessRecords(processRecordFolder);
+    if (options.watchRecordFolder !== undefined) this.#systemd.resumeWatches(options.watchRecordFolder);
   }
 
   /** Kills agents of the previous executor, and returns their number. Call it before `spawn`, until it returns 0. */

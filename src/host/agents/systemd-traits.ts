@@ -155,8 +155,9 @@ export class UnitTraits {
     this.#starts.set(name, { timeMs: Date.now(), hasFailed: !hasSucceeded, isEnded: false });
   }
 
-  hasFailedStart(name: string): boolean {
-    return this.#starts.get(name)?.hasFailed === true;
+  /** `undefined` if this executor has not started the unit. */
+  hasFailedStart(name: string): boolean | undefined {
+    return this.#starts.get(name)?.hasFailed;
   }
 
   /** For a stop on a busy host. It permits only the probes of an attempt, which read the trait again. */

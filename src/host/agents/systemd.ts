@@ -19,7 +19,7 @@ import { describeCause, dropClosingLines, findFailedRequirement } from './system
 import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { type JournalLine, readJournal } from './systemd-journal.ts';
-import { OutsideStops } from './systemd-stops.ts';
+import { OutsideStops, openWatchRecords, type WatchRecords } from './systemd-stops.ts';
 import { UnitTraits } from './systemd-traits.ts';
 import {
   hasOverride,
@@ -86,6 +86,7 @@ export class Systemd {
   readonly #overrideFolder: string;
   readonly #traits: UnitTraits | undefined;
   readonly #stops = new Map<string, OutsideStops>();
+  #watchRecords: WatchRecords | undefined;
 
   constructor(
     { address, overrideFolder }: SystemdOptions = {
@@ -98,6 +99,13 @@ export class Systemd {
     this.#overrideFolder = overrideFolder;
   }
 
+  /** Continues the watches of the previous executor, and records them in this folder for the next one. */
+  resumeWatches(folder: string): void {
+    if (this.#connection === undefined) return;
+    this.#watchRecords = openWatchRecords(folder);
+    for (const name of this.#watchRecords.list()) this.#addWatch(name)?.watch();
+  }
+
   /** Never rejects. Resolves at once when `signal` aborts; systemd then continues a job that it has begun. */
   async run(call: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
     const { agent, action, isRecurring, watchesStops } = call;
@@ -107,17 +115,25 @@ export class Systemd {
     const result = await this.#runAction(call, signal);
     const isDown = isQuery(action) && result.status === STATUS.stopped;
     if (isDown || action === 'start' || action === 'stop') this.#watchStops(name);
+    const stops = this.#stops.get(name);
     // A unit that has run for long is not watched, but its stop is in the journal.
-    if (result.unitTrait === 'halted') this.#stops.get(name)?.recordStop();
-    const haltedAt = isDown && !isRecurring ? this.#stops.get(name)?.takeLastTime() : undefined;
-    return haltedAt === undefined ? result : { ...result, haltedAt };
+    if (result.unitTrait === 'halted') stops?.recordStop();
+    const isProbe = isQuery(action) && !isRecurring;
+    const haltedAt = isProbe || action === 'stop' ? stops?.reportLastTime({ isProbe }) : undefined;
+    if ((isProbe || action === 'start') && result.status === EXIT.ok) stops?.recordRunning();
+    else if (haltedAt !== undefined) return { ...result, haltedAt };
+    return result;
   }
 
   #watchStops(name: string): void {
-    if (this.#connection === undefined || this.#traits?.recallTrait(name) !== 'endless') return;
-    const stops = this.#stops.get(name) ?? new OutsideStops(this.#connection, name);
-    this.#stops.set(name, stops);
-    stops.watch({ hasFailed: this.#traits.hasFailedStart(name) });
+    if (!this.#stops.has(name) && this.#traits?.recallTrait(name) === 'endless') this.#addWatch(name);
+    this.#stops.get(name)?.watch({ hasFailed: this.#traits?.hasFailedStart(name) });
+  }
+
+  #addWatch(name: string): OutsideStops | undefined {
+    const stops = this.#connection && new OutsideStops(this.#connection, name, this.#watchRecords);
+    if (stops !== undefined) this.#stops.set(name, stops);
+    return stops;
   }
 
   async #runAction({ agent, action }: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
