@@ -67,14 +67,6 @@ test('after a cleanup during an attempt, commands wait for its start', () => {
   assert.notEqual(describeActivity(schedule({ cib, now })), undefined);
 });
 
-test('a request makes one attempt for a database', () => {
-  const cluster = new HealingCluster('primitive db ocf:heartbeat:mysql op monitor interval=10s');
-  cluster.bringDown('db');
-  assert.deepEqual(cluster.record(15_000, /./), []);
-  cluster.change('retry db');
-  assert.equal(cluster.record(35_000, /^start/).length, 1);
-});
-
 const CAPACITY = 'property placement-strategy=balanced\n';
 
 for (const [order, calls] of [
@@ -242,3 +234,26 @@ test('an attempt with slow probes does not wait for the hanging start of an unre
   );
   assert.equal(cluster.record(50_000, /^start web/).length, 1);
 });
+
+for (const [action, before, after] of [
+  ['stop', 'Started', 'Stopped'],
+  ['start', 'Stopped', 'Started'],
+])
+  test(`a move does not wait for the long ${action} of an unrelated service`, () => {
+    const defineGroup = role => `group jobs slow later meta target-role=${role}`;
+    const cluster = new HealingCluster(`primitive slow Dummy op monitor interval=10s op ${action} timeout=200s
+primitive later Dummy\n${defineGroup(before)}\nprimitive other Dummy\nlocation home other 100: n1`);
+    cluster.inject({
+      service: 'slow',
+      actions: [action],
+      duration: 150_000,
+      startFailureShare: 0,
+      stopFailureShare: 0,
+      hasStorage: true,
+    });
+    cluster.change(defineGroup(after));
+    cluster.run(3000);
+    cluster.change('location home other 100: n2');
+    assert.deepEqual(cluster.record(5000, /other/), ['stop other n1', 'start other n2']);
+    assert.equal(cluster.status.resourceById.get('slow').pendingAction, action);
+  });

@@ -3,6 +3,9 @@
  * resources. The plan can then move or restart any other resource, through a constraint or the balance of the nodes. So
  * healthy resources leave their node or role only after the probes. A probe that finds its resource aborts the transition.
  */
+import { findResourceHistory } from '../../operation-history/node-history.ts';
+import { isPending } from '../../operation-history/operation-record.ts';
+import { getPlaceId } from '../../status/healing-settings.ts';
 import { ensurePseudoAction } from '../actions/cluster-actions.ts';
 import type { Action } from '../model/action.ts';
 import { is, requireAction, setFlag } from '../model/action-state.ts';
@@ -27,7 +30,8 @@ export function waitForProbes(cluster: Cluster, actions: readonly Action[]): Act
       // Behind a failed connection that is blocked or unmanaged, the probe never runs.
       node?.connection?.flags.failed !== true &&
       resource !== undefined &&
-      uncertain.has(getTopResource(resource)),
+      uncertain.has(getTopResource(resource)) &&
+      !isStopping(resource, node?.name ?? ''),
   );
   if (probes.length === 0) return undefined;
   // An action before a probe would wait for itself.
@@ -40,6 +44,13 @@ export function waitForProbes(cluster: Cluster, actions: readonly Action[]): Act
   for (const probe of probes) addInput(probe, completion);
   for (const action of waiting) addInput(completion, action);
   return completion;
+}
+
+/** A pending stop replaces the last result, so the graph has a probe. That never runs: the result of the stop makes it needless. */
+function isStopping({ cluster, status }: Resource, node: string): boolean {
+  const records =
+    findResourceHistory(cluster.status.nodeHistories.get(node), getPlaceId(status))?.records ?? [];
+  return records.some(record => isPending(record) && record.operation === 'stop');
 }
 
 const isDeparture = ({ task, resource }: Action): boolean =>
