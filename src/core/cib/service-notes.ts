@@ -136,6 +136,8 @@ export const identifyRun = (
   start: { readonly call: number; readonly lastChange: number | undefined },
 ): string => `${node}:${start.call}:${start.lastChange}`;
 
+export const isRunOn = (run: string, node: string): boolean => run.startsWith(`${node}:`);
+
 /** The failure of a run. `resource` is the id in the operation history. */
 export interface RunFailure extends Place {
   readonly run: string;

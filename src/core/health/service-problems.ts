@@ -2,7 +2,7 @@
 
 import { memoize } from '../base/memoize.ts';
 import { formatList } from '../base/text.ts';
-import { readServiceNotes } from '../cib/service-notes.ts';
+import { isRunOn, readServiceNotes } from '../cib/service-notes.ts';
 import { formatTime } from '../report/status/operation-text.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -82,7 +82,7 @@ function suggestMove(status: ClusterStatus, id: string): string {
   const runsWhereItFailed = indexUnstable(status)
     .get(service.id)
     ?.some(probation =>
-      listCopiesOn(status, probation).some(({ node }) => probation.run.startsWith(`${node.name}:`)),
+      listCopiesOn(status, probation).some(({ node }) => isRunOn(probation.run, node.name)),
     );
   if (!runsWhereItFailed) return '';
   return ` If its host is the cause, run "crm resource move ${service.id} NODE", and "crm resource clear ${service.id}" after the repair.`;

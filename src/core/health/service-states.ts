@@ -10,7 +10,7 @@ import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
 import { getBoot, readIncarnation } from '../cib/incarnations.ts';
 import { hasLeftCleanly } from '../cib/node-state.ts';
-import { listDeletedCrashes, readServiceNotes } from '../cib/service-notes.ts';
+import { isRunOn, listDeletedCrashes, readServiceNotes } from '../cib/service-notes.ts';
 import { hashText } from '../events/record.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
 import { isPending, type OperationRecord } from '../operation-history/operation-record.ts';
@@ -295,7 +295,7 @@ export function awaitsProbeAfterStop(status: ClusterStatus, id: string): boolean
       status.nodes.some(
         ({ name, online }) =>
           online &&
-          run.startsWith(`${name}:`) &&
+          isRunOn(run, name) &&
           lacksProbe(findResourceHistory(status.nodeHistories.get(name), resource)?.records),
       ),
   );
