@@ -89,7 +89,7 @@ function checkRetry(cib: XmlElement, id: string): ChangeResult {
   const outages = readHealingNotes(cib).retries.filter(isOpenRetry);
   const retry = outages.find(other => other.id === id);
   if (retry !== undefined && acceptsRequest(retry)) return { cib };
-  if (retry !== undefined) return failWith(`${id} ${formatOutlook(retry, 0)}`);
+  if (retry !== undefined) return failWith(`${id} ${formatOutlook(retry, { now: retry.at, zoneOffset: 0 })}`);
   const others =
     outages.length === 0 ? '' : `; self-heal works on ${formatList(outages.map(other => other.id))}`;
   return failWith(`${id} does not wait for an attempt${others}`);

@@ -289,7 +289,7 @@ test('a request ends the pause, and is refused for a service that runs', () => {
   cluster.run(40_000);
   repair();
   cluster.change('retry web');
-  assert.deepEqual(cluster.record(3000), ['start web n3']);
+  assert.deepEqual(cluster.record(3000), ['start web n1']);
   assert.throws(() => cluster.change('retry web'), /web does not wait for an attempt/);
 });
 

@@ -10,17 +10,20 @@ const UNITS = [...HALTED, 'rotated'];
 const UNIT = `[Service]
 Restart=always
 RestartSec=5
-ExecStartPre=sh -c 'if rm /run/%N.hangs; then sleep 999; fi; test -e /run/repaired'
+ExecStartPre=sh -c 'touch /run/%N.tried; if rm /run/%N.hangs; then sleep 999; fi; test -e /run/repaired'
 ExecStart=sleep infinity
 ExecReload=true
 `;
 
-testOnHosts('a stop by hand ends the attempts for a unit, until a retry or a cleanup', 2, async hosts => {
+testOnHosts('a stop by hand ends the attempts for a unit, until it has started again', 2, async hosts => {
   const run = command => hosts.execute('node1', command);
   const until = command =>
     waitUntil(command, async () => (await hosts.succeeds('node1', command)) || wait(1000, false), 120_000);
   const untilRunning = name => until(`crm_mon -1 | grep 'systemd:${name}).*Started'`);
-  await new Cluster(hosts).start(buildPresentPackage(hosts));
+  const untilHalted = name =>
+    until(`crm_mon -1 | grep 'outside of the cluster has stopped ${name} on node1.*retry ${name}'`);
+  const packageFile = buildPresentPackage(hosts);
+  await new Cluster(hosts).start(packageFile);
   for (const name of UNITS) await hosts.writeFile(`/etc/systemd/system/${name}.service`, UNIT);
   const statements = UNITS.map(
     name =>
@@ -34,8 +37,7 @@ testOnHosts('a stop by hand ends the attempts for a unit, until a retry or a cle
   await until('[ $(crm_mon -1 | grep -cE "(failed|unloaded|rotated) is tried again at") = 3 ]');
   await run('systemctl reset-failed unloaded; systemctl stop failed unloaded');
   await run('for verb in try-restart reload restart; do systemctl $verb rotated || true; done');
-  for (const name of HALTED)
-    await until(`crm_mon -1 | grep 'outside of the cluster has stopped ${name} on node1.*retry ${name}'`);
+  for (const name of HALTED) await untilHalted(name);
   await hosts.executeOnAll('touch /run/repaired');
   await untilRunning('rotated');
   for (const host of ['node1', 'node2'])
@@ -44,10 +46,27 @@ testOnHosts('a stop by hand ends the attempts for a unit, until a retry or a cle
   await run('/usr/bin/crm resource retry failed');
   await untilRunning('failed');
   await hosts.executeOnAll('rm /run/repaired');
-  await run('/usr/bin/crm resource cleanup unloaded');
-  await until('crm_mon -1 | grep "unloaded is tried again at"');
+  for (const [verb, name] of [
+    ['cleanup', 'unloaded'],
+    ['retry', 'starting'],
+  ]) {
+    await hosts.executeOnAll(`rm -f /run/${name}.tried`);
+    await run(`/usr/bin/crm resource ${verb} ${name}`);
+    await waitUntil(
+      `the ${verb} reaches node2`,
+      () => hosts.succeeds('node2', `test -e /run/${name}.tried`),
+      120_000,
+    );
+    await run('crm_resource --wait --timeout 100s');
+    await untilHalted(name);
+  }
   await hosts.executeOnAll('touch /run/repaired');
-  await untilRunning('unloaded');
+  await wait(25_000);
+  for (const name of ['unloaded', 'starting']) {
+    await untilHalted(name);
+    await run(`/usr/bin/crm resource retry ${name}`);
+    await until(`systemctl is-active ${name}`);
+  }
 
   // The stop of `failed` belongs to its earlier outage.
   await hosts.executeOnAll('rm /run/repaired; systemctl kill -s KILL failed || true; systemctl stop rotated');
@@ -55,5 +74,13 @@ testOnHosts('a stop by hand ends the attempts for a unit, until a retry or a cle
   await until('crm_mon -1 | grep "failed is tried again at"');
   await hosts.executeOnAll('touch /run/repaired');
   await untilRunning('failed');
+
+  // In maintenance, no probe of an attempt can begin a new watch.
+  await hosts.executeOnAll('rm /run/repaired; systemctl kill -s KILL unloaded || true');
+  await until('crm_mon -1 | grep "unloaded is tried again at"');
+  await run(`/usr/bin/crm resource maintenance unloaded on && dpkg -i ${packageFile}`);
+  await until('journalctl -u pacemaker-execd | grep "took over"');
+  await run('sleep 5; systemctl stop unloaded; /usr/bin/crm resource maintenance unloaded off');
+  await untilHalted('unloaded');
   await run('timeout 60 systemctl stop pacemaker');
 });

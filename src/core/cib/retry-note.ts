@@ -19,6 +19,8 @@ import {
 /** The failures that an attempt clears. */
 export type Scope =
   | { readonly kind: 'node'; readonly node: string }
+  /** All nodes, as in a cleanup. Only for a request. */
+  | { readonly kind: 'service' }
   /** Some services start only on several nodes at once, or together with another resource. */
   | { readonly kind: 'family' }
   /** The old failures of a running service change the order of placement, and can thus make a retry displace it. */
@@ -136,12 +138,13 @@ export const createRetryRequest = (id: string): CibCall => ({
   input: element('retry', { id: `retry:${id}`, due: 0 }),
 });
 
-const WIDE_SCOPES = { family: '*', cluster: '**' };
+const WIDE_SCOPES = { service: '+', family: '*', cluster: '**' };
 
 export const formatScope = (scope: Scope): string =>
   scope.kind === 'node' ? scope.node : WIDE_SCOPES[scope.kind];
 
 function parseScope(text: string): Scope {
+  if (text === WIDE_SCOPES.service) return { kind: 'service' };
   if (text === WIDE_SCOPES.family) return { kind: 'family' };
   return text === WIDE_SCOPES.cluster ? { kind: 'cluster' } : { kind: 'node', node: text };
 }

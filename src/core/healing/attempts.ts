@@ -74,7 +74,7 @@ function chooseScope(plan: Schedule, service: Service, retry: Waiting | Held): S
   const refused = retry.refused.map(formatScope);
   const choices = listChoices(plan, service, retry).filter(scope => !refused.includes(formatScope(scope)));
   const [spare] = retry.spares.flatMap(node => choices.filter(scope => formatScope(scope) === node));
-  if (spare !== undefined) return spare;
+  if (spare !== undefined && !retry.isRequested) return spare;
   return retry.due <= plan.status.now ? choices[0] : undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Which failures an attempt clears. It takes one node, so that the other failures still keep a recovered service where it is. */
+/** Which failures an attempt clears. Unasked, it takes one node, so that the other failures still keep a recovered service where it is. */
 
 import { memoize } from '../base/memoize.ts';
 import type { Clearing } from '../cib/healing-notes.ts';
@@ -54,7 +54,7 @@ export function listAttemptClearings(
   request: Consent = UNASKED,
 ): readonly Clearing[] {
   const { status } = plan;
-  if (scope.kind === 'node') return listClearings(plan, service, scope, request);
+  if (scope.kind === 'node' || scope.kind === 'service') return listClearings(plan, service, scope, request);
   const ofFamily = listFailedServices(plan)
     .filter(other => findFamily(status, other.id) === findFamily(status, service.id))
     .filter(
@@ -70,22 +70,30 @@ export function listAttemptClearings(
 export const isLastChoice = (plan: Schedule, { kind }: Scope): boolean =>
   kind === 'cluster' || (kind === 'family' && listClearingsOfRunning(plan).length === 0);
 
-/** The nodes in turn: those after the node of the last attempt come first. */
+/** A person repairs a service where they have stopped its unit, or else where it has failed first. */
+function guessRepairedNode({ status }: Schedule, obstacles: readonly Failure[]): string | undefined {
+  const sorted = obstacles.toSorted((left, right) => left.time - right.time);
+  return (sorted.find(failure => listHalts(status, failure).includes(failure.node)) ?? sorted[0])?.node;
+}
+
+/**
+ * The nodes in turn: those after the node of the last attempt come first. A request follows a repair on an unknown node, and may be
+ * the only attempt. So it leaves the choice to the scheduler, and takes a single node only if the rehearsal rules that out.
+ */
 export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry): readonly Scope[] {
   const { status } = plan;
   const last = retry && formatScope(retry.scope);
   const obstacles = listObstacles(service).filter(failure => mayBeCleared(plan, failure, retry ?? UNASKED));
   const isFatal = obstacles.some(failure => failure.isFatal);
   const findIndex = (node: string | undefined): number => status.nodes.findIndex(({ name }) => name === node);
-  // A person has stopped the unit there for a repair, so that node has the repaired files.
-  const [repaired] = retry?.isRequested ? obstacles.flatMap(failure => listHalts(status, failure)) : [];
-  const next = repaired === undefined ? findIndex(last) + 1 : findIndex(repaired);
+  const next = retry?.isRequested ? findIndex(guessRepairedNode(plan, obstacles)) : findIndex(last) + 1;
   const nodes = [...status.nodes.slice(next), ...status.nodes.slice(0, next)].filter(
     node =>
       obstacles.some(({ host }) => host === node) ||
       (isFatal && node.online && !node.standby && node.kind !== 'guest'),
   );
   return [
+    ...(retry?.isRequested ? [{ kind: 'service' } as const] : []),
     ...nodes.map(({ name }): Scope => ({ kind: 'node', node: name })),
     { kind: 'family' },
     { kind: 'cluster' },

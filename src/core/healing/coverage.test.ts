@@ -103,7 +103,7 @@ test('a stop by hand on one node ends the attempts on all, unless it is older th
   const { cib, retry } = decide(halt(0));
   assert.equal(retry.hold?.halt, 'app on c');
   assert.equal(decide(request(cib)).verdict, 'probing');
-  assert.deepEqual(decide(request(cib)).retry.scope, { kind: 'node', node: 'c' });
+  assert.deepEqual(decide(request(cib)).retry.scope, { kind: 'service' });
   assert.equal(decide(halt(HOUR_MS)).verdict, 'probing');
   assert.equal(decide(halt(0, 'primitive app systemd:app meta self-heal=true')).verdict, 'probing');
 });
@@ -121,9 +121,17 @@ const HELD = bringDown(DATABASE);
 
 test('the status names both commands at once', () =>
   assert.match(
-    formatAdvice(readHealingNotes(HELD).retries[0]),
+    formatAdvice(healAfter(HELD).plan.status, readHealingNotes(HELD).retries[0]),
     /"crm resource retry app".*"crm resource meta app set self-heal true"/,
   ));
+
+test('the status advises a cleanup if a running member keeps an attempt from the other nodes', () => {
+  const cib = bringDown(`${FILES}${DATABASE}; group apps files app`);
+  assert.match(
+    formatAdvice(healAfter(cib).plan.status, readHealingNotes(cib).retries[0]),
+    /^After the repair, run "crm resource cleanup apps"/,
+  );
+});
 
 test('a request stands in for the setting, also for that of a later member', () => {
   assert.equal(decide(request(HELD)).verdict, 'probing');

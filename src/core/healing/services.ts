@@ -2,7 +2,6 @@
 
 import { memoize } from '../base/memoize.ts';
 import type { Place } from '../cib/note-fields.ts';
-import { sectionOf } from '../cib/sections.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { OCF } from '../model/operation-status.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
@@ -31,9 +30,8 @@ import { getPlaceId, healsItself } from '../status/healing-settings.ts';
 import { getFailCount, hasFailures } from '../status/history/fail-counts.ts';
 import { getActionAttribute } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
-import { Families } from '../transition/families.ts';
+import { readFamilies } from '../transition/families.ts';
 import type { GraphAction } from '../transition/graph.ts';
-import type { XmlElement } from '../xml/element.ts';
 
 export interface Service {
   readonly id: string;
@@ -180,10 +178,8 @@ export const listObstacles = memoize(({ top, failures }: Service): readonly Fail
 export const findLastFailure = ({ failures }: Service): number =>
   Math.max(0, ...failures.map(({ time }) => time));
 
-const readFamilies = memoize((configuration: XmlElement) => new Families([configuration]));
-
 export const findFamily = ({ cib }: ClusterStatus, resource: string): string =>
-  readFamilies(sectionOf(cib, 'configuration') ?? cib).of(resource);
+  readFamilies(cib).of(resource);
 
 export const listExecutedActions = ({ graph }: Schedule): readonly GraphAction[] =>
   listActions(getExecutedGraph(graph).synapses).filter(({ kind }) => kind !== 'pseudo_event');

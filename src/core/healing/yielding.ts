@@ -94,7 +94,7 @@ export function listYieldingNodes(plan: Schedule, attempt: Trying): readonly str
   const { yieldsOn, places, scope } = attempt;
   if (yieldsOn.length > 0 || !mustYield(plan, attempt)) return yieldsOn;
   const isTried = (place: Place): boolean =>
-    scope.kind !== 'node' || scope.node === place.node || isStarting(plan, place);
+    isStarting(plan, place) || (scope.kind === 'node' ? scope.node === place.node : scope.kind !== 'service');
   return [...new Set(places.filter(isTried).map(({ node }) => node))];
 }
 

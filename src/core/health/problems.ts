@@ -114,7 +114,7 @@ export interface Problem {
   readonly since: string | null;
   /** Of `failed-operation`: its node, and whether the resource may no longer run there. */
   readonly failure?: { readonly node: string; readonly isBarring: boolean } | undefined;
-  /** Of `retry` and `no-retry`: the attempts so far, the time of the next one, or why there is none. */
+  /** Of `retry` and `no-retry`: the attempts so far, the time of the next one until it is due, or why there is none. */
   readonly retry?:
     | { readonly attempts: number; readonly next: string | null; readonly hold: HoldKind | null }
     | undefined;

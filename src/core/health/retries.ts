@@ -14,6 +14,7 @@ import {
   formatFencedFailure,
   formatOutlook,
   formatSettingCommand,
+  isTiedToNode,
   listOutages,
   needsCleanup,
 } from '../report/status/retries.ts';
@@ -24,17 +25,19 @@ import { isStoppedOnPurpose } from './expectations.ts';
 import type { Finding } from './problems.ts';
 
 export function findRetries(status: ClusterStatus): readonly Finding[] {
+  const { now } = status;
   return listOutages(status).map((retry): Finding => {
     const { id, attempts } = retry;
     const hold = getHoldKind(retry) ?? null;
-    const next = retry.state === 'waiting' ? formatIsoTime(instant(Math.max(retry.due, retry.at))) : null;
-    const verb = acceptsRequest(retry) ? 'retry' : needsCleanup(retry) && 'cleanup';
+    const next = retry.state === 'waiting' && retry.due > now ? formatIsoTime(instant(retry.due)) : null;
+    const isTied = hold === 'no-setting' && isTiedToNode(status, retry);
+    const verb = isTied || needsCleanup(retry) ? 'cleanup' : acceptsRequest(retry) && 'retry';
     return {
       kind: hold === null ? 'retry' : 'no-retry',
       severity: 'attention',
       subject: id,
-      text: `${id} ${formatOutlook(retry, status.timeZone(status.now))}`,
-      details: `${formatCause(status, retry)} ${formatAdvice(retry)}`.trim(),
+      text: `${id} ${formatOutlook(retry, { now, zoneOffset: status.timeZone(now) })}`,
+      details: `${formatCause(status, retry)} ${formatAdvice(status, retry)}`.trim(),
       command: verb ? `crm resource ${verb} ${id}` : '',
       since: formatIsoTime(instant(retry.since)),
       retry: { attempts, next, hold },

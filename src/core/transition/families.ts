@@ -92,6 +92,10 @@ export class Families {
   }
 }
 
+const createFamilies = memoize((configuration: XmlElement) => new Families([configuration]));
+
+export const readFamilies = (cib: XmlElement): Families => createFamilies(child(cib, 'configuration') ?? cib);
+
 /** References have the id of their target. */
 const indexElements = memoize(
   (configuration: XmlElement): ReadonlyMap<string | undefined, XmlElement> =>

@@ -89,7 +89,7 @@ const SCORE_PARTS = {
     operation === undefined
       ? `the operation history of ${resource} excludes ${node}`
       : `${operation} of ${resource} on ${node} ${formatOutcome({ exitStatus, executionStatus, ...words })}`,
-  'self-heal': ({ retry, zoneOffset }) => `${retry.id} ${formatOutlook(retry, zoneOffset)}`,
+  'self-heal': ({ retry, now, zoneOffset }) => `${retry.id} ${formatOutlook(retry, { now, zoneOffset })}`,
   'fenced-failure': ({ failure }) => formatFencedFailure(failure),
   'crash-loop': formatAvoidance,
   'not-opted-in': ({ resource, node }) =>

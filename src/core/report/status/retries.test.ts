@@ -4,6 +4,12 @@ import { formatOutlook } from './retries.ts';
 
 test('the first attempt is not promised before its rehearsal', () =>
   assert.equal(
-    formatOutlook({ state: 'waiting', attempts: 0, at: 0, due: 10_000 }, 0),
+    formatOutlook({ state: 'waiting', attempts: 0, at: 0, due: 10_000 }, { now: 0, zoneOffset: 0 }),
     'is tried again at 00:00:10, if that is safe',
+  ));
+
+test('an attempt that is overdue has no time', () =>
+  assert.equal(
+    formatOutlook({ state: 'waiting', attempts: 1, at: 0, due: 10_000 }, { now: 11_000, zoneOffset: 0 }),
+    'is tried again as soon as possible (1 attempt so far)',
   ));

@@ -24,6 +24,7 @@ import {
   getServiceId,
   hasOwnSetting,
 } from '../../status/healing-settings.ts';
+import { readFamilies } from '../../transition/families.ts';
 import { type Outline, section } from '../outline.ts';
 import { formatOutcome } from './operation-text.ts';
 import { isRequested, type View } from './view.ts';
@@ -82,21 +83,36 @@ export const listOutages = ({ cib }: ClusterStatus): readonly OpenRetry[] =>
   readHealingNotes(cib).retries.filter(isOpenRetry);
 
 /** Follows the id of the service: `is tried again at 03:12:40 (2 attempts so far)`. `zoneOffset` is in minutes. */
-export function formatOutlook(retry: OpenRetry, zoneOffset: number): string {
+export function formatOutlook(
+  retry: OpenRetry,
+  { now, zoneOffset }: { readonly now: number; readonly zoneOffset: number },
+): string {
   const { attempts } = retry;
   if (isAttempting(retry)) return `is being tried again (attempt ${attempts})`;
   const count = attempts === 0 ? '' : ` (${attempts} ${attempts === 1 ? 'attempt' : 'attempts'} so far)`;
   if (retry.state === 'held') return `is not tried again, because ${formatHold(retry.hold)}${count}`;
   const time =
-    retry.due <= retry.at ? 'now' : `at ${formatTimestamp(instant(retry.due), zoneOffset).slice(11, 19)}`;
+    retry.due <= now
+      ? 'as soon as possible'
+      : `at ${formatTimestamp(instant(retry.due), zoneOffset).slice(11, 19)}`;
   // The DC rehearses an attempt only when it is due.
   return `is tried again ${time}${count || ', if that is safe'}`;
 }
 
 export const formatSettingCommand = (id: string): string => `crm resource meta ${id} set self-heal true`;
 
+/** An attempt moves no running resource. So if an address stays on node3, only a cleanup takes its database to the repaired node1. */
+export function isTiedToNode(status: ClusterStatus, { id }: Retry): boolean {
+  const kind = status.resourceById.get(id)?.kind;
+  if (kind === 'clone' || kind === 'bundle') return false;
+  const families = readFamilies(status.cib);
+  return status.nodes.some(({ activeResources }) =>
+    activeResources.some(part => families.of(part.id) === families.of(id)),
+  );
+}
+
 /** Sentences, or empty. */
-export function formatAdvice(retry: OpenRetry): string {
+export function formatAdvice(status: ClusterStatus, retry: OpenRetry): string {
   const { id, objection } = retry;
   const cleanup = `"crm resource cleanup ${id}"`;
   if (retry.state !== 'held') {
@@ -109,7 +125,10 @@ export function formatAdvice(retry: OpenRetry): string {
   const { hold } = retry;
   if (hold.kind === 'no-setting') {
     const commands = formatList(hold.resources.map(resource => `"${formatSettingCommand(resource)}"`));
-    return `After the repair, run "crm resource retry ${id}". If a start during a repair does no harm, run ${commands}.`;
+    const remedy = isTiedToNode(status, retry)
+      ? `${cleanup}, which can move related resources`
+      : `"crm resource retry ${id}"`;
+    return `After the repair, run ${remedy}. If a start during a repair does no harm, run ${commands}.`;
   }
   if (isRepeatedStop(hold)) return REPEATED_STOP;
   if (hold.kind === 'braked') return `Correct its definition, or repair the cause and run ${cleanup}.`;
@@ -197,7 +216,7 @@ export function retryOutline(status: ClusterStatus, view: View): readonly Outlin
     ...listOutages(status)
       .filter(({ id }) => isRequested(status, id, view))
       .map(retry =>
-        `${retry.id} ${formatOutlook(retry, status.timeZone(status.now))}. ${formatAdvice(retry)}`.trim(),
+        `${retry.id} ${formatOutlook(retry, { now: status.now, zoneOffset: status.timeZone(status.now) })}. ${formatAdvice(status, retry)}`.trim(),
       ),
     ...listProbeFindings(status, view),
     ...listStopsWithoutOutage(status)

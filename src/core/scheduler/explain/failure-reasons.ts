@@ -98,6 +98,7 @@ export function retryReasons({ cluster: { status }, status: resource }: Resource
       kind: 'self-heal',
       resource: retry.id,
       retry,
+      now: status.now,
       zoneOffset: status.timeZone(status.now),
     }));
 }

@@ -126,7 +126,7 @@ export interface Facts {
       readonly executionStatus?: number;
       readonly score?: number | undefined;
     };
-  'self-heal': OfResource & { readonly retry: OpenRetry; readonly zoneOffset: number };
+  'self-heal': OfResource & { readonly retry: OpenRetry; readonly now: number; readonly zoneOffset: number };
   'fenced-failure': OfResourceOnNode & { readonly failure: FencedFailure };
   'crash-loop': OfResourceOnNode;
   'not-opted-in': OfResourceOnNode;
