@@ -38,7 +38,7 @@ test('two hours of attempts are one incident with one alert at each end, and add
     listRecordedIncidents(cluster.readEvents('n2')).at(-2),
   );
   assert.match(causes[0], /^monitor of web on n1 failed/);
-  assert.equal(actions.at(-1).text, 'after 28 attempts, web recovered by itself');
+  assert.equal(actions.at(-1).text, 'after 28 attempts, web recovered');
   assert.ok(isComplete);
 });
 

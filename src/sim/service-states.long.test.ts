@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
 import { RecordedCluster } from '../../test/support/clusters/recorded-cluster.ts';
+import { describeEvent } from '../core/events/sentences.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { selectFailures } from '../core/health/problems.ts';
 import { judgeServices } from '../core/health/service-states.ts';
+import { listCauses } from '../core/health/summary.ts';
 import { listLineProblems } from '../core/health/warning-line.ts';
 import { RemedySearch } from '../core/rehearsal/find-remedy.ts';
 import { answerLines, describeAnswer } from '../core/report/explanation/answer.ts';
@@ -424,4 +426,60 @@ test('an unstable shop gets the advice to move only on the node of its failure',
   cluster.change('location away shop -inf: node1');
   cluster.run(8000);
   assert.doesNotMatch(advise(), /crm resource move/);
+});
+
+test('a refresh takes no running service for down while a tied one is', () => {
+  const cluster = new WatchedCluster('mail', `${SHOP}\norder mail-first Mandatory: mail shop`);
+  cluster.failStarts('shop');
+  cluster.run(70_000);
+  cluster.send({ kind: 'controller', operation: 'refresh' }, 'crm');
+  cluster.run(20_000);
+  assert.deepEqual(cluster.states, ['running', 'unknown', 'running']);
+});
+
+test('an incident calls no service unstable that a later one has left down', () => {
+  const cluster = new WatchedCluster('shop', SHOP);
+  for (let i = 0; i < 2; i += 1) {
+    cluster.kill('shop');
+    cluster.run(20_000);
+  }
+  cluster.change('location nowhere shop rule -inf: defined #uname');
+  cluster.run(10_000);
+  const [{ state, cost }] = cluster.listIncidents();
+  assert.equal(state, 'open');
+  assert.doesNotMatch(cost, /unstable/);
+});
+
+test('an unstable member that has started is not down while the next one starts', () => {
+  const members = ['disk', 'app', 'proxy'].map(id => SHOP.replace('shop', id)).join('\n');
+  const cluster = new WatchedCluster('store', `${members}\ngroup store disk app proxy`);
+  const lines = new Set<string>();
+  cluster.kill('app');
+  cluster.run(20_000);
+  cluster.kill('app');
+  for (let i = 0; i < 150; i += 1) {
+    cluster.run(100);
+    lines.add(listLineProblems(createOverview(cluster.readStatus())).outage);
+  }
+  assert.ok(lines.has('proxy is down; app is unstable'), [...lines].join('|'));
+});
+
+test('failures with one reason keep their own nodes', () => {
+  const cluster = new WatchedCluster('mail');
+  cluster.kill('mail');
+  cluster.kill('web');
+  cluster.run(20_000);
+  const causes = listCauses(createOverview(cluster.readStatus())).filter(({ failure }) => failure);
+  assert.deepEqual(causes.flatMap(({ text }) => text.split('; ')).sort(), [
+    'mail failed on node3',
+    'web failed on node1',
+  ]);
+});
+
+test('the reason of a promotion is the rule that has moved the primary', () => {
+  const cluster = new RecordedCluster();
+  cluster.change('location away db-clone role=Promoted rule inf: #uname eq node2');
+  cluster.run(15_000);
+  const lines = cluster.readEvents('node2').flatMap(event => describeEvent(event));
+  assert.match(lines.join('\n'), /will promote db on node2: location constraint away/);
 });

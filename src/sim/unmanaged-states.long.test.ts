@@ -64,3 +64,31 @@ for (const [name, id] of [
     cluster.run(20_000);
     assert.ok(states.has('unknown') && !states.has('down'), [...states].join());
   });
+
+test('a service is never down while pacemakerd restarts on all nodes', () => {
+  const cluster = new RecordedCluster();
+  const states = watchStates(cluster, 'mail');
+  for (const node of cluster.world.nodes) node.endSupervisor(false);
+  cluster.run(20_000);
+  assert.ok(states.has('unknown') && !states.has('down'), [...states].join());
+});
+
+test('a service is never down while the cluster software restarts on all nodes in maintenance', () => {
+  const cluster = enterMaintenance();
+  const states = watchStates(cluster, 'mail');
+  for (const node of cluster.world.nodes) node.supervisor.handle({ kind: 'shut-down' });
+  cluster.run(10_000);
+  for (const node of cluster.world.nodes) node.restartCorosync('stopped', 5000);
+  cluster.run(6000);
+  for (const node of cluster.world.nodes) node.startSupervisor();
+  cluster.run(40_000);
+  assert.ok(states.has('unknown') && !states.has('down'), [...states].join());
+});
+
+test('a stop of the whole cluster is no planned work after the exit of its first node', () => {
+  const cluster = new RecordedCluster();
+  const states = watchStates(cluster, 'mail');
+  for (const node of cluster.world.nodes) node.supervisor.handle({ kind: 'shut-down' });
+  cluster.run(10_000);
+  assert.deepEqual([...states], ['running', 'down']);
+});

@@ -16,7 +16,7 @@ export interface RecordedIncident {
   /** Those that began in this incident. They can end in a later one. */
   readonly absences: readonly RecordedAbsence[];
   readonly unseenEnds: readonly UnseenEnd[];
-  /** The primitives that keep failing, and have not run for a minute yet. */
+  /** The primitives that keep failing, and have not run for a minute yet. Without those that another incident has ended. */
   readonly unstable: readonly string[];
   /** The cluster has nothing more to do. */
   readonly isComplete: boolean;
@@ -205,7 +205,8 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
     (left, right) => (left.events[0]?.order ?? 0) - (right.events[0]?.order ?? 0),
   );
   for (const event of events) if (event.kind === 'pause') addPause(groups, event);
-  const absences = Map.groupBy(listAbsences(events), ({ cause }) => cause);
+  const allAbsences = listAbsences(events);
+  const absences = Map.groupBy(allAbsences, ({ cause }) => cause);
   const ends = listSuspectedEnds(events).map(end => deferToQuorum(end, events));
   const suspected = Map.groupBy(ends, ({ join }) => join);
   const relapses = listOpenRelapses(events);
@@ -219,6 +220,10 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
       const own = events
         .flatMap(event => absences.get(event) ?? [])
         .sort((left, right) => left.from - right.from);
+      const isEndedLater = (id: string): boolean =>
+        allAbsences.some(
+          absence => absence.resource === id && absence.to === undefined && !own.includes(absence),
+        );
       const lastAction = events.findLastIndex(event => !isBackground(event) && event.kind !== 'input');
       const times = events.slice(0, lastAction + 1).map(({ time }) => time);
       const [begin = 0, end = 0] = [times[0], times.at(-1)];
@@ -231,7 +236,9 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
           .flatMap(event => suspected.get(event) ?? [])
           .filter(end => isProvenEnd(end, events, own)),
         unstable: events.flatMap(event =>
-          event.kind === 'result' && relapses.has(event) ? event.resource : [],
+          event.kind === 'result' && relapses.has(event) && !isEndedLater(event.resource)
+            ? event.resource
+            : [],
         ),
         isComplete: phase !== 'acting',
       };

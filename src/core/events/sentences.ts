@@ -238,7 +238,7 @@ function describeHealing({ resource, state, attempts }: EventOfKind<'healing'>):
   if (state === 'down') return `failures keep ${resource}, or a part of it, from running`;
   if (state === 'braked')
     return `${resource} is not started again, because its failures have caused two fencings`;
-  return `after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}, ${resource} recovered by itself`;
+  return `after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}, ${resource} recovered`;
 }
 
 function describeDelay(event: EventOfKind<'slow'>): string {

@@ -8,6 +8,7 @@ import { isWorkingCopy } from '../health/copies.ts';
 import { hasSecondCopy } from '../health/held-services.ts';
 import { followProbations, listCopiesOn } from '../health/probations.ts';
 import {
+  awaitsProbe,
   findGap,
   hasFault,
   hasNewBoot,
@@ -85,12 +86,13 @@ export function followServices(plan: Schedule): {
   );
   // A cluster that starts, or regains the quorum, has not seen the begin of an outage.
   const begin = known.dc === '' || !status.quorate ? 0 : status.now;
+  // A missing result proves no end, even while a tied service is recovered or a node awaits its fencing.
+  const mayRun = (supply: Supply): boolean =>
+    isUnprobed(status, supply) || (work.fresh.has(supply.top.id) && awaitsProbe(status, supply));
   const down = new Map(
     supplies
       .filter(({ top }) => interrupted.has(top.id) && !changing.has(top.id))
-      .filter(
-        supply => known.down.has(supply.top.id) || hasFault(status, supply) || !isUnprobed(status, supply),
-      )
+      .filter(supply => known.down.has(supply.top.id) || hasFault(status, supply) || !mayRun(supply))
       .map(({ top: { id } }) => [id, known.down.get(id) ?? begin]),
   );
   // An instance that a serving clone has given up never ends its probation.

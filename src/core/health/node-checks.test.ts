@@ -29,7 +29,7 @@ const NONE = /^$/;
 
 test('an obstacle has its node and its age, and its result is no change for the DC', () => {
   assert.deepEqual(listStartObstacles(BROKEN), [
-    { resource: 'shop', node: 'node2', text: '/bin/shop is missing on node2' },
+    { resource: 'shop', node: 'node2', text: '/bin/shop is missing on node2', time: now },
   ]);
   assert.equal(
     list({ ...BROKEN, now: now + HOUR }),

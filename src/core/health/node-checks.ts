@@ -175,12 +175,13 @@ export interface Obstacle {
 }
 
 /** Why services would not serve on the online nodes where they are not active now. */
-export const listStartObstacles = memoize((status: ClusterStatus): readonly Obstacle[] =>
-  listCurrentFindings(status).flatMap(({ resource, node, obstacle }) => {
-    if (resource === undefined || obstacle === undefined || listActiveIds(node).has(resource)) return [];
-    if (findAcceptance(status, 'service-check', resource) !== undefined) return [];
-    return { resource, node: node.name, text: `${obstacle} on ${node.name}` };
-  }),
+export const listStartObstacles = memoize(
+  (status: ClusterStatus): readonly (Obstacle & { readonly time: number })[] =>
+    listCurrentFindings(status).flatMap(({ resource, node, obstacle, time }) => {
+      if (resource === undefined || obstacle === undefined || listActiveIds(node).has(resource)) return [];
+      if (findAcceptance(status, 'service-check', resource) !== undefined) return [];
+      return { resource, node: node.name, text: `${obstacle} on ${node.name}`, time };
+    }),
 );
 
 export function formatAge({ now }: ClusterStatus, time: number): string {
@@ -188,7 +189,7 @@ export function formatAge({ now }: ClusterStatus, time: number): string {
   return minutes < 120 ? `${minutes} min ago` : `${Math.floor(minutes / 60)} h ago`;
 }
 
-const describeAge = (status: ClusterStatus, sentence: string, time: number) => ({
+export const describeAge = (status: ClusterStatus, sentence: string, time: number) => ({
   text: `${sentence} (checked ${formatAge(status, time)})`,
   details: 'After a repair, "crm cluster health" checks again.',
 });

@@ -121,7 +121,7 @@ test('a bundle is judged like a clone', () => {
 
 test('a configured node that has never joined is not well, and one that has left is', () => {
   assert.deepEqual(failuresOf({ nodes: { n1: 'online', n2: 'online', n3: 'unseen' } }), [
-    'n3 has never joined',
+    'n3 has never joined since the cluster started',
   ]);
   assert.deepEqual(failuresOf({ nodes: { n1: 'online', n2: 'online', n3: 'offline' } }), []);
 });

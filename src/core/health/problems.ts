@@ -267,10 +267,15 @@ function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding
     const advice = node.unclean
       ? `No service starts until it has joined or is fenced. ${describeFencing(fencing, name)}`
       : 'Start the cluster on it, or remove it from the configuration.';
-    const details = `It is configured, but was no member since the cluster started. ${advice}`.trim();
+    const details = `It is configured, but is no member. ${advice}`.trim();
     // Without a DC, no node has joined yet.
     const severity = status.dc === undefined && !node.unclean ? 'attention' : 'failed';
-    return { kind: 'node-never-joined', severity, text: `${name} has never joined`, details };
+    return {
+      kind: 'node-never-joined',
+      severity,
+      text: `${name} has never joined since the cluster started`,
+      details,
+    };
   }
   if (node.unclean) {
     const details = `Other nodes cannot take its resources over until it is fenced. ${describeFencing(fencing, name)}`;

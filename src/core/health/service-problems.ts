@@ -15,6 +15,7 @@ import type { Finding } from './problems.ts';
 import type { ResourceRow, RowService } from './rows.ts';
 import { listTroubledRows, type TroubledRow } from './service-rows.ts';
 import {
+  awaitsFirstReport,
   awaitsJoin,
   awaitsProbeAfterStop,
   findGap,
@@ -100,7 +101,11 @@ function describeDoubt(status: ClusterStatus, id: string, { state }: RowService)
   // `findUnwatchedServices` reports these.
   const unreported = copies.some(isLeftBehind) ? undefined : findUnreportedNode(status, leaves);
   const joining = copies.find(copy => awaitsJoin(status, copy))?.node ?? unreported;
-  return joining && `${joining.name} has not reported its services yet.`;
+  if (joining !== undefined) return `${joining.name} has not reported its services yet.`;
+  const supply = resource && listSupplies(status).find(({ top }) => top.id === getServiceId(resource));
+  return supply && !copies.some(isLeftBehind) && awaitsFirstReport(status, supply)
+    ? 'Not all nodes have reported yet whether it runs.'
+    : undefined;
 }
 
 function describeInaction(resource: ResourceStatus | undefined): string {

@@ -22,11 +22,13 @@ export function addServiceStates(
   });
 }
 
-function correctRow(row: ResourceRow, { state, parts }: ServiceState): ResourceRow {
+function correctRow(row: ResourceRow, { state, parts, unstableParts }: ServiceState): ResourceRow {
   if (state === 'changing' && row.state === 'failed') return { ...row, state: 'busy', remark: 'waiting' };
   if (row.parent !== null && !parts.includes(row.id)) return row;
   if (state === 'unknown' && row.remark === 'not running') return { ...row, state, remark: 'not probed' };
-  return state === 'unstable' ? { ...row, state: 'failed', remark: 'unstable' } : row;
+  return state === 'unstable' || unstableParts.includes(row.id)
+    ? { ...row, state: 'failed', remark: 'unstable' }
+    : row;
 }
 
 export interface TroubledRow {
@@ -49,6 +51,11 @@ export function listTroubledRows(rows: readonly ResourceRow[]): readonly Trouble
     );
     const parts = wanted.filter(({ id }) => service.parts.includes(id));
     const isWhole = service.lacksPrimary || row.kind === 'bundle' || parts.length === wanted.length;
-    return isWhole ? { row, service, parts } : parts.map(part => ({ row: part, service, parts: [part] }));
+    if (isWhole) return { row, service, parts };
+    return parts.map(part => ({
+      row: part,
+      service: part.remark === 'unstable' ? { ...service, state: 'unstable' } : service,
+      parts: [part],
+    }));
   });
 }

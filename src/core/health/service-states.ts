@@ -13,7 +13,7 @@ import { hasLeftCleanly } from '../cib/node-state.ts';
 import { isRunOn, listDeletedCrashes, readServiceNotes } from '../cib/service-notes.ts';
 import { hashText } from '../events/record.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
-import { isPending, type OperationRecord } from '../operation-history/operation-record.ts';
+import { isPending, isProbe, type OperationRecord } from '../operation-history/operation-record.ts';
 import { getDisplayId, isImplicitConnection } from '../report/status/resource-properties.ts';
 import { listOutages } from '../report/status/retries.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -46,6 +46,8 @@ export interface ServiceState {
   readonly since: Instant | undefined;
   /** The primitives that do not serve, or are unstable. */
   readonly parts: readonly string[];
+  /** Those of `parts` that have started, while others are missing. */
+  readonly unstableParts: readonly string[];
   /** Its replicas work, and only a primary is missing. */
   readonly lacksPrimary: boolean;
   /** No client depends on it. */
@@ -132,18 +134,28 @@ export function judgeServices(
         state,
         since,
         parts = [],
+        unstableParts = [],
         lacksPrimary = false,
       } = judgeService(status, supply, { isSimulated });
       const isFenceDevice = listLeaves(supply.top).every(({ flags }) => flags.fenceDevice);
       return [
         id,
-        { id, state, since: since ? instant(since) : undefined, parts, lacksPrimary, isFenceDevice },
+        {
+          id,
+          state,
+          since: since ? instant(since) : undefined,
+          parts,
+          unstableParts,
+          lacksPrimary,
+          isFenceDevice,
+        },
       ];
     }),
   );
 }
 
-type Verdict = Pick<ServiceState, 'state'> & Partial<Gap> & { readonly since?: number | undefined };
+type Verdict = Pick<ServiceState, 'state'> &
+  Partial<Gap & Pick<ServiceState, 'unstableParts'>> & { readonly since?: number | undefined };
 
 function judgeService(
   status: ClusterStatus,
@@ -157,9 +169,9 @@ function judgeService(
   if (missing === undefined)
     return doubt ?? instability ?? { state: 'running', since: findRunTime(status, supply) };
   // An unstable member does not count as well while the next one starts.
-  const gap = { ...missing, parts: [...new Set([...missing.parts, ...(instability?.parts ?? [])])] };
-  const { id } = supply.top;
-  const since = findDownTime(status, id);
+  const unstableParts = instability?.parts?.filter(part => !missing.parts.includes(part)) ?? [];
+  const gap = { ...missing, parts: [...missing.parts, ...unstableParts], unstableParts };
+  const since = findDownTime(status, supply.top.id);
   const mayRunOnLostNode =
     findGap(supply, copy => isWorkingCopy(copy) || copy.condition === 'lost') === undefined;
   if (mayRunOnLostNode) return { ...gap, state: 'unknown', since };
@@ -167,17 +179,25 @@ function judgeService(
   if (listUnreachableNodes(status).length > 0 || isBeforeJoin(status)) return { ...gap, state: 'unknown' };
   if (hasOnlyFailedToStop(status, supply)) return { ...gap, state: 'unknown', since };
   if (hasFault(status, supply)) return { ...gap, state: 'down', since };
+  return judgeFaultlessGap(status, supply, gap);
+}
+
+/** A part is missing, and no result shows a fault: the service is being changed, has no node, or only lacks its operation history. */
+function judgeFaultlessGap(status: ClusterStatus, supply: Supply, gap: Gap): Verdict {
+  const { id } = supply.top;
+  const since = findDownTime(status, id);
   if (awaitsProbeAfterStop(status, id)) return { ...gap, state: 'unknown', since };
   const isUnreported = findUnreportedNode(status, supply.needed) !== undefined;
   const looping = listLoopingParts(status, id);
   if (looping.length > 0 && !isUnreported)
     return lacksOnlyHistory(status, supply)
-      ? { state: 'unstable', parts: looping, since: instability?.since }
+      ? { state: 'unstable', parts: looping, since: judgeStability(status, supply)?.since }
       : { ...gap, state: 'down', since };
   if (isUnprobed(status, supply) || isUnreported)
     // No probe follows the cleanup of an unmanaged clone, so its outage stays the last fact.
     return hasNotedOutage(status, id) ? { ...gap, state: 'down', since } : { ...gap, state: 'unknown' };
-  return { ...gap, ...(findIntendedChange(status, supply) ?? { state: 'down', since }) };
+  const state = awaitsFirstReport(status, supply) ? 'unknown' : 'down';
+  return { ...gap, ...(findIntendedChange(status, supply) ?? { state, since }) };
 }
 
 function findIntendedChange(status: ClusterStatus, supply: Supply): Verdict | undefined {
@@ -186,9 +206,11 @@ function findIntendedChange(status: ClusterStatus, supply: Supply): Verdict | un
   if (!hasCurrentNotes(status) && !isHandedOver(status, id))
     return looksIntended(status, supply) ? { state: 'changing' } : undefined;
   const { changing, down } = readServiceNotes(status.cib);
+  // The DC notes a cleanup a moment later. During a fault, the service can also have been stopped since the last notes.
+  const isCalm = down.size === 0 && !status.nodes.some(({ unclean }) => unclean);
   const isIntended =
     changing.has(id) ||
-    (!down.has(id) && (wasOff(status, supply) || (!hasNewBoot(status) && awaitsProbe(status, supply))));
+    (!down.has(id) && (wasOff(status, supply) || (isCalm && awaitsProbe(status, supply))));
   return isIntended ? { state: 'changing', since: changing.get(id) } : undefined;
 }
 
@@ -205,7 +227,7 @@ function isHandedOver({ cib, nodes, now }: ClusterStatus, id: string): boolean {
   return shutdown || (nodeState !== undefined && hasLeftCleanly(nodeState));
 }
 
-/** The cluster stops no unmanaged service, whatever the configuration requests. */
+/** The cluster stops no unmanaged service, even with `target-role=Stopped`. */
 function outlastsRequest(status: ClusterStatus, supply: Supply): boolean {
   const needed = listServingLeaves(supply.top);
   const copies = needed.flatMap(leaf => (leaf.flags.managed ? [] : listCopies(status, leaf)));
@@ -215,9 +237,9 @@ function outlastsRequest(status: ClusterStatus, supply: Supply): boolean {
   );
 }
 
-/** No node is left to start a service again. */
+/** No node is left to start a service again. One whose `pacemakerd` has exited is pending while its Corosync runs. */
 const isClusterStopping = ({ nodes }: ClusterStatus): boolean =>
-  nodes.every(({ kind, online, shutdown }) => kind !== 'cluster' || !online || shutdown);
+  nodes.every(({ kind, online, pending, shutdown }) => kind !== 'cluster' || !online || pending || shutdown);
 
 /** A node keeps its unmanaged services over a restart of the cluster software, and its join deletes their operation history. */
 export const findUnreportedNode = (
@@ -274,8 +296,8 @@ function judgeReach(status: ClusterStatus, supply: Supply): Verdict | undefined 
 }
 
 /** A node that has just started has the quorum of its last run in its CIB, and no facts about any node. */
-export const isBeforeJoin = ({ quorate, dc, nodes }: ClusterStatus): boolean =>
-  quorate && dc === undefined && !nodes.some(({ online }) => online);
+export const isBeforeJoin = ({ quorate, nodes }: ClusterStatus): boolean =>
+  quorate && !nodes.some(({ online }) => online);
 
 /** A service that worked until its stop can still serve. The notes show whether it had crashed before. */
 function hasOnlyFailedToStop(status: ClusterStatus, supply: Supply): boolean {
@@ -293,16 +315,10 @@ export function awaitsProbeAfterStop(status: ClusterStatus, id: string): boolean
       until === 0 &&
       !hasNewBoot(status) &&
       status.nodes.some(
-        ({ name, online }) =>
-          online &&
-          isRunOn(run, name) &&
-          lacksProbe(findResourceHistory(status.nodeHistories.get(name), resource)?.records),
+        node => node.online && isRunOn(run, node.name) && lacksResult(status, node, resource),
       ),
   );
 }
-
-const lacksProbe = (records: readonly OperationRecord[] = []): boolean =>
-  records.every(record => isPending(record) && record.operation === 'monitor');
 
 /** An unmanaged clone without an operation history may run. */
 export const isUnprobed = (status: ClusterStatus, { needed }: Supply): boolean =>
@@ -326,8 +342,7 @@ function listLoopingParts(status: ClusterStatus, id: string): readonly string[] 
 
 /** A cleanup or a join has deleted its results, and nothing shows that it has ended. */
 const lacksOnlyHistory = (status: ClusterStatus, supply: Supply): boolean =>
-  !hasNotedOutage(status, supply.top.id) &&
-  (isUnprobed(status, supply) || (!hasNewBoot(status) && awaitsProbe(status, supply)));
+  !hasNotedOutage(status, supply.top.id) && (isUnprobed(status, supply) || awaitsProbe(status, supply));
 
 export const identifyBoots = memoize(({ cib, nodes }: ClusterStatus): string =>
   hashText(
@@ -339,20 +354,40 @@ export const identifyBoots = memoize(({ cib, nodes }: ClusterStatus): string =>
 export const hasNewBoot = (status: ClusterStatus): boolean =>
   readServiceNotes(status.cib).boots !== identifyBoots(status);
 
-const lacksResult = (records: readonly OperationRecord[] | undefined): boolean =>
-  records === undefined || (records.length > 0 && records.every(isPending));
+const isPendingProbe = (record: OperationRecord): boolean => isPending(record) && isProbe(record);
 
-/** A cleanup deletes the operation history of a running service a moment before the DC can note that. */
-function awaitsProbe({ nodes, nodeHistories }: ClusterStatus, supply: Supply): boolean {
-  if (hasPendingChange(supply)) return false;
+function lacksResult({ nodeHistories }: ClusterStatus, { name }: NodeStatus, id: string): boolean {
+  const records = findResourceHistory(nodeHistories.get(name), id)?.records;
+  return records === undefined || (records.length > 0 && records.every(isPendingProbe));
+}
+
+function listNodesWithoutResult(status: ClusterStatus, supply: Supply): readonly NodeStatus[] {
+  if (hasPendingChange(supply)) return [];
   const ids = [...new Set(supply.needed.filter(({ flags }) => !flags.bundled).map(getPlaceId))];
-  return nodes.some(
-    // A node that joins replaces its history before the DC records its boot.
-    ({ name, kind, online, pending }) =>
-      online &&
-      !pending &&
-      kind !== 'guest' &&
-      ids.some(id => lacksResult(findResourceHistory(nodeHistories.get(name), id)?.records)),
+  return status.nodes.filter(node => node.kind !== 'guest' && ids.some(id => lacksResult(status, node, id)));
+}
+
+/** A cleanup has deleted the operation history of a service that may run. */
+export const awaitsProbe = (status: ClusterStatus, supply: Supply): boolean =>
+  !hasNewBoot(status) &&
+  // A node that joins replaces its history before the DC records its boot.
+  listNodesWithoutResult(status, supply).some(({ online, pending }) => online && !pending);
+
+/** A result can be missing for ever, as with `resource-discovery=never`. So it is awaited only while probes run, or before the first one. */
+const isProbing = memoize((status: ClusterStatus): boolean => {
+  const histories = [...status.nodeHistories.values()].flatMap(({ resources }) => resources);
+  return histories.length === 0
+    ? status.hasOwnStatus
+    : histories.some(({ records }) => records.some(isPendingProbe));
+});
+
+/** No DC has seen its end. It can have outlasted a cleanup, or a restart of the cluster software on all nodes. */
+export function awaitsFirstReport(status: ClusterStatus, supply: Supply): boolean {
+  const { id } = supply.top;
+  if (findDownTime(status, id) || isUnprobed(status, supply)) return false;
+  if (hasCurrentNotes(status) && !hasNotedOutage(status, id)) return awaitsProbe(status, supply);
+  return listNodesWithoutResult(status, supply).some(
+    ({ online, pending }) => pending || (online && isProbing(status)),
   );
 }
 

@@ -43,12 +43,16 @@ export const listDownServices = memoize(
     const lastKnown = new Set(
       problems.flatMap(({ subject, text }) => (text.endsWith(LAST_KNOWN) ? subject : [])),
     );
+    const reported = new Set(
+      problems.flatMap(({ kind, subject }) => (kind === 'not-running' ? subject : [])),
+    );
     return listTroubledRows(resources)
       .filter(
-        ({ service, parts }) =>
+        ({ row, service, parts }) =>
           !parts.every(isDevice) &&
           (service.state !== 'unknown' ||
             lacksNode ||
+            reported.has(row.id) ||
             service.since !== null ||
             parts.some(part => part.state === 'failed' || isOnAbsentNode(part))),
       )
@@ -154,10 +158,24 @@ function rankCause({ kind, severity, service }: Cause): number {
   return service === undefined ? 2 : 1;
 }
 
+const listUnique = (names: readonly string[]): readonly string[] => [...new Set(names)].filter(Boolean);
+
+/** `web, shop failed on node1; mail failed on node2`: resources share a clause only if they share their nodes. */
+function describePlaces(failures: readonly Problem[]): string {
+  const places = [...Map.groupBy(failures, ({ subject }) => stripInstanceNumber(subject))].map(
+    ([id, own]) => ({
+      id,
+      nodes: formatList(listUnique(own.map(({ failure }) => failure?.node ?? ''))),
+    }),
+  );
+  return [...Map.groupBy(places, ({ nodes }) => nodes)]
+    .map(([nodes, same]) => `${formatList(same.map(({ id }) => id))} failed on ${nodes}`)
+    .join('; ');
+}
+
 /** `same` have one reason. An attempt interrupts nothing, so it is offered in the place of a cleanup. */
 function mergeFailures(same: readonly Problem[], effects: readonly Problem[]): Cause {
   const first = expectDefined(same[0], 'a failure');
-  const listUnique = (names: readonly string[]): readonly string[] => [...new Set(names)].filter(Boolean);
   const ids = listUnique(same.map(({ subject }) => stripInstanceNumber(subject)));
   const retries = effects.filter(({ retry }) => retry !== undefined);
   const [next] = retries.toSorted((left, right) =>
@@ -168,7 +186,7 @@ function mergeFailures(same: readonly Problem[], effects: readonly Problem[]): C
   return {
     ...first,
     severity: [...same, ...effects].some(({ severity }) => severity === 'failed') ? 'failed' : 'attention',
-    text: `${formatList(ids)} failed on ${formatList(listUnique(same.map(({ failure }) => failure?.node ?? '')))}`,
+    text: describePlaces(same),
     details: isLiteral ? first.details : `${first.details} The others failed likewise.`,
     outlook: next,
     since: effects.length === 0 ? first.since : null,

@@ -4,7 +4,8 @@ import { withObstacle } from '../../../test/support/clusters/checked-nodes.ts';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
 import { child, childrenNamed, element } from '../../core/xml/element.ts';
 
-const WARNING = /^WARNING: web would move to a, which is not ready: \/usr\/bin\/web is missing on a$/m;
+const WARNING =
+  /^WARNING: web would move to a, which is not ready: \/usr\/bin\/web is missing on a \(checked \d+ min ago\)$/m;
 
 function createSite(answer?: string): ProcedureSite {
   const site = new ProcedureSite();

@@ -1,4 +1,5 @@
 /** After a failure or an interruption, each procedure ends a standby that keeps a service down, and reports its remaining changes. */
+import { mayOutlastStop } from '../../core/health/copies.ts';
 import { judgeServices } from '../../core/health/service-states.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
@@ -108,8 +109,12 @@ function runsWhereItFailed(status: ClusterStatus, id: string): boolean {
 
 /** With those that are started at this moment, but serve nobody. */
 export function listDownServices(status: ClusterStatus, census: Census): readonly Outage[] {
-  const outages = listOutages(status, census);
-  const others = [...judgeServices(status).values()]
+  const states = judgeServices(status);
+  const outages = listOutages(status, census).map(({ id, text }) => ({
+    id,
+    text: states.get(id)?.state === 'unknown' && !mayOutlastStop(status, id) ? `${id} may be down` : text,
+  }));
+  const others = [...states.values()]
     .filter(({ id }) => Object.hasOwn(census, id) && !outages.some(outage => outage.id === id))
     .flatMap(({ id, state }) => {
       // The state outlasts a move to a good host by a minute.

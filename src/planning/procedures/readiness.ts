@@ -1,6 +1,6 @@
 /** What the checks of the nodes have found on those to which a procedure would move a service. */
 
-import { listStartObstacles } from '../../core/health/node-checks.ts';
+import { describeAge, listStartObstacles } from '../../core/health/node-checks.ts';
 import { findLostConnections } from '../../core/health/redundancy.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { listServices } from './copies.ts';
@@ -19,7 +19,9 @@ export function describeUnreadyTargets(
   const losses = findLostConnections(observed);
   const warnings = listArrivals(after, listServices(before)).flatMap(({ service, resource, node }) =>
     [
-      ...obstacles.filter(obstacle => obstacle.resource === resource && obstacle.node === node),
+      ...obstacles
+        .filter(obstacle => obstacle.resource === resource && obstacle.node === node)
+        .map(({ text, time }) => describeAge(observed, text, time)),
       ...losses.filter(({ subject }) => subject === node),
     ].map(({ text }) => `${service} would move to ${node}, which is not ready: ${text}`),
   );

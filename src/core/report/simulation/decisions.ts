@@ -211,12 +211,13 @@ function describePreference(
   const status = cluster.status.resourceById.get(id);
   const resource = status && cluster.resourceByStatus.get(status);
   const clone = resource && getTopResource(resource);
-  const location = clone?.locations.find(
-    ({ role, nodes }) =>
-      role === 'Promoted' &&
-      nodes.some(entry =>
-        entry.node.name === node ? entry.score > 0 : entry.node.name === loser && entry.score < 0,
-      ),
+  // A rule does not take the role of its constraint, as in a drain. A mandatory one for a single node decides anyway.
+  const location = clone?.locations.find(({ role, nodes }) =>
+    role === 'Promoted'
+      ? nodes.some(entry =>
+          entry.node.name === node ? entry.score > 0 : entry.node.name === loser && entry.score < 0,
+        )
+      : nodes.length === 1 && nodes.every(entry => entry.node.name === node && entry.score === INFINITY),
   );
   const name = clone?.id ?? id;
   return location === undefined

@@ -30,3 +30,8 @@ test('the cluster status fits in one line, with the nodes and the number of inst
   const unhealthy = statusOf({ dc: '', second: 'in_ccm="false" crmd="offline" join="down" expected="down"' });
   assert.equal(unhealthy, 'CLUSTER WARN: No DC, offline node: b');
 });
+
+test('the finding of a node does not continue the nodes of a failure', () => {
+  const others = ['r failed on a', 'b: the disk is full'];
+  assert.equal(statusOf({ problems: { others } }), 'CLUSTER WARN: r failed on a; b: the disk is full');
+});

@@ -21,7 +21,9 @@ export function simpleStatus(
     ...(offline.length > 0 ? [offline.join(' ')] : []),
     ...others,
   ];
-  const text = [outage, warnings.join(', ')].filter(Boolean).join('; ');
+  // After a comma, `node2: …` would continue the list of nodes in `web failed on node1`.
+  const separator = others.some(other => /^\S+: /.test(other)) ? '; ' : ', ';
+  const text = [outage, warnings.join(separator)].filter(Boolean).join('; ');
   if (text !== '') return `CLUSTER WARN: ${text}`;
   const standby = nodes.filter(node => node.standby).length;
   const maintenance = nodes.filter(node => !node.standby && node.maintenance).length;
