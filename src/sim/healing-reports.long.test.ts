@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
-import { isAttempting } from '../core/cib/retry-note.ts';
+import { createRetryRequest, isAttempting } from '../core/cib/retry-note.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { describeIncident } from '../core/events/story.ts';
 import { createOverview } from '../core/health/overview.ts';
@@ -38,8 +38,18 @@ test('two hours of attempts are one incident with one alert at each end, and add
     listRecordedIncidents(cluster.readEvents('n2')).at(-2),
   );
   assert.match(causes[0], /^monitor of web on n1 failed/);
-  assert.equal(actions.at(-1).text, 'after 28 attempts, web recovered');
+  assert.equal(actions.at(-1).text, 'after 28 attempts, web recovered by itself');
   assert.ok(isComplete);
+});
+
+test('a service that a retry has started has not recovered by itself', () => {
+  const cluster = new HealingCluster(WEB);
+  const repair = cluster.bringDown('web');
+  repair();
+  cluster.send({ kind: 'cib', ...createRetryRequest('web') });
+  cluster.record(30_000);
+  const { actions } = describeIncident(listRecordedIncidents(cluster.readEvents('n2')).at(-1));
+  assert.equal(actions.at(-1).text, 'after 1 attempt, web recovered in a requested retry');
 });
 
 test('the health and the explanation have the cause, the attempts and the next one', () => {

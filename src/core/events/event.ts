@@ -176,6 +176,8 @@ const FACT = variants('kind', {
     state: oneOf('down', 'braked', 'recovered'),
     attempts: COUNT,
     outage: TEXT,
+    /** A person has requested the good attempt. */
+    isRequested: FLAG,
   }),
   /** See `weaknesses.ts`. */
   weakness: open({ weakness: optional(TEXT), text: TEXT, subjects: NAMES, isOver: FLAG }),

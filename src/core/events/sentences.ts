@@ -234,11 +234,12 @@ function describeReturn(absence: Absence | undefined): string {
     : `; it was away for ${formatElapsed(absence.to - absence.from)}${formatPrecision(absence.precision)}`;
 }
 
-function describeHealing({ resource, state, attempts }: EventOfKind<'healing'>): string {
+function describeHealing({ resource, state, attempts, isRequested }: EventOfKind<'healing'>): string {
   if (state === 'down') return `failures keep ${resource}, or a part of it, from running`;
   if (state === 'braked')
     return `${resource} is not started again, because its failures have caused two fencings`;
-  return `after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}, ${resource} recovered`;
+  const way = isRequested ? 'in a requested retry' : 'by itself';
+  return `after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}, ${resource} recovered ${way}`;
 }
 
 function describeDelay(event: EventOfKind<'slow'>): string {

@@ -30,6 +30,7 @@ export function observeRetries(turn: Turn, before: XmlElement, after: XmlElement
         state,
         attempts,
         outage,
+        ...(state === 'recovered' && old?.state === 'trying' && old.isRequested && { isRequested: true }),
       });
   }
 }
