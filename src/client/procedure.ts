@@ -2,6 +2,7 @@
 
 import { listAbsences, type Precision } from '../core/events/absences.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
+import { isAppliedWrite } from '../core/messages/applied-write.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { decodeEvents } from '../core/messages/recorder.ts';
 import type { ScheduleInput } from '../core/scheduler/schedule.ts';
@@ -94,11 +95,8 @@ export function createMoveSteps(client: ProcedureClient, goal: MoveGoal): Steps<
   };
 }
 
-/** The CIB manager also reports a failure for a change that it has applied, but cannot save or confirm. */
 export const describeFailedWrite = (message: string, hint = ''): string =>
-  message.startsWith('The change was applied')
-    ? message
-    : `the cluster refused the change: ${message}${hint}`;
+  isAppliedWrite(message) ? message : `the cluster refused the change: ${message}${hint}`;
 
 export async function performWrite(
   client: ProcedureClient,

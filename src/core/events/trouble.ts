@@ -7,6 +7,7 @@ import type { ClusterEvent, EventOfKind } from './event.ts';
 import { isCause, isScore, type RecordedIncident } from './incidents.ts';
 import { endsLoss, isNodeLoss } from './node-losses.ts';
 import { describeEvent, formatPrecision, isProblem } from './sentences.ts';
+import { listSettledWithQuorum } from './unseen-ends.ts';
 
 /** A cluster that starts has no quorum at first. If it loses the quorum by a fault, it also loses a node. */
 function isFault(event: ClusterEvent): boolean {
@@ -96,15 +97,11 @@ export function listPrimitives(event: ClusterEvent): readonly string[] {
   return 'resource' in event ? [event.resource] : [];
 }
 
-const listEnds = memoize((events: readonly ClusterEvent[]) =>
-  events.filter(event => event.kind === 'settled').filter(({ hasQuorum }) => hasQuorum),
-);
-
 /** Since the incident, the DC has never found all of its services well. A fence device, for example, has no absence that shows that. */
 function isStillTroubled(incident: RecordedIncident, events: readonly ClusterEvent[]): boolean {
   const affected = new Set(listAffected(incident));
   const own = new Set(incident.events.flatMap(event => (event.kind === 'healing' ? event.outage : [])));
-  const ends = listEnds(events);
+  const ends = listSettledWithQuorum(events);
   const lastGood = ends.findLast(
     ({ troubled, outages }) =>
       !troubled?.some(id => affected.has(id)) && !outages?.some(name => own.has(name)),
@@ -114,9 +111,13 @@ function isStillTroubled(incident: RecordedIncident, events: readonly ClusterEve
 }
 
 /** For the alerts, the page and the API: the cluster has nothing more to do for the incident, and all that it has taken away is back. */
-export const isResolved = (incident: RecordedIncident, events: readonly ClusterEvent[]): boolean =>
+export const isResolved = (
+  incident: RecordedIncident,
+  events: readonly ClusterEvent[],
+  losses?: Losses,
+): boolean =>
   incident.isComplete &&
-  Object.values(findLosses(incident, events)).flat().length === 0 &&
+  Object.values(losses ?? findLosses(incident, events)).flat().length === 0 &&
   !isStillTroubled(incident, events);
 
 /** After a split, the record has both views. The side with the quorum decides which node was lost; if both have it, the fencing does. */

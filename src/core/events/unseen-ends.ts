@@ -1,4 +1,5 @@
 /** When all hosts are reset at once, no node is left to record a loss. Only the missing stops show the fault. */
+import { memoize } from '../base/memoize.ts';
 import type { RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';
@@ -52,6 +53,10 @@ export function deferToQuorum(end: UnseenEnd, events: readonly ClusterEvent[]): 
   return end;
 }
 
+export const listSettledWithQuorum = memoize((events: readonly ClusterEvent[]) =>
+  events.filter(event => event.kind === 'settled').filter(({ hasQuorum }) => hasQuorum),
+);
+
 /** In the incident of the join, no probe has found the primitive, and the cluster has had to start it, or has left it down. */
 export function isProvenEnd(
   { resource, join }: UnseenEnd,
@@ -63,7 +68,7 @@ export function isProvenEnd(
     .filter(event => event.kind === 'result')
     .find(event => event.resource === resource && event.isAvailable);
   if (first?.outcome === 'active') return false;
-  const last = later.filter(event => event.kind === 'settled').findLast(({ hasQuorum }) => hasQuorum);
+  const last = listSettledWithQuorum(later).at(-1);
   return (
     absences.some(absence => absence.hasUnknownBegin && absence.resource === resource) ||
     last?.down?.includes(resource) === true

@@ -130,11 +130,11 @@ function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident):
   const awaitsScheduler = last !== undefined && last.kind !== 'weakness' && last.order > lastEnd;
   const isSettled =
     incident.isComplete && hasPassed(awaitsScheduler ? MAX_DELAY_MS : CHECK_INTERVAL_MS, incident.end, turn);
-  const losses = findPresentLosses(incident, record.events, cib);
+  const losses = findLosses(incident, record.events);
   // The reader of an alert takes it for the present state, and a service that has returned can be down again for a later incident.
   const isServed = membership?.quorate === true && !listAffected(incident).some(id => isInTrouble(cib, id));
-  const isWell = isSettled && isServed && isResolved(incident, record.events);
-  return { incident, troubles, losses, isSettled, isWell };
+  const isWell = isSettled && isServed && isResolved(incident, record.events, losses);
+  return { incident, troubles, losses: omitOnlineNodes(losses, cib), isSettled, isWell };
 }
 
 /** Resolves the open alerts of the record that this node has not `followed`. Returns whether it must check again. */
@@ -160,12 +160,7 @@ function resolveOtherAlerts(
 }
 
 /** A node is online a moment before the record has its join. */
-function findPresentLosses(
-  incident: RecordedIncident,
-  events: readonly ClusterEvent[],
-  cib: XmlElement,
-): Losses {
-  const losses = findLosses(incident, events);
+function omitOnlineNodes(losses: Losses, cib: XmlElement): Losses {
   const offline = listNodeStates(cib).filter(state => !isOnline(state));
   return { ...losses, nodes: offline.map(nameOf).filter(name => losses.nodes.includes(name)) };
 }

@@ -11,6 +11,7 @@
 import { assert } from '../../../base/assert.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { updateState } from '../../../base/turn.ts';
+import { formatAppliedWrite } from '../../../messages/applied-write.ts';
 import { describeUnsavableWrites, isSafe, scheduleProgressRequest } from '../agreement/progress.ts';
 import { findTermRequest, isStatusContested, listBlockingNodes } from '../agreement/survivors.ts';
 import type { Agreed, Target } from '../state.ts';
@@ -54,7 +55,7 @@ function sendReplies(turn: Turn, agreed: Agreed): void {
         ...(provisional && { provisional }),
       });
     } else if (target.needsDisk && problems !== undefined) {
-      const message = `The change was applied but cannot be saved: it is lost if all nodes stop (${problems})`;
+      const message = formatAppliedWrite(`cannot be saved: it is lost if all nodes stop (${problems})`);
       sendReply(turn, requester, { ok: false, refusal: 'failed', message });
     } else continue;
     remaining.delete(call);
