@@ -129,3 +129,11 @@ test('a service that has started only on the fenced node has proven no failover'
   assert.deepEqual(listUnmovedServices({ node: 'a', services }, services, events), ['web']);
   assert.deepEqual(listUnmovedServices({ node: 'a', services }, services, []), []);
 });
+
+test('a failed drill advises no start of a node that awaits its fencing', () => {
+  const waitedMs = new Map([['the cluster to settle', 3_600_000]]);
+  const giveBack = (facts, goal, past) => giveDrillBack(facts, goal, { ...past, waitedMs });
+  const text = continueDrill({ cib: lose('b'), attempts: ['fault'] }, giveBack);
+  assert.match(text, /b is not fenced yet, and may still run services/);
+  assert.doesNotMatch(text, /b is offline/);
+});

@@ -266,6 +266,10 @@ function listLeftovers(situation: Situation): readonly string[] {
     lines.push(`the fault on ${node} may last until the time limit, or until its reboot`);
   if (isFencedAgain(situation))
     lines.push(`keep ${node} offline until it is repaired ("crm cluster disable ${node}"); then ${start}`);
+  else if (unclean && !isFenced)
+    lines.push(
+      `${node} is not fenced yet, and may still run services; if it stays offline after its fencing, ${start}`,
+    );
   else if (!online || unclean) lines.push(`${node} is offline; ${start}`);
   else if (pending) lines.push(`${node} has not joined yet; if it stays offline, ${start}`);
   else if (kind !== 'service' && !isFenced && !succeeded.includes('report'))

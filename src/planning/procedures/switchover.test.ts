@@ -23,3 +23,14 @@ for (const nodes of [['b'], ['a', 'b']])
     });
     assert.match(begun.refusals.join(), /^site cannot run on b: .*web has failed/);
   });
+
+for (const [statement, expected] of [
+  ['', /^all serves on several nodes/],
+  ['location off all -inf: b', /^all is configured for several nodes/],
+  ['property stop-all-resources=true', /^all is not running/],
+] as const)
+  test(`the refusal for a clone matches its instances: ${expected.source}`, () => {
+    const input = { cib: startWithDc(`${GROUP}\nclone all site\n${statement}`, now), now };
+    const begun = beginSwitchover(input, schedule(input), { kind: 'switchover', resource: 'all' });
+    assert.match(begun.refusals.join(), expected);
+  });

@@ -53,8 +53,12 @@ export function beginSwitchover(
 }
 
 function findServiceProblem(status: ClusterStatus, { id, kind, node, copies }: Service): string | undefined {
-  if (kind === 'several') return `${id} serves on several nodes at once; "crm node drain" takes it off one`;
-  if (node === undefined) return copies.length === 0 ? `${id} is not running` : `${id} has no primary`;
+  if (copies.length === 0) return `${id} is not running`;
+  if (kind === 'several') {
+    const verb = new Set(copies.map(copy => copy.node)).size > 1 ? 'serves on' : 'is configured for';
+    return `${id} ${verb} several nodes at once; "crm node drain" takes it off one`;
+  }
+  if (node === undefined) return `${id} has no primary`;
   const root = status.resourceById.get(id);
   return root !== undefined && hasPart(root, ({ flags }) => !flags.managed)
     ? `the cluster does not manage ${id} now`
