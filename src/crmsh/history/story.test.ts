@@ -88,3 +88,26 @@ test('a probe that finds a running service is no failure', () => {
     'Dec 17 13:00:01.000 a pacemaker-execd [1] (main) \twarning: monitor of web: ok (exit status 0) after 18 ms';
   assert.equal(tellStory(log), '');
 });
+
+for (const [title, steps, expected] of [
+  ['a live migration', 'migrate_to a, migrate_from b, stop a', undefined],
+  ['a live migration without the log of its target', 'migrate_to a, stop a', undefined],
+  ['a failed migration', 'migrate_to a, migrate_from b error, stop b, stop a, start b', 'r: 3.0 s'],
+  ['a restart after a migration', 'migrate_to a, migrate_from b, stop a, stop b, start b', 'r: 1.0 s'],
+  ['the stop of one instance', 'start a, start b, stop a', undefined],
+  ['a restart of each instance in turn', 'stop a, start a, stop b, start b', undefined],
+  ['the stop of all instances', 'stop a, stop b, start a', 'r: 1.0 s'],
+  ['a restart after the loss of a node', 'start a, lost a, start b, stop b, start b', 'r: 1.0 s'],
+  ['a stop without a start', 'stop a', 'r: possibly since 13:00:00'],
+])
+  test(`the downtime of ${title}`, () => {
+    const lines = steps.split(', ').map((step, second) => {
+      const [operation, node, outcome = 'ok'] = step.split(' ');
+      const text =
+        operation === 'lost'
+          ? `node ${node} has left the cluster`
+          : `${operation} of r: ${outcome} after 0 ms`;
+      return `Dec 17 13:00:0${second}.000 ${node} pacemakerd [1] (main) \tnotice: ${text}`;
+    });
+    assert.equal(/away +([^,\n]*)/.exec(tellStory(lines.join('\n')))?.[1], expected);
+  });

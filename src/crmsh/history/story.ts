@@ -29,7 +29,7 @@ export const describeLogs = (events: readonly HistoryEvent[]): Chronicle => ({
 });
 
 export function listIncidents(events: readonly HistoryEvent[]): readonly Incident[] {
-  const absences = findAbsences(events.filter(event => event.kind === 'operation'));
+  const absences = findAbsences(events);
   const incidents: Incident[] = [];
   let current: HistoryEvent[] = [];
   let isEnded = false;
@@ -93,19 +93,59 @@ function describeIncident(
 const isDisturbance = ({ ok, operation }: OperationEvent): boolean =>
   !ok && (operation === 'monitor' || operation === 'status');
 
-/** A resource is away from its failure or the begin of its stop until the end of its next start, maybe in a later incident. */
-function findAbsences(actions: readonly OperationEvent[]): readonly Absence[] {
+const isArrival = ({ operation }: OperationEvent): boolean =>
+  operation === 'start' || operation === 'migrate_from';
+
+/** After a failed `migrate_to`, the resource may run on the source until its stop. */
+const isLoss = ({ operation, ok }: OperationEvent): boolean =>
+  operation === 'stop' || (!ok && operation !== 'migrate_to');
+
+function findAbsences(events: readonly HistoryEvent[]): readonly Absence[] {
+  const resources = new Set(events.flatMap(event => (event.kind === 'operation' ? event.resource : [])));
+  return [...resources]
+    .flatMap(resource =>
+      findAbsencesOf(
+        events.filter(event =>
+          event.kind === 'operation' ? event.resource === resource : 'target' in event,
+        ),
+      ),
+    )
+    .sort((left, right) => left.from - right.from);
+}
+
+/** The nodes on which a resource was started before the logs begin. */
+function listInitialNodes(events: readonly HistoryEvent[]): readonly string[] {
+  const byNode = Map.groupBy(
+    events.filter(event => event.kind === 'operation'),
+    ({ node }) => node,
+  );
+  return [...byNode].flatMap(([node, [first]]) => (first?.ok && !isArrival(first) ? node : []));
+}
+
+/** One resource is away from a failure or the begin of a stop on its last node until the end of its next start, maybe in a later incident. */
+function findAbsencesOf(events: readonly HistoryEvent[]): readonly Absence[] {
   const ended: Absence[] = [];
-  const open = new Map<string, Absence>();
-  for (const { resource: instance, operation, ok, begin, time } of actions) {
-    const resource = instance.replace(/:\d+$/, '');
-    const absence = open.get(resource);
-    const isLoss = operation === 'stop' || operation === 'migrate_to' || !ok;
-    if (isLoss && absence === undefined) open.set(resource, { resource, from: ok ? begin : time });
-    else if (absence !== undefined && ok && /^(start|migrate_from)$/.test(operation)) {
-      ended.push({ ...absence, to: time });
-      open.delete(resource);
+  const activeNodes = new Set(listInitialNodes(events));
+  const migrationSources = new Set<string>();
+  let open: Absence | undefined;
+  for (const event of events) {
+    // A lost node logs no stop.
+    if ('target' in event) activeNodes.delete(event.target);
+    if (event.kind !== 'operation') continue;
+    const { resource, node, operation, ok, begin, time } = event;
+    if (ok && isArrival(event)) {
+      activeNodes.add(node);
+      migrationSources.delete(node);
+      if (open !== undefined) ended.push({ ...open, to: time });
+      open = undefined;
+    } else if (ok && operation === 'migrate_to') {
+      activeNodes.delete(node);
+      migrationSources.add(node);
+    } else if (isLoss(event) && !migrationSources.has(node)) {
+      activeNodes.delete(node);
+      if (activeNodes.size === 0) open ??= { resource, from: ok ? begin : time };
     }
   }
-  return [...ended, ...open.values()].sort((left, right) => left.from - right.from);
+  // The start may be in a log that is missing.
+  return open === undefined ? ended : [...ended, { ...open, isUncertain: true }];
 }
