@@ -32,6 +32,8 @@ import {
   releaseHolds,
 } from '../../planning/procedures/roll.ts';
 import {
+  describePartialChange,
+  findPartlyChangedNode,
   formatRunner,
   listChangedNodes,
   type Progress,
@@ -369,6 +371,8 @@ function warnOfChangedNodes(session: Session, progress: Progress): void {
     session.warn(
       `the roll has changed ${changed.join(', ')}, and then stopped: ${progress.trouble}. That change stays: unless it is good or repaired, a failover there can fail`,
     );
+  const node = findPartlyChangedNode(progress);
+  if (node !== undefined) session.warn(describePartialChange(node));
 }
 
 /** Keeps the monitoring from calling a host with a bad release well. */
@@ -381,7 +385,7 @@ async function markFailures({ session, client }: RollContext, progress: Progress
       event =>
         event.node === node.name && stripInstanceNumber(event.resource) === stripInstanceNumber(resource),
     ) ?? true;
-  for (const node of listChangedNodes(progress)) {
+  for (const node of listChangedNodes(progress).concat(findPartlyChangedNode(progress) ?? [])) {
     const value = formatRollFailures(
       failures.filter(failure => failure.node.name === node && isOfRoll(failure)),
     );

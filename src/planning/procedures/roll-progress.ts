@@ -44,6 +44,13 @@ export const formatRunner = (runner: Runner | undefined): string =>
 export const listChangedNodes = ({ nodes, position, step }: Progress): readonly string[] =>
   nodes.slice(0, position + Number(step === 'reboot' || step === 'join'));
 
+/** The node on which the command may have begun, and has not succeeded. */
+export const findPartlyChangedNode = ({ nodes, position, step }: Progress): string | undefined =>
+  step === 'command' ? nodes[position] : undefined;
+
+export const describePartialChange = (node: string): string =>
+  `the command has not succeeded on ${node}, and may have changed that host in part. Check it before services run there`;
+
 const PREFIX = 'roll-';
 
 /** The properties are damaged, or from a newer release. */

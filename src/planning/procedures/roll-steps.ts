@@ -37,6 +37,8 @@ import {
 import { describeActivity, findMaintenance, findTrouble } from './outlook.ts';
 import { listMissingAttributes, readmitNode, releaseHolds } from './roll.ts';
 import {
+  describePartialChange,
+  findPartlyChangedNode,
   formatRunner,
   listChangedNodes,
   type Progress,
@@ -334,18 +336,23 @@ export function giveRollBack({ input }: RollFacts, goal: RollGoal, past: Past<Ro
     !standbyNodes.includes(node) &&
     findResult({ past, node }, 'readmit')?.kind !== 'ok';
   const mayEndStandby = isOwnStandby && command?.kind !== 'unknown' && boot === undefined;
+  // A command that has failed, also in an earlier process, may have left half a release.
+  const mayHaveBegun =
+    command !== undefined || (goal.saved !== undefined && findPartlyChangedNode(goal.saved) === node);
+  const isPartlyChanged = step === 'command' && mayHaveBegun;
   const rollout = readRollout(input, goal, progress);
+  const returnable = isPartlyChanged ? { ...rollout, oldNode: undefined } : rollout;
   const advice = [
     ...describeRollout(
-      rollout,
+      returnable,
       listDownServices(rollout.status, census).map(({ id }) => id),
     ),
+    ...(isPartlyChanged ? [describePartialChange(node)] : []),
     ...(command?.kind === 'unknown' ? [`the command may still run on ${node}`] : []),
     `the roll has stopped ${node === '' ? 'after the last node' : `at the ${step} of ${node}`}. ${ROLL_ADVICE}`,
   ];
   return (
-    // A command that has failed may have left half a release.
-    (command === undefined ? returnService(input, rollout, { mayEndStandby }) : undefined) ??
+    returnService(input, returnable, { mayEndStandby }) ??
     decideAftermath(
       input,
       { ...goal, census, node, mayEndStandby, advice, bans: createDataBans(rollout) },
