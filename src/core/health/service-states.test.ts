@@ -490,3 +490,12 @@ test('after the cleanup of a failed stop, a service may still run until its prob
   assert.equal(shop.report('stop').service.state, 'down');
   assert.equal(shop.report('start', 'pending').service.state, 'down');
 });
+
+test('a failed stop proves no end before the DC has noted it, or after a crash that is over', () => {
+  const start = () => new Shop(formatShop(), { 'stonith-enabled': 'false' }).writeNotes();
+  for (const shop of [start(), start().crashAndRestart().writeNotes()]) {
+    shop.wait(5).report('stop', 'failed');
+    assert.equal(listLineProblems(createOverview(shop.status)).outage, 'shop may be down');
+    assert.equal(shop.writeNotes().wait(5).writeNotes().service.state, 'unknown');
+  }
+});

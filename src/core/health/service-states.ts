@@ -301,8 +301,14 @@ export const isBeforeJoin = ({ quorate, nodes }: ClusterStatus): boolean =>
 
 /** A service that worked until its stop can still serve. The notes show whether it had crashed before. */
 function hasOnlyFailedToStop(status: ClusterStatus, supply: Supply): boolean {
-  const own = readServiceNotes(status.cib).probations.filter(({ service }) => service === supply.top.id);
-  if (own.length === 0 || own.some(({ since, at }) => since !== at)) return false;
+  const { down, probations } = readServiceNotes(status.cib);
+  const own = probations.filter(({ service }) => service === supply.top.id);
+  const isFirstFailure = own.length > 0 && own.every(({ since, at }) => since === at);
+  // The DC notes the failed stop a moment after its result, and a probation can stem from a crash that is over.
+  const downSince = down.get(supply.top.id) ?? Number.POSITIVE_INFINITY;
+  const beginsOutage =
+    hasCurrentNotes(status) && hasFault(status, supply) && own.every(({ at }) => at <= downSince);
+  if (!isFirstFailure && !beginsOutage) return false;
   return findGap(supply, copy => isWorkingCopy(copy) || isBlockedByStop(status, copy)) === undefined;
 }
 
