@@ -61,6 +61,17 @@ test('a drill fails if the service does not return', async context => {
   assert.match((await crm('cluster health')).output, /service: not in the history/);
 });
 
+test('a drill whose restart fails keeps that failure, and moves nothing back', async context => {
+  const { crm, cluster } = setUp(context);
+  const behave = cluster.world.agentBehaviour.bind(cluster.world);
+  cluster.world.agentBehaviour = run => ({ ...behave(run), startFailureShare: Number(run.node === 'a') });
+  const { status, output, errors } = await crm('cluster drill service web -y');
+  assert.equal(status, 2);
+  assert.match(errors, /the drill has failed\n.*the start of web has failed on a/);
+  assert.doesNotMatch(output, /has passed|the cleanup/);
+  assert.match(cluster.listRuns('web').join(), /^stop a,start a,stop a,start [bc]$/);
+});
+
 test('a drill that is unsafe, unclear or not confirmed causes no fault', async context => {
   const { crm, cluster, scripts } = setUp(
     context,

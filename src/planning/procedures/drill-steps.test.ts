@@ -17,7 +17,7 @@ import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { listUnmovedServices, planDrill } from './drill.ts';
+import { listUnmovedServices, planDrill, requireRecovery } from './drill.ts';
 import { decideDrill, giveDrillBack } from './drill-steps.ts';
 import { giveRestoreBack } from './restore-steps.ts';
 
@@ -136,4 +136,22 @@ test('a failed drill advises no start of a node that awaits its fencing', () => 
   const text = continueDrill({ cib: lose('b'), attempts: ['fault'] }, giveBack);
   assert.match(text, /b is not fenced yet, and may still run services/);
   assert.doesNotMatch(text, /b is offline/);
+});
+
+test('a drill counts a failed action on its own node, unless that node was being lost', () => {
+  const failure = (operation: string) => ({ kind: 'result', outcome: 'failed', resource: 'web', operation });
+  const judge = (request: object, ...events: object[]) => {
+    const drill = plan(request);
+    const recorded = events.map(event => ({ ...event, node: drill.node }));
+    const decision = requireRecovery(schedule({ cib: IDLE, now }), drill, recorded);
+    return decision === undefined ? 'passed' : describe(decision);
+  };
+  const reboot = [{ kind: 'fencing' }, { kind: 'joined' }];
+  assert.match(judge(KILL, failure('monitor'), failure('start')), /^stop: .*the start of web has failed/);
+  assert.match(judge(KILL, failure('monitor'), failure('stop')), /^stop: .*the stop of web has failed/);
+  assert.match(judge({}, ...reboot, failure('start')), /^stop: .*the start of web has failed/);
+  const start = { ...failure('start'), outcome: 'ok' };
+  assert.match(judge({}, ...reboot, start, failure('monitor')), /^stop: .*just after its start/);
+  assert.equal(judge({}, failure('start'), ...reboot), 'passed');
+  assert.equal(judge(KILL, failure('monitor'), failure('demote')), 'passed');
 });

@@ -187,21 +187,19 @@ export function requireRecovery(
   const isGone = fencing !== undefined && status.nodeByName.get(node)?.online !== true;
   if (kind !== 'service' && !isGone && !hasJoined)
     return waitFor(kind === 'daemon' ? `the return or the fencing of ${node}` : `the fencing of ${node}`);
-  const relapse = findRelapse(drill, events);
+  const results = listRecoveryResults(drill, events);
+  const relapse = findRelapse(results);
   if (relapse !== undefined) return stop('the drill has failed', relapse);
   const activity = describeActivity(present);
   if (activity !== undefined) return waitFor(activity);
   // A host can boot so quickly that a service returns there, after it has failed on all others.
-  const failedStarts = events.flatMap(event =>
-    event.kind === 'result' &&
-    event.outcome === 'failed' &&
-    event.node !== node &&
-    ['start', 'promote'].includes(event.operation)
+  const failedActions = results.flatMap(event =>
+    event.outcome === 'failed' && ['start', 'promote', 'stop'].includes(event.operation)
       ? `the ${event.operation} of ${event.resource} has failed on ${event.node}`
       : [],
   );
   const losses = describeLosses(status, drill, listServices(status));
-  const lines = [...failedStarts, ...losses.map(loss => `${loss} after the failover`)];
+  const lines = [...failedActions, ...losses.map(loss => `${loss} after the failover`)];
   return lines.length > 0 ? stop('the drill has failed', ...lines) : undefined;
 }
 
@@ -224,12 +222,22 @@ export function listUnmovedServices(
     .map(({ id }) => id);
 }
 
+type ResultEvent = Extract<ClusterEvent, { kind: 'result' }>;
+
+/** Until a lost node has joined again, a failure on it can be an effect of the fault. */
+function listRecoveryResults({ kind, node }: Drill, events: readonly ClusterEvent[]): readonly ResultEvent[] {
+  const join = events.findLastIndex(event => event.kind === 'joined' && event.node === node);
+  return events.flatMap((event, i) =>
+    event.kind === 'result' && (kind === 'service' || event.node !== node || (join >= 0 && i > join))
+      ? event
+      : [],
+  );
+}
+
 /** A service that has died after the recovery has started it. */
-function findRelapse({ kind, node: faultyNode }: Drill, events: readonly ClusterEvent[]): string | undefined {
+function findRelapse(results: readonly ResultEvent[]): string | undefined {
   const started = new Set<string>();
-  for (const event of events) {
-    if (event.kind !== 'result' || (kind !== 'service' && event.node === faultyNode)) continue;
-    const { resource, node, operation, outcome } = event;
+  for (const { resource, node, operation, outcome } of results) {
     const place = `${resource} ${node}`;
     if (outcome === 'ok' && ['start', 'promote'].includes(operation)) started.add(place);
     if (outcome === 'failed' && operation === 'monitor' && started.has(place))
