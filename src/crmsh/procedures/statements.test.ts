@@ -65,3 +65,11 @@ test('during the requested start of a database, only the address that has waited
     ['address'],
   );
 });
+
+test('a procedure that ends during a slow stop reports no end of the service', async context => {
+  const { crm, cluster } = createProcedureBench(context, `primitive web ${DUMMY} op stop timeout=200s`);
+  cluster.durationsMs.set('web stop', 100_000);
+  const { errors } = await crm('resource switchover web --timeout 8');
+  assert.match(errors, /still busy: stop web/);
+  assert.doesNotMatch(errors, /not running|down/);
+});

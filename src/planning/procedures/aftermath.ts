@@ -1,6 +1,11 @@
 /** After a failure or an interruption, each procedure ends a standby that keeps a service down, and reports its remaining changes. */
 import { mayOutlastStop } from '../../core/health/copies.ts';
-import { judgeServices } from '../../core/health/service-states.ts';
+import {
+  awaitsProbe,
+  hasPendingChange,
+  judgeServices,
+  listSupplies,
+} from '../../core/health/service-states.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -110,10 +115,18 @@ function runsWhereItFailed(status: ClusterStatus, id: string): boolean {
 /** With those that are started at this moment, but serve nobody. */
 export function listDownServices(status: ClusterStatus, census: Census): readonly Outage[] {
   const states = judgeServices(status);
-  const outages = listOutages(status, census).map(({ id, text }) => ({
-    id,
-    text: states.get(id)?.state === 'unknown' && !mayOutlastStop(status, id) ? `${id} may be down` : text,
-  }));
+  const outages = listOutages(status, census).flatMap(({ id, text }) => {
+    if (mayOutlastStop(status, id)) return { id, text };
+    const state = states.get(id)?.state;
+    if (state === 'unknown') return { id, text: `${id} may be down` };
+    // A pending stop or a missing probe proves no end, so only the state counts.
+    const isUnproven = listSupplies(status).some(
+      supply =>
+        supply.top.id === id &&
+        (hasPendingChange(supply) || (state !== 'down' && awaitsProbe(status, supply))),
+    );
+    return isUnproven ? [] : { id, text };
+  });
   const others = [...states.values()]
     .filter(({ id }) => Object.hasOwn(census, id) && !outages.some(outage => outage.id === id))
     .flatMap(({ id, state }) => {
