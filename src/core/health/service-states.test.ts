@@ -404,6 +404,11 @@ test('until the fencing for its failed stop, a service may still run, unless it 
     listLineProblems(createOverview(shop.wait(5).report('stop', 'failed').writeNotes().status)).outage;
   assert.equal(failStop(start()), 'shop may be down');
   assert.equal(failStop(start().report('monitor', 'failed').writeNotes()), 'shop is down');
+  // Also before the DC has noted the failure, and after a crash that is over.
+  for (const shop of [start(), start().crashAndRestart().writeNotes()]) {
+    assert.equal(shop.wait(5).report('stop', 'failed').service.state, 'unknown');
+    assert.equal(shop.writeNotes().wait(5).writeNotes().service.state, 'unknown');
+  }
 });
 
 test('only the notes of the present DC show that a failure is old', () => {
@@ -489,13 +494,4 @@ test('after the cleanup of a failed stop, a service may still run until its prob
   assert.equal(listLineProblems(createOverview(shop.status)).outage, 'shop may be down');
   assert.equal(shop.report('stop').service.state, 'down');
   assert.equal(shop.report('start', 'pending').service.state, 'down');
-});
-
-test('a failed stop proves no end before the DC has noted it, or after a crash that is over', () => {
-  const start = () => new Shop(formatShop(), { 'stonith-enabled': 'false' }).writeNotes();
-  for (const shop of [start(), start().crashAndRestart().writeNotes()]) {
-    shop.wait(5).report('stop', 'failed');
-    assert.equal(listLineProblems(createOverview(shop.status)).outage, 'shop may be down');
-    assert.equal(shop.writeNotes().wait(5).writeNotes().service.state, 'unknown');
-  }
 });

@@ -77,6 +77,11 @@ for (const [reason, facts] of [
     assert.deepEqual(listObstacles(readStatedCluster(facts), ['n1', 'n2']), [reason]);
   });
 
+test('a roll is refused: a service awaits its first probes', () => {
+  const status = { ...readStatedCluster({ resources: formatPrimitive('web') }), hasOwnStatus: true };
+  assert.deepEqual(listObstacles(status, ['n1']), ['web may be down']);
+});
+
 test('a roll is refused: a replica has failed', () => {
   const draft = new Draft(applyAssumptions(IDLE, { failedResources: ['store@a'] }));
   draft.load('rsc_defaults migration-threshold=1', 'update');

@@ -2,6 +2,7 @@
 
 import { listInactive } from '../../core/health/problems.ts';
 import { listRows } from '../../core/health/rows.ts';
+import { judgeServices } from '../../core/health/service-states.ts';
 import { DRAIN_PREFIX } from '../../core/model/command-ids.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
@@ -43,9 +44,15 @@ export function listObstacles(status: ClusterStatus, nodes: readonly string[]): 
     ...nodes
       .filter(name => !status.nodeByName.get(name)?.online || status.nodeByName.get(name)?.pending)
       .map(name => `${name} is offline`),
-    ...listInactive(listRows(status)).map(id => `${id} is not running; repair it, or stop it`),
+    ...listInactive(listRows(status)).map(id => describeInactive(status, id)),
     ...new Set(status.failures.flatMap(failure => describeLostReplica(status, failure) ?? [])),
   ];
+}
+
+function describeInactive(status: ClusterStatus, id: string): string {
+  const state = judgeServices(status).get(findService(status, id)?.id ?? id)?.state;
+  if (state === 'changing') return `the cluster is busy with ${id}; repeat the command afterwards`;
+  return state === 'unknown' ? `${id} may be down` : `${id} is not running; repair it, or stop it`;
 }
 
 /** Nothing if the replica runs again, there or elsewhere, or if its node is not meant to run one. */
