@@ -25,7 +25,12 @@ testOnHosts('a stop by hand ends the attempts for a unit, until it has started a
   const packageFile = buildPresentPackage(hosts);
   await new Cluster(hosts).start(packageFile);
   for (const name of UNITS) await hosts.writeFile(`/etc/systemd/system/${name}.service`, UNIT);
-  const statements = UNITS.map(
+  await hosts.writeFile(
+    '/etc/systemd/system/moved.service',
+    UNIT.replace('/run/repaired', '/run/moved.works'),
+  );
+  await hosts.execute('node2', 'touch /run/moved.works');
+  const statements = [...UNITS, 'moved'].map(
     name =>
       `primitive ${name} systemd:${name} op start timeout=100s op monitor interval=2s timeout=100s\nlocation ${name}-home ${name} 100: node1`,
   );
@@ -38,6 +43,9 @@ testOnHosts('a stop by hand ends the attempts for a unit, until it has started a
   await run('systemctl reset-failed unloaded; systemctl stop failed unloaded');
   await run('for verb in try-restart reload restart; do systemctl $verb rotated || true; done');
   for (const name of HALTED) await untilHalted(name);
+  await until('crm_mon -1 | grep "systemd:moved).*Started node2"');
+  await run('systemctl stop moved && rm /run/moved.tried && touch /run/moved.works');
+  const minuteAfterStop = wait(65_000);
   await hosts.executeOnAll('touch /run/repaired');
   await untilRunning('rotated');
   for (const host of ['node1', 'node2'])
@@ -68,12 +76,21 @@ testOnHosts('a stop by hand ends the attempts for a unit, until it has started a
     await until(`systemctl is-active ${name}`);
   }
 
+  await minuteAfterStop;
+  await hosts.execute('node2', 'rm /run/moved.works; systemctl kill -s KILL moved || true');
+
   // The stop of `failed` belongs to its earlier outage.
   await hosts.executeOnAll('rm /run/repaired; systemctl kill -s KILL failed || true; systemctl stop rotated');
   await until('crm_mon -1 | grep "outside of the cluster has stopped rotated"');
   await until('crm_mon -1 | grep "failed is tried again at"');
   await hosts.executeOnAll('touch /run/repaired');
   await untilRunning('failed');
+
+  // The stop of `moved` is older than its outage, so it protects only node1.
+  await until(`cibadmin -Q | grep 'id="moved_last_0".*halted-at'`);
+  await hosts.execute('node2', 'touch /run/moved.works');
+  await untilRunning('moved');
+  await run('test ! -e /run/moved.tried');
 
   // In maintenance, no probe of an attempt can begin a new watch.
   await hosts.executeOnAll('rm /run/repaired; systemctl kill -s KILL unloaded || true');

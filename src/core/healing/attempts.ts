@@ -20,7 +20,7 @@ import {
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isLastChoice, listAttemptClearings, listChoices } from './choices.ts';
-import { findMissingSetting, isDisruptive, isUnexamined } from './coverage.ts';
+import { awaitsAnswer, findMissingSetting, isDisruptive, isUnexamined } from './coverage.ts';
 import { digestSituation } from './pauses.ts';
 import { hasMissedCopy, listOutstanding, listPlaces } from './probes.ts';
 import { isUndoneByRepeatedStop, type Rehearsal, rehearseRetry } from './rehearse.ts';
@@ -164,7 +164,13 @@ function judgeWave(
   if (candidates.some(({ retry }) => retry.state === 'probing' && hasMissedCopy(status, retry)))
     return { isHarmless: false };
   const clearings = candidates
-    .flatMap(({ service, scope, retry }) => listAttemptClearings(plan, service, scope, retry))
+    .flatMap(({ service, scope, retry }) =>
+      listAttemptClearings(plan, service, scope, retry).filter(
+        place =>
+          !(isProbed && awaitsAnswer(status, place)) ||
+          (retry.isRequested && service.failures.some(own => isSamePlace(own, place))),
+      ),
+    )
     .filter(place => !(isProbed && endsWithFault(status, place)));
   if (clearings.length === 0) return { isHarmless: false };
   const rehearsal = rehearseRetry(plan, clearings);

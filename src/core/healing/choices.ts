@@ -71,9 +71,9 @@ export const isLastChoice = (plan: Schedule, { kind }: Scope): boolean =>
   kind === 'cluster' || (kind === 'family' && listClearingsOfRunning(plan).length === 0);
 
 /** A person repairs a service where they have stopped its unit, or else where it has failed first. */
-function guessRepairedNode({ status }: Schedule, obstacles: readonly Failure[]): string | undefined {
+function guessRepairedNode(plan: Schedule, obstacles: readonly Failure[]): string | undefined {
   const sorted = obstacles.toSorted((left, right) => left.time - right.time);
-  return (sorted.find(failure => listHalts(status, failure).includes(failure.node)) ?? sorted[0])?.node;
+  return (sorted.find(failure => listHalts(plan, failure).includes(failure.node)) ?? sorted[0])?.node;
 }
 
 /**

@@ -108,6 +108,32 @@ test('a stop by hand on one node ends the attempts on all, unless it is older th
   assert.equal(decide(halt(0, 'primitive app systemd:app meta self-heal=true')).verdict, 'probing');
 });
 
+test('a stop by hand on a barred node protects that node in a later outage', () => {
+  const failed = failStarts(run(load(RUNNING, 'primitive app systemd:app')), 'app');
+  const listCleared = haltedAtMs => {
+    const cib = rewrite(setAll(failed, 'lrm_rsc_op', 'unit-trait', 'endless'), xml =>
+      xml.name === 'node_state' && attribute(xml, 'uname') === 'a'
+        ? setAll(xml, 'lrm_rsc_op', 'halted-at', String(haltedAtMs / 1000))
+        : xml,
+    );
+    const { plan } = healAfter(setAll(step(cib, HOUR_MS), 'retry', 'since', String(now + HOUR_MS)), HOUR_MS);
+    return listAttemptClearings(plan, listFailedServices(plan)[0], { kind: 'family' }).map(formatPlace);
+  };
+  assert.deepEqual(listCleared(now), ['app b', 'app c']);
+  assert.deepEqual(listCleared(now - HOUR_MS), ['app a', 'app b', 'app c']);
+});
+
+test('a missing answer of systemd clears no failure, and does not end the attempts', () => {
+  const withTrait = (cib, trait) => setAll(cib, 'lrm_rsc_op', 'unit-trait', trait);
+  const { cib } = decide(withTrait(bringDown('primitive app systemd:app'), 'endless'));
+  const probed = withTrait(reportProbes({ a: 7, b: 7, c: 7 }, cib, 'app'), 'unanswered');
+  assert.notDeepEqual(listClearings(withTrait(probed, 'endless')), []);
+  assert.deepEqual(listClearings(probed), []);
+  assert.equal(readHealingNotes(step(step(probed, PAUSE_MS), HOUR_MS)).retries[0].state, 'probing');
+  const moved = failStarts(run(load(RUNNING, 'primitive app systemd:app')), 'app', ['a']);
+  assert.deepEqual(listClearings(withTrait(moved, 'unanswered'), HOUR_MS), []);
+});
+
 test('a unit that mounts a disk on one node is tried on none', () => {
   const cib = rewrite(bringDown('primitive app systemd:nginx'), xml =>
     xml.name === 'node_state' && attribute(xml, 'uname') === 'c'

@@ -5,7 +5,7 @@
 
 import { memoize } from '../base/memoize.ts';
 import { readHealingNotes } from '../cib/healing-notes.ts';
-import type { Place } from '../cib/note-fields.ts';
+import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import type { Objection } from '../cib/retry-note.ts';
 import { readServiceNotes } from '../cib/service-notes.ts';
 import { isSafeToRetry, mayBeStorage } from '../model/known-agents.ts';
@@ -18,7 +18,7 @@ import {
   getServiceId,
   hasOwnSetting,
 } from '../status/healing-settings.ts';
-import { type Failure, findFamily, findLastRecord, listPrimitives } from './services.ts';
+import { type Failure, findFamily, findLastRecord, listFailedServices, listPrimitives } from './services.ts';
 import { needsTicket } from './tickets.ts';
 
 const UNIT_STANDARDS = ['systemd', 'service'];
@@ -36,8 +36,13 @@ export const mayUseStorage = (status: ClusterStatus, id: string): boolean =>
 /** A person may stop a unit during its last crashes, just before the outage. */
 const EARLY_HALT_MS = 60_000;
 
-/** The nodes on which somebody has stopped the unit in the present outage of its family. systemd would not restart it after that. */
-export function listHalts(status: ClusterStatus, { resource }: Place): readonly string[] {
+/**
+ * The nodes on which a person's stop of the unit forbids a start at this place, as it would end the restarts of systemd. A stop in the
+ * present outage of the family counts for all nodes. An earlier one counts for its own node, if it belongs to the failure that bars it.
+ */
+export function listHalts(plan: Schedule, place: Place): readonly string[] {
+  const { status } = plan;
+  const { resource } = place;
   const { cib, nodes } = status;
   const isInOutage = (timeMs: number): boolean =>
     readHealingNotes(cib)
@@ -47,9 +52,16 @@ export function listHalts(status: ClusterStatus, { resource }: Place): readonly 
         ({ id, since }) =>
           timeMs + EARLY_HALT_MS >= Math.min(since, readServiceNotes(cib).down.get(id) || since),
       );
+  const isInRepair = (timeMs: number): boolean =>
+    listFailedServices(plan)
+      .flatMap(({ failures }) => failures)
+      .some(
+        failure => isSamePlace(failure, place) && failure.isBarring && timeMs + EARLY_HALT_MS >= failure.time,
+      );
   return nodes.flatMap(({ name: node }) => {
     const haltedAt = findLastRecord(status, { resource, node })?.haltedAt;
-    return haltedAt !== undefined && isInOutage(haltedAt * 1000) ? node : [];
+    if (haltedAt === undefined) return [];
+    return isInOutage(haltedAt * 1000) || (node === place.node && isInRepair(haltedAt * 1000)) ? node : [];
   });
 }
 
@@ -69,10 +81,11 @@ function isCovered(plan: Schedule, place: Place): boolean {
   if (isRemote && UNIT_STANDARDS.includes(resource.agent.standard) && readTrait(place.node) === undefined)
     return false;
   if (isSafeToRetry(resource.agent)) return true;
-  if (listHalts(status, place).length > 0) return false;
+  if (listHalts(plan, place).length > 0) return false;
   // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
   const trait = readTrait(place.node);
-  return (trait === 'endless' || trait === 'disruptive') && !mayUseStorage(status, resource.id);
+  const mayBeEndless = trait === 'endless' || trait === 'disruptive' || trait === 'unanswered';
+  return mayBeEndless && !mayUseStorage(status, resource.id);
 }
 
 /** systemd would also start a database that a person has stopped, or stop an emergency page. Only a new probe shows whether that still holds. */
@@ -86,10 +99,13 @@ export function isDisruptive(status: ClusterStatus, place: Place): boolean {
 export function isUnexamined(status: ClusterStatus, place: Place): boolean {
   const resource = findPlacedResource(status, place.resource);
   if (resource?.agent === undefined || hasOwnSetting(status, resource)) return false;
-  return (
-    UNIT_STANDARDS.includes(resource.agent.standard) && findLastRecord(status, place)?.unitTrait === undefined
-  );
+  const trait = findLastRecord(status, place)?.unitTrait;
+  return UNIT_STANDARDS.includes(resource.agent.standard) && (trait === undefined || trait === 'unanswered');
 }
+
+/** The default covers such a unit only for the probes. A failure that bars its node stays until one of them has the answer. */
+export const awaitsAnswer = (status: ClusterStatus, place: Place): boolean =>
+  findLastRecord(status, place)?.unitTrait === 'unanswered' && isUnexamined(status, place);
 
 /** Without `self-heal`, a failed promotion is repeated, too, and without a pause. */
 export const mayClearUnasked = (plan: Schedule, failure: Failure): boolean =>
@@ -100,7 +116,7 @@ export function findMissingSetting(plan: Schedule, places: readonly Place[]): Ob
   const { status } = plan;
   const uncovered = places.filter(place => !isCovered(plan, place));
   const [halt] = uncovered.flatMap(place =>
-    listHalts(status, place).map(node => `${place.resource} on ${node}`),
+    listHalts(plan, place).map(node => `${place.resource} on ${node}`),
   );
   const ids = uncovered.map(place => {
     const resource = findPlacedResource(status, place.resource);

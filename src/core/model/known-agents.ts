@@ -14,6 +14,7 @@ interface Agent {
  * file system of the cluster on its host. `plain`: none of these. A unit without a trait was not examined.
  * `disruptive`: a web server or an endless unit whose start would now start or stop another unit.
  * `short-lived`: it has ended so soon that Pacemaker would count its start as failed. `short-lived-beside-used-storage`: both.
+ * `unanswered`: systemd has not supplied the trait in time, so a later probe must read it.
  * `run-by-hand`: the host has a copy that the probe has missed. An OCF agent has no other trait, except after an early crash.
  */
 const UNIT_TRAITS = [
@@ -27,6 +28,7 @@ const UNIT_TRAITS = [
   'short-lived',
   'short-lived-beside-used-storage',
   'plain',
+  'unanswered',
 ] as const;
 export type UnitTrait = (typeof UNIT_TRAITS)[number];
 
@@ -50,7 +52,8 @@ export function permitsMove({ standard }: Agent, trait: UnitTrait | undefined): 
   if (trait === 'lingering') return false;
   // A person has stopped it, and may be working on its file system.
   if (trait === 'halted') return false;
-  // Without a trait, systemd has not answered, or the node has an older daemon. Many init scripts skip their stop after a crash.
+  if (trait === 'unanswered') return false;
+  // Without a trait, the journal was not read, or the node has an older daemon. Many init scripts skip their stop after a crash.
   return trait !== undefined || standard === 'ocf' || standard === 'stonith';
 }
 

@@ -222,7 +222,13 @@ export class UnitTraits {
     }
     return (await this.#restartsEndlessly(unit, state, { mayReload: hasStopped, signal }))
       ? 'endless'
-      : 'plain';
+      : this.#getDefaultTrait(name);
+  }
+
+  /** The override from a start by the previous executor can still hide the policy. That of a web server does not matter. */
+  #getDefaultTrait(name: string): UnitTrait {
+    if (this.#starts.has(name) || this.#answers.has(name)) return 'plain';
+    return isSafeToRetry({ standard: 'systemd', type: name }) ? 'plain' : 'unanswered';
   }
 
   async #restartsEndlessly(

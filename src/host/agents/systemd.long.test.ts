@@ -346,7 +346,7 @@ test('if systemd is slow, only a stop reports the last restart policy', { skip }
   await run('status');
   isSlow = true;
   assert.equal((await run('stop')).unitTrait, 'endless');
-  assert.equal((await run('status')).unitTrait, undefined);
+  assert.equal((await run('status')).unitTrait, 'unanswered');
 });
 
 test('a unit with KillMode=process leaves its workers', { skip }, async context => {

@@ -169,8 +169,7 @@ export class Systemd {
     if (!isInactive || this.#traits === undefined) return result;
     const signal = AbortSignal.timeout(POLICY_TIMEOUT_MS);
     const reading = this.#traits.readTrait(name, { hasStopped, journal }, signal);
-    // Without a trait, the unit is neither tried again nor moved.
-    const fallback = hasStopped ? this.#traits.recallTrait(name) : undefined;
+    const fallback = (hasStopped && this.#traits.recallTrait(name)) || 'unanswered';
     const unitTrait = await rejectOnAbort(reading, signal).catch(() => fallback);
     return unitTrait ? { ...result, unitTrait } : result;
   }
