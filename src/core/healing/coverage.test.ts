@@ -130,8 +130,12 @@ test('a missing answer of systemd clears no failure, and does not end the attemp
   assert.notDeepEqual(listClearings(withTrait(probed, 'endless')), []);
   assert.deepEqual(listClearings(probed), []);
   assert.equal(readHealingNotes(step(step(probed, PAUSE_MS), HOUR_MS)).retries[0].state, 'probing');
+});
+
+test('after an hour, the failed start of a unit that may hold data stays', () => {
   const moved = failStarts(run(load(RUNNING, 'primitive app systemd:app')), 'app', ['a']);
-  assert.deepEqual(listClearings(withTrait(moved, 'unanswered'), HOUR_MS), []);
+  for (const trait of ['unanswered', 'endless'])
+    assert.deepEqual(listClearings(setAll(moved, 'lrm_rsc_op', 'unit-trait', trait), HOUR_MS), []);
 });
 
 test('a unit that mounts a disk on one node is tried on none', () => {

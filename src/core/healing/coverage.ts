@@ -111,6 +111,14 @@ export const awaitsAnswer = (status: ClusterStatus, place: Place): boolean =>
 export const mayClearUnasked = (plan: Schedule, failure: Failure): boolean =>
   !failure.isBarring || isCovered(plan, failure);
 
+/** Only the probes of an attempt show whether a person has stopped a unit to repair its data. */
+export function mayClearUnprobed(plan: Schedule, failure: Failure): boolean {
+  if (!failure.isBarring) return true;
+  const [resource] = failure.instances;
+  const holdsNoData = resource.agent !== undefined && isSafeToRetry(resource.agent);
+  return (holdsNoData || hasOwnSetting(plan.status, resource)) && isCovered(plan, failure);
+}
+
 /** The hold for an attempt that would start resources at these places. */
 export function findMissingSetting(plan: Schedule, places: readonly Place[]): Objection | undefined {
   const { status } = plan;
