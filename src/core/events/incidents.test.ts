@@ -22,6 +22,8 @@ const write = (id, after, origin = {}) => [
   { kind: 'configuration', user: 'root', client: 'crm', node: 'n1', differences: [{ id, after }], ...origin },
   SETTLED,
 ];
+const REQUEST = [{ kind: 'request', subjects: ['web'] }];
+const delay = facts => facts.map(fact => ({ ...fact, time: 15_000 }));
 const HOLD = write('cli-switchover-db', 'location');
 const RELEASE = write('cli-switchover-db', '');
 
@@ -57,6 +59,16 @@ for (const [title, facts, expected] of [
 
 for (const [title, parts, count] of [
   ['a switchover and the deletion of its constraint are one incident', [HOLD, RELEASE], 1],
+  ['a request and its prompt effect are one incident', [REQUEST, CRASH], 1],
+  ['a crash after a request without effect is a new incident', [REQUEST, delay(CRASH)], 2],
+  ['a loss after a request without effect is a new incident', [REQUEST, delay(SPLIT)], 2],
+  ['two requests without effect are two incidents', [REQUEST, delay(REQUEST)], 2],
+  ['a slow fencing belongs to its request', [REQUEST, delay([{ ...SPLIT[0], isBeingFenced: true }])], 1],
+  [
+    'a slow write of the page belongs to its request',
+    [REQUEST, delay(write('web', '', { client: 'pacemaker-web' }))],
+    1,
+  ],
   ['the next switchover is a new incident', [HOLD, RELEASE, HOLD, RELEASE], 2],
   ['a fault during the wait of a switchover is a new incident', [HOLD, CRASH], 2],
   ['a change by another user is no step of a switchover', [HOLD, write('web', '', { user: 'ann' })], 2],

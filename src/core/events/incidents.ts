@@ -60,6 +60,8 @@ const MAX_PAUSE_MS = 30_000;
 const MAX_SEQUEL_DELAY_MS = 60_000;
 /** The last writes of an incident can arrive just after the scheduler has found nothing to do. */
 const MAX_ECHO_MS = 2000;
+/** A request without an event after this time has had no effect, such as the cleanup of a sound service. */
+const MAX_EFFECT_DELAY_MS = 5000;
 const MAX_REBOOT_MS = 10 * 60_000;
 /** A switchover waits up to a minute for promotion scores before its last write. */
 const MAX_STEP_DELAY_MS = 90_000;
@@ -88,6 +90,19 @@ function followHolds({ holds }: Group, write: EventOfKind<'configuration'>): voi
   }
 }
 
+/** The web server records a request before its writes, and booth or a fence device can be slow. */
+function mayBeLateEffect(event: ClusterEvent): boolean {
+  if (event.kind === 'request') return event.hasFailed === true;
+  if (event.kind === 'configuration') return event.client === 'pacemaker-web';
+  return event.kind === 'ticket' || event.kind === 'quorum';
+}
+
+function findMaxPause({ events, phase }: Group, cause: ClusterEvent): number {
+  if (phase === 'acting') return MAX_REBOOT_MS;
+  const hasNoEffect = events.every(({ kind }) => kind === 'request') && !mayBeLateEffect(cause);
+  return hasNoEffect ? MAX_EFFECT_DELAY_MS : MAX_PAUSE_MS;
+}
+
 function continues(group: Group, event: ClusterEvent): boolean {
   const { events, phase } = group;
   const pause = event.time - (events.at(-1)?.time ?? event.time);
@@ -96,8 +111,7 @@ function continues(group: Group, event: ClusterEvent): boolean {
   if (hasLost(group, event.author) && (event.kind === 'quorum' || event.kind === 'lost'))
     return pause < MAX_REBOOT_MS;
   if (isNextStep(group, event) && pause < MAX_STEP_DELAY_MS) return true;
-  if (isCause(event))
-    return phase !== 'settled' && pause < (phase === 'acting' ? MAX_REBOOT_MS : MAX_PAUSE_MS);
+  if (isCause(event)) return phase !== 'settled' && pause < findMaxPause(group, event);
   if (phase === 'acting') return true;
   return pause < (phase === 'waiting' || mayFollow(events, event) ? MAX_SEQUEL_DELAY_MS : MAX_ECHO_MS);
 }
