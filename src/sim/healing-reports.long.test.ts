@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
+import { createMarkDeletion } from '../client/procedure-mark.ts';
+import { formatMark } from '../core/cib/procedure-records.ts';
 import { createRetryRequest, isAttempting } from '../core/cib/retry-note.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { describeIncident } from '../core/events/story.ts';
@@ -15,6 +17,9 @@ const WEB = 'primitive web ocf:heartbeat:nginx op monitor interval=10s\nlocation
 const findProblem = (cluster, kind) =>
   createOverview(cluster.status).problems.find(problem => problem.kind === kind);
 
+const listStates = alerts =>
+  alerts.flatMap(alert => (alert.CRM_alert_kind === 'incident' ? alert.CRM_alert_incident_state : []));
+
 function explainWeb({ status: { cib, now } }) {
   const [explanation] = explain(schedule({ cib, now }), { about: 'resource', resource: 'web' });
   return answerLines(describeAnswer(explanation), { scores: false }).join('\n');
@@ -23,8 +28,6 @@ function explainWeb({ status: { cib, now } }) {
 test('two hours of attempts are one incident with one alert at each end, and add no event', () => {
   const cluster = new HealingCluster(`${WEB}${ALERT}alert plain /usr/bin/mail to ops`);
   const runAndListAlerts = collectAlerts(cluster);
-  const listStates = alerts =>
-    alerts.flatMap(alert => (alert.CRM_alert_kind === 'incident' ? alert.CRM_alert_incident_state : []));
   const repair = cluster.bringDown('web');
   assert.deepEqual(listStates(runAndListAlerts(8000)), ['open']);
   const { length } = cluster.readEvents('n2');
@@ -40,6 +43,34 @@ test('two hours of attempts are one incident with one alert at each end, and add
   assert.match(causes[0], /^monitor of web on n1 failed/);
   assert.equal(actions.at(-1).text, 'after 28 attempts, web recovered by itself');
   assert.ok(isComplete);
+});
+
+for (const agent of ['nginx', 'mysql'])
+  test(`the alert about a clone of ${agent} that was down is resolved while one host stays broken`, () => {
+    const cluster = new HealingCluster(
+      `primitive web ocf:heartbeat:${agent} op monitor interval=10s\nclone webs web\n${ALERT}`,
+    );
+    const runAndListAlerts = collectAlerts(cluster);
+    cluster.inject({ service: 'web', nodes: ['n3'] });
+    const repair = cluster.bringDown('web');
+    assert.deepEqual(listStates(runAndListAlerts(60_000)), ['open']);
+    repair();
+    cluster.send({ kind: 'cib', ...createRetryRequest('webs') });
+    assert.deepEqual(listStates(runAndListAlerts(20_000)), ['resolved']);
+    assert.deepEqual(listStates(runAndListAlerts(900_000)), []);
+    assert.deepEqual(cluster.locate('web').toSorted(), ['n1', 'n2']);
+  });
+
+test('the hold for a procedure ends with its mark', () => {
+  const cluster = new HealingCluster(WEB);
+  const input = formatMark('crm node drain n3', cluster.status.now + 600_000);
+  cluster.send({ kind: 'cib', operation: 'create', section: 'status', input });
+  cluster.bringDown('web');
+  cluster.run(1000);
+  assert.equal(cluster.notes.retries[0].state, 'held');
+  cluster.send(createMarkDeletion('crm node drain n3'));
+  cluster.run(500);
+  assert.equal(cluster.notes.retries[0].state, 'waiting');
 });
 
 test('a service that a retry has started has not recovered by itself', () => {

@@ -242,6 +242,8 @@ export function listAbsences(events: readonly ClusterEvent[]): readonly Recorded
   return reader.absences;
 }
 
+export const listAllAbsences = memoize(listAbsences);
+
 /** Positions of the events that the absences depend on: those of each resource, and without a name those of all. */
 const indexEvents = memoize((events: readonly ClusterEvent[]) => {
   const positions = new Map<string, number[]>();

@@ -1,8 +1,7 @@
 /** Which incidents an administrator must hear of, and when they are over. */
 import { formatElapsed } from '../base/duration-text.ts';
-import { memoize } from '../base/memoize.ts';
 import { formatList } from '../base/text.ts';
-import { listAbsences, type Precision, type RecordedAbsence } from './absences.ts';
+import { listAllAbsences, type Precision, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 import { isCause, isScore, type RecordedIncident } from './incidents.ts';
 import { endsLoss, isNodeLoss } from './node-losses.ts';
@@ -157,8 +156,6 @@ export function describeLaterFailure({ events }: RecordedIncident): string {
   if (last === undefined || (first?.kind === 'result' && first.resource === last.resource)) return '';
   return `then ${last.operation} of ${last.resource} on ${last.node} failed`;
 }
-
-const listAllAbsences = memoize(listAbsences);
 
 /** A start that fails after a cleanup is a new incident within an older outage, which is its cost, too. */
 function listOwnAndInherited(

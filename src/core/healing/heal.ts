@@ -44,7 +44,7 @@ export interface Healing extends HealingStep {
 
 /** A service that restarts again and again delays the healing of others by this much. */
 const MAX_DEFERRAL_MS = 5000;
-/** The mark of a procedure ends without a transition. */
+/** The mark of a killed procedure expires without a transition. */
 const PROCEDURE_CHECK_MS = 10_000;
 
 export function heal(input: ScheduleInput): Healing {

@@ -80,5 +80,10 @@ export function omitAttempts(
 }
 
 /** A fence device or a replica has no downtime, but its incident lasts as long as its outage. */
-export const listOpenOutages = (cib: XmlElement | undefined): readonly string[] =>
-  readHealingNotes(cib).retries.flatMap(retry => (retry.state === 'recovered' ? [] : nameOutage(retry)));
+export const listOpenOutages = (
+  cib: XmlElement | undefined,
+  isOver?: (retry: Retry) => boolean,
+): readonly string[] =>
+  readHealingNotes(cib).retries.flatMap(retry =>
+    retry.state === 'recovered' || isOver?.(retry) ? [] : nameOutage(retry),
+  );

@@ -1,8 +1,10 @@
 /** The states of services for the recorder. It cannot afford to read the whole status, so it takes them from the notes of the DC. */
 
 import { memoize } from '../../base/memoize.ts';
+import type { Retry } from '../../cib/retry-note.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findBrokenProbation, identifyRun, readServiceNotes } from '../../cib/service-notes.ts';
+import { listAllAbsences } from '../../events/absences.ts';
 import type { ClusterEvent } from '../../events/event.ts';
 import { listPrimitives } from '../../events/trouble.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
@@ -76,13 +78,19 @@ function listTroubled({ cib, foundDown }: Turn['state'], events: readonly Cluste
     .sort();
 }
 
+/** Its alert has reported the whole clone as down, so the attempts for further instances must not keep that open. */
+const hasCloneReturned = (cib: XmlElement, { id, since }: Retry, events: readonly ClusterEvent[]): boolean =>
+  listAllAbsences(events).some(
+    ({ resource, to = 0 }) => to >= since && findService(cib, resource) === id && isCloned(cib, resource),
+  );
+
 /** The states for an event `settled`. */
 export function describeTroubles(state: Turn['state'], events: readonly ClusterEvent[]) {
   const { cib } = state;
   const [unstable, troubled, outages] = [
     listUnstable(cib),
     listTroubled(state, events),
-    listOpenOutages(cib),
+    listOpenOutages(cib, retry => cib !== undefined && hasCloneReturned(cib, retry, events)),
   ];
   const down = troubled.filter(
     id => cib !== undefined && state.foundDown.has(findService(cib, id)) && !isProvidedElsewhere(cib, id, []),

@@ -2,7 +2,7 @@
 import { listClusterNodes } from '../../cib/cluster-nodes.ts';
 import { idIndexOf } from '../../cib/id-index.ts';
 import { findNodeState } from '../../cib/node-state.ts';
-import { listAbsences } from '../../events/absences.ts';
+import { listAllAbsences } from '../../events/absences.ts';
 import type { ClusterEvent } from '../../events/event.ts';
 import { isAside } from '../../events/incidents.ts';
 import { followLosses } from '../../events/node-losses.ts';
@@ -46,7 +46,7 @@ function findCorrections({ state: { goneNodes } }: Turn, cib: XmlElement, events
       .filter(state => !hasJoined(state))
       .map(nameOf),
   ];
-  const absences = listAbsences(events).filter(({ to }) => to === undefined);
+  const absences = listAllAbsences(events).filter(({ to }) => to === undefined);
   const running = absences.map(({ resource }) => resource).filter(id => isProvidedElsewhere(cib, id, absent));
   const isAwaited = (node: string): boolean =>
     findNodeState(cib, node) === undefined

@@ -1,6 +1,7 @@
 /** Finds the changes of the CIB that matter to the DC. Compares by reference, so unchanged parts cost nothing. */
 
 import { FENCED_FAILURES, RETRIES, readHealingNotes } from '../../../cib/healing-notes.ts';
+import { getHoldKind } from '../../../cib/retry-note.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { isLastFailure, OperationRecord } from '../../../operation-history/operation-record.ts';
@@ -27,7 +28,11 @@ export function findCibChanges(before: XmlElement | undefined, after: XmlElement
   const [oldStatus, newStatus] = [childOf(before, 'status'), child(after, 'status')];
   if (newStatus === undefined) return changes;
   if (childOf(oldStatus, 'tickets') !== child(newStatus, 'tickets')) changes.push({ kind: 'tickets' });
-  if ([RETRIES, FENCED_FAILURES].some(name => childOf(oldStatus, name) !== child(newStatus, name)))
+  if (
+    [RETRIES, FENCED_FAILURES].some(name => childOf(oldStatus, name) !== child(newStatus, name)) ||
+    (hasProcedureEnded(oldStatus, newStatus) &&
+      readHealingNotes(after).retries.some(retry => getHoldKind(retry) === 'procedure'))
+  )
     changes.push({
       kind: 'healing',
       hasReleasedBrake: readHealingNotes(after).fenced.length < readHealingNotes(before).fenced.length,
@@ -61,6 +66,9 @@ function* changedChildren(before: MaybeElement, after: MaybeElement, name: strin
 }
 
 const childOf = (parent: MaybeElement, name: string): MaybeElement => parent && child(parent, name);
+
+const hasProcedureEnded = (before: MaybeElement, after: XmlElement): boolean =>
+  [...changedChildren(before, after, 'procedure')].some(([, mark]) => mark === undefined);
 
 function* findNodeChanges(node: string, before: MaybeElement, after: MaybeElement): Generator<CibChange> {
   if (childOf(before, 'transient_attributes') !== childOf(after, 'transient_attributes'))
