@@ -17,7 +17,14 @@ import {
   readPlace,
   readText,
 } from './note-fields.ts';
-import { type Attempt, formatRetry, isAttempting, type Retry, readRetry } from './retry-note.ts';
+import {
+  type Attempt,
+  type AttemptPlace,
+  formatRetry,
+  isAttempting,
+  type Retry,
+  readRetry,
+} from './retry-note.ts';
 
 export const RETRIES = 'self_heal';
 export const FENCED_FAILURES = 'fenced_failures';
@@ -65,6 +72,12 @@ export interface ConfinedFailure extends Place {
   readonly stop: OpenStop | undefined;
 }
 
+/** A hold has ended its attempt, but this probe may still fail, or has failed and needs its stop. */
+export interface LateProbe extends AttemptPlace {
+  /** The resources of its attempt. */
+  readonly attempted: readonly string[];
+}
+
 /** A primitive that has failed soon after a start: see `healing/crash-loops.ts`. */
 export interface CrashLoop extends Place {
   /** Such failures in a row on `node`, and the call of the start before the last one. */
@@ -88,6 +101,7 @@ export interface HealingNotes {
   readonly kept: readonly (Place & { readonly due: number })[];
   /** They stay after the end of their attempt or the release of the brake. */
   readonly confined: readonly ConfinedFailure[];
+  readonly lateProbes: readonly LateProbe[];
   readonly loops: readonly CrashLoop[];
   /** Since when a rehearsal waits for other work of the cluster; 0 if none does. */
   readonly deferredAt: number;
@@ -126,6 +140,15 @@ const formatConfined = ({ result, stop, ...place }: ConfinedFailure): XmlElement
     attempted: stop?.attempted.join(' '),
   });
 
+const readLateProbe = (xml: XmlElement): LateProbe => ({
+  ...readPlace(xml),
+  call: readNumber(xml, 'call'),
+  attempted: readNames(xml, 'attempted'),
+});
+
+const formatLateProbe = ({ call, attempted, ...place }: LateProbe): XmlElement =>
+  formatEntry('late_probe', place, { call, attempted: attempted.join(' ') });
+
 const readLoop = (xml: XmlElement): CrashLoop => ({
   ...readPlace(xml),
   crashes: readNumber(xml, 'crashes'),
@@ -162,6 +185,7 @@ const readRetries = memoize(
     retries: childrenNamed(xml, 'retry').map(readRetry),
     kept: childrenNamed(xml, 'kept').map(kept => ({ ...readPlace(kept), due: readNumber(kept, 'due') })),
     confined: childrenNamed(xml, 'confined').map(readConfined),
+    lateProbes: childrenNamed(xml, 'late_probe').map(readLateProbe),
     loops: childrenNamed(xml, 'crash_loop').map(readLoop),
     deferredAt: readNumber(xml, 'deferred-at'),
   }),
@@ -219,6 +243,7 @@ export const formatHealingNotes = (notes: HealingNotes): readonly XmlElement[] =
   element(RETRIES, { 'deferred-at': notes.deferredAt }, [
     ...notes.retries.map(formatRetry),
     ...notes.confined.map(formatConfined),
+    ...notes.lateProbes.map(formatLateProbe),
     ...notes.loops.map(formatLoop),
     ...notes.kept.map(place => formatEntry('kept', place, { due: place.due })),
   ]),
@@ -256,6 +281,13 @@ export function assumeRepeatedStops(cib: XmlElement): XmlElement {
 
 export const findConfinedFailure = (cib: XmlElement | undefined, place: Place): ConfinedFailure | undefined =>
   readHealingNotes(cib).confined.find(failure => isSamePlace(failure, place));
+
+export const findLateProbe = (cib: XmlElement, place: Place): LateProbe | undefined =>
+  readHealingNotes(cib).lateProbes.find(probe => isSamePlace(probe, place));
+
+export const listResources = (places: readonly Place[]): readonly string[] => [
+  ...new Set(places.map(({ resource }) => resource)),
+];
 
 const indexAttempts = memoize(
   (xml: XmlElement): ReadonlyMap<string, Attempt> =>

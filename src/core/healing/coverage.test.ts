@@ -123,6 +123,22 @@ test('a stop by hand on a barred node protects that node in a later outage', () 
   assert.deepEqual(listCleared(now - HOUR_MS), ['app a', 'app b', 'app c']);
 });
 
+for (const isHalted of [false, true])
+  test(`an endless unit that a person has started stays${isHalted ? ', also after a stop by hand on the other nodes' : ''}`, () => {
+    const mark = cib => setAll(cib, 'lrm_rsc_op', 'unit-trait', 'endless');
+    const { cib } = decide(mark(bringDown('primitive app systemd:app')));
+    const partial = mark(reportProbes({ a: 7, c: 7 }, cib, 'app'));
+    const next = step(
+      isHalted ? setAll(partial, 'lrm_rsc_op', 'halted-at', String(now / 1000)) : partial,
+      PAUSE_MS,
+    );
+    assert.equal(readHealingNotes(next).retries[0].state, isHalted ? 'held' : 'probing');
+    const found = rewrite(reportProbes({ b: 0 }, next, 'app'), xml =>
+      attribute(xml, 'rc-code') === '0' ? withAttribute(xml, 'unit-trait', undefined) : xml,
+    );
+    assert.deepEqual(listClearings(found), ['app b']);
+  });
+
 test('a missing answer of systemd clears no failure, and does not end the attempts', () => {
   const withTrait = (cib, trait) => setAll(cib, 'lrm_rsc_op', 'unit-trait', trait);
   const { cib } = decide(withTrait(bringDown('primitive app systemd:app'), 'endless'));

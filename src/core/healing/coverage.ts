@@ -18,7 +18,14 @@ import {
   getServiceId,
   hasOwnSetting,
 } from '../status/healing-settings.ts';
-import { type Failure, findFamily, findLastRecord, listFailedServices, listPrimitives } from './services.ts';
+import {
+  endsWithDiscovery,
+  type Failure,
+  findFamily,
+  findLastRecord,
+  listFailedServices,
+  listPrimitives,
+} from './services.ts';
 import { needsTicket } from './tickets.ts';
 
 const UNIT_STANDARDS = ['systemd', 'service'];
@@ -73,6 +80,8 @@ function isCovered(plan: Schedule, place: Place): boolean {
   if (hasOwnSetting(status, resource)) return true;
   // A start that hangs would delay the stop that the other site waits for.
   if (needsTicket(plan, resource)) return false;
+  // A running unit has no trait. To keep it is no start.
+  if (UNIT_STANDARDS.includes(resource.agent.standard) && endsWithDiscovery(status, place)) return true;
   const readTrait = (node: string) => findLastRecord(status, { ...place, node })?.unitTrait;
   // A person may be copying a changed unit to all hosts.
   if (status.nodes.some(({ name }) => readTrait(name) === 'storage')) return false;

@@ -14,6 +14,7 @@ import {
   PAUSE_MS,
   PROBED,
   report,
+  reportProbes,
   run,
   step,
   TRYING,
@@ -83,6 +84,17 @@ for (const [title, cib] of [
   ['a standby in maintenance mode', load(NEEDS['a standby'](FAILED), 'property maintenance-mode=true')],
 ])
   test(`no node is fenced for ${title}`, () => assert.equal(findPhase(cib), 'blocked'));
+
+test('failed probes and stops of one attempt on two nodes get neither fenced', () => {
+  const first = step(report(step(reportProbes({ a: 1, b: 1 }), PAUSE_MS), 'web_stop_0@a=1'), PAUSE_MS);
+  const second = report(first, 'web_stop_0@b=1');
+  assert.deepEqual(listStates(first), ['failed-stop']);
+  assert.deepEqual(
+    healAfter(second, PAUSE_MS).notes.confined.map(({ stop }) => stop.phase),
+    ['blocked', 'blocked'],
+  );
+  assert.deepEqual(listActions(second, 'stonith'), []);
+});
 
 test('without fencing, a needed stop is repeated after a pause', () => {
   const cib = step(load(NEEDS['a standby'](FAILED), 'property fencing-enabled=false'), PAUSE_MS);

@@ -13,6 +13,8 @@ import {
   type ConfinedFailure,
   findAttempt,
   findConfinedFailure,
+  findLateProbe,
+  listResources,
   type OpenStop,
 } from '../cib/healing-notes.ts';
 import { formatPlace, type Place } from '../cib/note-fields.ts';
@@ -66,8 +68,9 @@ function describeFailure(status: ClusterStatus, failure: RecordedFailure): Confi
   // The clock may have been set back.
   if (old?.stop !== undefined && old.result === result)
     return { ...old, stop: { ...old.stop, at: Math.min(old.stop.at, now) } };
-  const places = findAttempt(cib, place)?.places ?? [place];
-  const attempted = old?.stop?.attempted ?? [...new Set(places.map(({ resource }) => resource))];
+  const attempted =
+    (old?.stop ?? findLateProbe(cib, place))?.attempted ??
+    listResources(findAttempt(cib, place)?.places ?? [place]);
   return {
     ...place,
     result,

@@ -1,7 +1,7 @@
 /**
  * `self-heal`, as a pure function of the CIB and the time. docs/internals/healing.md has the protocol. Invariants:
  *
- * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, delays a shutdown, and writes notes that the status reads.
+ * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, delays a shutdown, hides a stand-in, and writes notes that the status reads.
  * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing, and has started only resources that
  *    `coverage.ts` or a person allows. The exception is a failure that healing itself has caused: see `spare-nodes.ts`.
  * 3. Before a retry, each resource that it would start has had a new probe on each node, unless that probe would elect a primary.
@@ -28,7 +28,7 @@ import { followConfinedFailures, listStopTimes } from './failed-stops.ts';
 import { findShutdownHold, hideShutdowns } from './held-shutdowns.ts';
 import { clearOldFailures } from './old-failures.ts';
 import { followOutages } from './pauses.ts';
-import { keepFoundCopies, requestProbes } from './probes.ts';
+import { followLateProbes, hideStandIns, keepFoundCopies, requestProbes } from './probes.ts';
 import { clearFencedCounts, clearOnPaper } from './rehearse.ts';
 import { MAX_PAUSE_MS } from './retry-states.ts';
 import { findFamily, listExecutedActions } from './services.ts';
@@ -61,6 +61,7 @@ export function heal(input: ScheduleInput): Healing {
   if (findShutdownHold(plan.status) !== undefined) edit(hideShutdowns(cib, plan.status));
   const found = keepFoundCopies(plan);
   edit(clearOnPaper(cib, found));
+  edit(hideStandIns(cib, plan));
   const notes = { ...readHealingNotes(cib), ...followed };
   // The retries stay until the CIB of the cluster has these clearings.
   if (found.length > 0) return { plan, cib, notes, clearings: found, deadline: undefined };
@@ -97,7 +98,14 @@ function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | '
     isDeferred ? waitingSince + MAX_DEFERRAL_MS : 0,
   ];
   return {
-    notes: { ...notes, retries, kept: old.kept, deferredAt: isDeferred ? waitingSince : 0, fenced },
+    notes: {
+      ...notes,
+      retries,
+      lateProbes: followLateProbes(plan.status, retries),
+      kept: old.kept,
+      deferredAt: isDeferred ? waitingSince : 0,
+      fenced,
+    },
     clearings: [
       ...clearings,
       ...old.clearings,

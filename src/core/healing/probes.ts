@@ -3,31 +3,44 @@
  * status keeps the cause.
  */
 
-import { type Clearing, readHealingNotes } from '../cib/healing-notes.ts';
+import { type Clearing, type LateProbe, listResources, readHealingNotes } from '../cib/healing-notes.ts';
 import { findNodeState } from '../cib/node-state.ts';
 import { formatPlace, type Place } from '../cib/note-fields.ts';
-import { type AttemptPlace, getHoldKind, isOpenRetry, type Probing } from '../cib/retry-note.ts';
+import {
+  type AttemptPlace,
+  getHoldKind,
+  isAttempting,
+  isOpenRetry,
+  type Probing,
+  type Retry,
+} from '../cib/retry-note.ts';
 import { probeElectsPrimary } from '../model/known-agents.ts';
+import { OCF } from '../model/operation-status.ts';
 import { lastRecordId } from '../operation-history/format-record.ts';
 import { findHistoryElement } from '../operation-history/node-history.ts';
-import { isDiscovery, OperationRecord } from '../operation-history/operation-record.ts';
+import { isDiscovery, isPending, OperationRecord } from '../operation-history/operation-record.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
 import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { followsLateProbe } from '../status/fenced-failures.ts';
 import { findPlacedResource, getPlaceId } from '../status/healing-settings.ts';
 import { isProbe, toPlace } from '../transition/actions.ts';
 import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
-import { child, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
+import { child, idOf, withAttribute, withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
 import { listAttemptClearings } from './choices.ts';
+import { findMissingSetting } from './coverage.ts';
 import { rehearseAdoption } from './rehearse.ts';
 import {
+  endsWithDiscovery,
   endsWithFault,
   findLastRecord,
+  isFault,
   isWorking,
   listExecutedActions,
   listFailedServices,
 } from './services.ts';
+import { listStandIns } from './yielding.ts';
 
 const NO_CALL = -2;
 
@@ -126,31 +139,66 @@ export function dropImpossibleProbes(plan: Schedule, retry: Probing): Probing {
   };
 }
 
+/** `retries` are the next notes. The first failed stop ends an attempt, and must not turn that of another node into a reason for a fencing. */
+export function followLateProbes({ cib }: ClusterStatus, retries: readonly Retry[]): readonly LateProbe[] {
+  const known = readHealingNotes(cib);
+  const running = new Set(retries.filter(isAttempting).map(({ id }) => id));
+  const ended = known.retries
+    .filter(retry => retry.state === 'probing')
+    .filter(({ id }) => !running.has(id))
+    .flatMap(({ places }) => places.map(place => ({ ...place, attempted: listResources(places) })));
+  const probes = new Map([...known.lateProbes, ...ended].map(probe => [formatPlace(probe), probe]));
+  return [...probes.values()].filter(probe => {
+    const last = readLastRecord(cib, probe);
+    if (last === undefined || probe.call === NO_CALL) return false;
+    if (isPending(last)) return last.operation === 'stop';
+    return last.call === probe.call || (followsLateProbe(probe, last) && isFault(last));
+  });
+}
+
 /** A host has the address on another link, or runs the program outside of its unit. So the cluster cannot take that copy over. */
 export const hasMissedCopy = (status: ClusterStatus, { places }: Probing): boolean =>
   places.some(place => place.call !== NO_CALL && findLastRecord(status, place)?.unitTrait === 'run-by-hand');
+
+/** In the scheduler's input, a stand-in is such a copy, too. It is visible again as soon as its resource could start anywhere. */
+export function hideStandIns(input: XmlElement, plan: Schedule): XmlElement {
+  const hide = (history: XmlElement): XmlElement => {
+    const last = history.children.filter(record => idOf(record) === lastRecordId(idOf(history) ?? ''));
+    return withChildren(
+      history,
+      last.map(record => withAttributes(record, { 'rc-code': OCF.notRunning, 'unit-trait': 'run-by-hand' })),
+    );
+  };
+  return listStandIns(plan).reduce(
+    (cib, { resource, node }) =>
+      editNodeElements(cib, node, {
+        history: history => (idOf(history) === resource ? hide(history) : history),
+      }),
+    input,
+  );
+}
 
 /** A copy that a probe has found stays, so the failures that bar its node are cleared. That must not interrupt another one. */
 export function keepFoundCopies(plan: Schedule): readonly Clearing[] {
   const { status } = plan;
   const { retries } = readHealingNotes(status.cib);
-  const isFound = (part: ResourceStatus, { name: node }: NodeStatus): boolean => {
-    const last = findLastRecord(status, { resource: getPlaceId(part), node });
-    return isWorking(part) && last !== undefined && isDiscovery(last);
-  };
+  const isFound = (part: ResourceStatus, { name: node }: NodeStatus): boolean =>
+    isWorking(part) && endsWithDiscovery(status, { resource: getPlaceId(part), node });
   const clearings = listFailedServices(plan).flatMap(service => {
     const retry = retries.find(({ id }) => id === service.id);
-    // The services after the copy would start, too.
-    if (retry === undefined || getHoldKind(retry) === 'no-setting') return [];
+    if (retry === undefined) return [];
     const isRequested = isOpenRetry(retry) && retry.isRequested;
     const found = service.failures.flatMap(({ instances, host, isBarring, isFatal }) =>
       instances.flatMap(part =>
         part.activeOn.filter(node => (isFatal || (isBarring && node === host)) && isFound(part, node)),
       ),
     );
-    return [...new Set(found)].flatMap(({ name }) =>
+    const own = [...new Set(found)].flatMap(({ name }) =>
       listAttemptClearings(plan, service, { kind: 'node', node: name }, { isRequested }),
     );
+    if (own.length === 0 || getHoldKind(retry) !== 'no-setting') return own;
+    // The services after the copy would start, too.
+    return findMissingSetting(plan, rehearseAdoption(plan, own).started) === undefined ? own : [];
   });
   return clearings.length > 0 && rehearseAdoption(plan, clearings).interrupted.length === 0 ? clearings : [];
 }

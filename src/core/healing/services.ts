@@ -94,6 +94,11 @@ export function endsWithFault(status: ClusterStatus, place: Place): boolean {
   return last !== undefined && isFault(last);
 }
 
+export function endsWithDiscovery(status: ClusterStatus, place: Place): boolean {
+  const last = findLastRecord(status, place);
+  return last !== undefined && isDiscovery(last);
+}
+
 export const listFailedServices = memoize((plan: Schedule): readonly Service[] => {
   const { status } = plan;
   // Most nodes have no failure. The list of the status omits some in an asymmetric cluster.

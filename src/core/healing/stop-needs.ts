@@ -44,7 +44,7 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
   }
   if (node.standby) return true;
   const ofOthers = wanted.filter(
-    action => !isSamePlace(toPlace(action), note) && servesOthers(plan, action, note),
+    action => !isSamePlace(toPlace(action), note) && servesOthers(plan, action, { note, notes }),
   );
   if (ofOthers.length === 0) return false;
   // The scheduler would unmount a file system under a blocked group.
@@ -106,13 +106,15 @@ function nameEffect(action: GraphAction): string {
 }
 
 /** The resources of the attempt would be down without it. Their start elsewhere, or the stop of a half-started group, is worth no fencing. */
-function servesOthers(plan: Schedule, action: GraphAction, { stop }: ConfinedFailure): boolean {
+function servesOthers(plan: Schedule, action: GraphAction, { note, notes }: Notes): boolean {
   const place = toPlace(action);
   // A fence device works wherever its resource runs. Another blocked stop has its own decision.
   if (action.resource?.class === 'stonith' || hasOpenStopAt(plan.status.cib, place)) return false;
-  if (!stop?.attempted.includes(place.resource)) return true;
+  if (!note.stop?.attempted.includes(place.resource)) return true;
   const running = findActiveAt(plan.status, place);
   if (running === undefined) return false;
+  // The probes of one attempt can fail on several nodes, and for several resources. None of those has been serving.
+  if (running.flags.failed && notes.some(other => findActiveAt(plan.status, other) === running)) return false;
   return action.operation !== 'stop' || running.flags.failed || isUnwanted(plan, place);
 }
 

@@ -6,14 +6,16 @@ import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import { type Attempt, isAttempting, type Trying } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { executeWithFailures } from '../rehearsal/paper-transition.ts';
+import { listFoundFollowers } from '../report/status/found-followers.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { schedule } from '../scheduler/schedule.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
 import { toPlace } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
+import { mayUseStorage } from './coverage.ts';
 import { toInput } from './rehearse.ts';
 import { findActiveAt, findFamily, listExecutedActions, listFailedServices } from './services.ts';
-import { hasLostTicket } from './tickets.ts';
+import { hasLostTicket, needsTicket } from './tickets.ts';
 
 /** Whether a person or a ticket demands the end of the resource at this place. */
 export function isUnwanted(plan: Schedule, place: Place): boolean {
@@ -98,6 +100,19 @@ export function listYieldingNodes(plan: Schedule, attempt: Trying): readonly str
   return [...new Set(places.filter(isTried).map(({ node }) => node))];
 }
 
+/** The found copies that the scheduler would only stop, because they need a resource that is down. Without the attempt they would serve on. */
+export const listStandIns = memoize((plan: Schedule): readonly Place[] =>
+  listFoundFollowers(plan.status).filter(copy => {
+    const operations = listExecutedActions(plan)
+      .filter(({ resource }) => resource?.id === copy.resource)
+      .map(({ operation }) => operation);
+    if (!operations.includes('stop') || operations.includes('start')) return false;
+    return (
+      !isUnwanted(plan, copy) && !needsTicket(plan, copy.part) && !mayUseStorage(plan.status, copy.resource)
+    );
+  }),
+);
+
 /** The families whose only work is an attempt that nobody has requested, or the repetition of its stop. */
 export const listBackgroundFamilies = memoize((plan: Schedule): ReadonlySet<string> => {
   const { retries, confined } = readHealingNotes(plan.status.cib);
@@ -112,6 +127,7 @@ export const listBackgroundFamilies = memoize((plan: Schedule): ReadonlySet<stri
 
 /** Whether `--wait` and the procedures wait for an action of this resource, or of a node. */
 export function isAwaited(plan: Schedule, resource: string | undefined): boolean {
+  if (listStandIns(plan).some(copy => copy.resource === resource)) return false;
   const families = listBackgroundFamilies(plan);
   return !resource || families.size === 0 || !families.has(findFamily(plan.status, resource));
 }

@@ -117,3 +117,6 @@ export const isSafeToCancel = (agent: Agent): boolean =>
  * one. The start records nothing, and the first monitor then has that copy demoted.
  */
 export const probeElectsPrimary = (agent: Agent): boolean => isRedis(agent);
+
+/** If its last primary starts without its files, the replicas become empty, too. */
+export const overwritesReplicas = (agent: Agent): boolean => isRedis(agent);

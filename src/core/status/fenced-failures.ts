@@ -12,15 +12,17 @@ import { fingerprintOf, md5Of } from '../cib/digest.ts';
 import {
   type FencedFailure,
   findConfinedFailure,
+  findLateProbe,
   hasOpenStopAt,
   isResultOfAttempt,
+  type LateProbe,
   readHealingNotes,
 } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
 import { OCF } from '../model/operation-status.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
-import { mayBeActive, type OperationRecord } from '../operation-history/operation-record.ts';
+import { isProbe, mayBeActive, type OperationRecord } from '../operation-history/operation-record.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
 import { addNodeScore } from './configuration/allowed-nodes.ts';
 import { addRecheckTime, type Draft, getEpochSeconds, getTopResource, type ResourceOnNode } from './draft.ts';
@@ -70,6 +72,9 @@ export interface RecordedFailure {
   readonly record: OperationRecord;
 }
 
+export const followsLateProbe = (probe: LateProbe | undefined, record: OperationRecord): boolean =>
+  probe !== undefined && record.call > probe.call && (isProbe(record) || record.operation === 'stop');
+
 /** The failure of a retry must not interrupt a running service. So by itself it fences no node, and stops no other instance of its clone. */
 export function isConfined(status: ClusterStatus, { resource, node, record }: RecordedFailure): boolean {
   const { cib } = status;
@@ -86,7 +91,12 @@ export function isConfined(status: ClusterStatus, { resource, node, record }: Re
   const note = findConfinedFailure(cib, place);
   const isNoted = note?.result === record.transitionMagic;
   if (healsItself(resource))
-    return isNoted || note?.stop !== undefined || isResultOfAttempt(cib, place, record.call);
+    return (
+      isNoted ||
+      note?.stop !== undefined ||
+      isResultOfAttempt(cib, place, record.call) ||
+      followsLateProbe(findLateProbe(cib, place), record)
+    );
   // A person has switched `self-heal` off. That must not fence a node for a stop whose repetition has succeeded.
   return isNoted && isStoppedAt(status, place);
 }

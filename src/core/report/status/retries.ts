@@ -13,6 +13,7 @@ import {
   type Retry,
 } from '../../cib/retry-note.ts';
 import { formatTimestamp } from '../../model/iso8601.ts';
+import { overwritesReplicas } from '../../model/known-agents.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { findResourceHistory } from '../../operation-history/node-history.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
@@ -26,6 +27,7 @@ import {
 } from '../../status/healing-settings.ts';
 import { readFamilies } from '../../transition/families.ts';
 import { type Outline, section } from '../outline.ts';
+import { listFoundFollowers } from './found-followers.ts';
 import { formatOutcome } from './operation-text.ts';
 import { isRequested, type View } from './view.ts';
 
@@ -111,6 +113,14 @@ export function isTiedToNode(status: ClusterStatus, { id }: Retry): boolean {
   );
 }
 
+const mustStayUnset = ({ resourceById }: ClusterStatus, id: string): boolean =>
+  [...resourceById.values()].some(
+    part =>
+      part.agent !== undefined &&
+      overwritesReplicas(part.agent) &&
+      [getPlaceId(part), getServiceId(part)].includes(id),
+  );
+
 /** Sentences, or empty. */
 export function formatAdvice(status: ClusterStatus, retry: OpenRetry): string {
   const { id, objection } = retry;
@@ -128,6 +138,7 @@ export function formatAdvice(status: ClusterStatus, retry: OpenRetry): string {
     const remedy = isTiedToNode(status, retry)
       ? `${cleanup}, which can move related resources`
       : `"crm resource retry ${id}"`;
+    if (hold.resources.some(other => mustStayUnset(status, other))) return `After the repair, run ${remedy}.`;
     return `After the repair, run ${remedy}. If a start during a repair does no harm, run ${commands}.`;
   }
   if (isRepeatedStop(hold)) return REPEATED_STOP;
@@ -197,7 +208,13 @@ function listProbeFindings(status: ClusterStatus, view: View): readonly string[]
     .flatMap(part =>
       status.nodes.flatMap(({ name, online }) => (online ? describeProbeFinding(status, part, name) : [])),
     );
-  return [...new Set(lines)];
+  const standIns = listFoundFollowers(status)
+    .filter(({ service }) => isRequested(status, service, view))
+    .map(
+      ({ resource, node, service }) =>
+        `${resource} was found running on ${node}, and no attempt interrupts it. After the repair, run "crm resource retry ${service}".`,
+    );
+  return [...new Set([...lines, ...standIns])];
 }
 
 /** While the resource runs elsewhere, nothing else shows that it has lost a spare node. */

@@ -1,0 +1,116 @@
+/** The probes of an attempt must cost nothing that the cluster would have kept without them. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
+import { formatMark } from '../core/cib/procedure-records.ts';
+import { createRetryRequest } from '../core/cib/retry-note.ts';
+import { retryOutline } from '../core/report/status/retries.ts';
+import { schedule } from '../core/scheduler/schedule.ts';
+import { describeActivity } from '../planning/procedures/outlook.ts';
+
+const PARTS = `primitive web ocf:heartbeat:nginx op monitor interval=10s
+primitive ip ocf:heartbeat:IPaddr2 op monitor interval=10s\n`;
+const FOLLOWING = [
+  'group site web ip',
+  'clone site web\ncolocation near inf: ip site\norder later Mandatory: site ip',
+];
+const name = text => text.split('\n')[0] || 'a lone resource';
+
+for (const ties of ['', 'group site ip web', ...FOLLOWING])
+  for (const nodes of [
+    ['n1', 'n3'],
+    ['n1', 'n2', 'n3'],
+  ])
+    for (const isStaggered of [false, true])
+      test(`probes and stops that hang ${isStaggered ? 'in turn ' : ''}on ${nodes} cost no fencing, with ${name(ties)}`, () => {
+        const cluster = new HealingCluster(PARTS + ties);
+        cluster.bringDown('web')();
+        const service = FOLLOWING.includes(ties) ? /web|ip/ : 'web';
+        const repairs = nodes.map((node, i) =>
+          cluster.inject({
+            service,
+            actions: ['probe', 'stop'],
+            nodes: [node],
+            duration: isStaggered ? 2000 + 7000 * i : 60_000,
+          }),
+        );
+        const calls = cluster.record(150_000);
+        assert.ok(calls.some(call => call.startsWith('stop')));
+        assert.deepEqual(cluster.fenced, []);
+        if (service === 'web')
+          assert.deepEqual(
+            calls.filter(call => call.includes(' ip ')),
+            [],
+          );
+        for (const repair of repairs) repair();
+        cluster.run(400_000);
+        assert.deepEqual(cluster.fenced, []);
+        assert.notDeepEqual(cluster.locate('web'), []);
+      });
+
+for (const [title, interrupt] of Object.entries({
+  'a stop of the service': cluster =>
+    cluster.change('primitive web ocf:heartbeat:nginx op monitor interval=10s meta target-role=Stopped'),
+  'a drain': cluster =>
+    cluster.send({
+      kind: 'cib',
+      operation: 'create',
+      section: 'status',
+      input: formatMark('crm node drain n3', cluster.status.now + 600_000),
+    }),
+  'a short maintenance': cluster => {
+    cluster.change('property maintenance-mode=true');
+    cluster.run(3000);
+    cluster.change('property maintenance-mode=false');
+  },
+}))
+  test(`a probe that hangs during ${title} costs no fencing`, () => {
+    const cluster = new HealingCluster(PARTS);
+    cluster.bringDown('web');
+    const repair = cluster.inject({
+      service: 'web',
+      actions: ['probe', 'stop'],
+      nodes: ['n2'],
+      duration: 60_000,
+    });
+    cluster.run(12_000);
+    assert.equal(cluster.notes.retries[0].state, 'probing');
+    interrupt(cluster);
+    assert.ok(cluster.record(100_000).includes('stop web n2'));
+    repair();
+    cluster.run(200_000);
+    assert.deepEqual([cluster.fenced, cluster.notes.lateProbes], [[], []]);
+  });
+
+const ENDS = {
+  'a retry': cluster => cluster.send({ kind: 'cib', ...createRetryRequest('site') }),
+  'a cleanup': cluster => cluster.send({ kind: 'controller', operation: 'refresh', failuresOnly: true }),
+  'its removal': cluster => cluster.kill('ip', 'n3'),
+  'a standby': cluster => cluster.change('node 3: n3 attributes standby=on'),
+};
+
+for (const ties of FOLLOWING)
+  for (const [title, end] of Object.entries(ENDS))
+    test(`an address for an emergency page stays until ${title}, with ${name(ties)}`, () => {
+      const cluster = new HealingCluster(`${PARTS}${ties}\nlocation home ip 50: n1`);
+      const repair = cluster.bringDown('web');
+      cluster.world.truth.set('ip', 'n3', 'started');
+      assert.deepEqual(cluster.record(100_000), []);
+      const { status } = cluster;
+      assert.equal(describeActivity(schedule({ cib: status.cib, now: status.now })), undefined);
+      assert.match(JSON.stringify(retryOutline(status, {})), /ip was found running on n3/);
+      repair();
+      end(cluster);
+      cluster.run(400_000, () => cluster.locate('ip').length > 1);
+      assert.equal(cluster.locate('ip').length, 1);
+      assert.ok(cluster.locate('web').includes(cluster.locate('ip')[0]));
+    });
+
+test('the status does not offer the setting for Redis', () => {
+  const cluster = new HealingCluster(
+    'primitive db ocf:heartbeat:redis op monitor interval=10s\nclone dbs db meta promotable=true',
+  );
+  cluster.bringDown('db');
+  assert.match(JSON.stringify(retryOutline(cluster.status, {})), /crm resource retry dbs(?!.*set self-heal)/);
+});
