@@ -12,6 +12,7 @@ import { createOverview } from '../core/health/overview.ts';
 import { answerLines, describeAnswer } from '../core/report/explanation/answer.ts';
 import { explain } from '../core/scheduler/explain/explain.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
+import { beginDrain } from '../planning/procedures/drain.ts';
 
 const WEB = 'primitive web ocf:heartbeat:nginx op monitor interval=10s\nlocation home web 50: n1\n';
 const findProblem = (cluster, kind) =>
@@ -60,6 +61,21 @@ for (const agent of ['nginx', 'mysql'])
     assert.deepEqual(listStates(runAndListAlerts(900_000)), []);
     assert.deepEqual(cluster.locate('web').toSorted(), ['n1', 'n2']);
   });
+
+test('a drain refuses the node with the last stable instance of a clone', () => {
+  const cluster = new HealingCluster(
+    'primitive web ocf:heartbeat:nginx op monitor interval=10s\nclone webs web',
+  );
+  for (let i = 0; i < 2; i += 1) {
+    for (const node of ['n1', 'n3']) cluster.kill('web', node);
+    cluster.run(15_000);
+  }
+  const input = { cib: cluster.status.cib, now: cluster.status.now };
+  const findRefusals = request => beginDrain(input, schedule(input), { kind: 'drain', ...request }).refusals;
+  assert.deepEqual(findRefusals({ node: 'n2' }), ['without n2, webs has only unstable instances']);
+  assert.equal(findRefusals({ node: 'n1' }), undefined);
+  assert.equal(findRefusals({ node: 'n2', mayStop: ['webs'] }), undefined);
+});
 
 test('the hold for a procedure ends with its mark', () => {
   const cluster = new HealingCluster(WEB);

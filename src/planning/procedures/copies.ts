@@ -1,6 +1,7 @@
 /** The running copies of services, as a procedure judges them. A fence device is no service. */
 import { findAttempt } from '../../core/cib/healing-notes.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
+import { indexUnstable } from '../../core/health/probations.ts';
 import { parseScore } from '../../core/model/score.ts';
 import { getDisplayId, getParts, hasPart } from '../../core/report/status/resource-properties.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
@@ -23,6 +24,8 @@ export interface Service {
   readonly id: string;
   readonly kind: 'single' | 'primary' | 'several';
   readonly copies: readonly Copy[];
+  /** The nodes on which an instance keeps failing. */
+  readonly unstableNodes: readonly string[];
   /** Its primitives that should run, and have no healthy copy. */
   readonly missing: readonly string[];
   /** The node of a `single` service, or of the primary. */
@@ -55,7 +58,9 @@ function readService(status: ClusterStatus, root: ResourceStatus): Service {
   const missing = listPrimitives(root).flatMap(part =>
     isServed || healthy.has(getDisplayId(part)) || isStoppedOnPurpose(part) ? [] : getDisplayId(part),
   );
-  return { id: root.id, kind, copies, missing, node: provider?.node };
+  const unstableNodes =
+    kind === 'several' ? (indexUnstable(status).get(root.id) ?? []).map(({ node }) => node) : [];
+  return { id: root.id, kind, copies, unstableNodes, missing, node: provider?.node };
 }
 
 function listPrimitives(resource: ResourceStatus): readonly ResourceStatus[] {
@@ -121,6 +126,18 @@ export function listLosses(before: readonly Service[], after: readonly Service[]
     }),
   );
 }
+
+const hasStableCopy = ({ copies, unstableNodes }: Service, resource: string): boolean =>
+  copies.some(copy => copy.resource === resource && copy.isHealthy && !unstableNodes.includes(copy.node));
+
+/** The clones that have lost their last stable instance. One that ends after each start is "started" most of the time. */
+export const listDestabilized = (before: readonly Service[], after: readonly Service[]): readonly string[] =>
+  after.flatMap(service => {
+    const old = service.unstableNodes.length === 0 ? undefined : before.find(({ id }) => id === service.id);
+    const isLost = ({ resource }: Copy): boolean =>
+      old !== undefined && hasStableCopy(old, resource) && !hasStableCopy(service, resource);
+    return service.copies.some(isLost) ? service.id : [];
+  });
 
 const hasPrimary = (copies: readonly Copy[]): boolean => copies.some(({ isPromoted }) => isPromoted);
 

@@ -18,6 +18,7 @@ import {
   findReplicaProblem,
   findService,
   listBadPromotions,
+  listDestabilized,
   listLosses,
   listServices,
   nameService,
@@ -105,9 +106,10 @@ export function listDamage(
   { before, status }: { readonly before: readonly Service[]; readonly status: ClusterStatus },
 ): string[] {
   const allowed = new Set(mayStop.map(id => findService(status, id)?.id));
-  const losses = listLosses(before, listServices(status)).filter(
-    ({ service }) => !allowed.has(service) && shouldRun(status, service),
-  );
+  const isNeeded = (service: string): boolean => !allowed.has(service) && shouldRun(status, service);
+  const after = listServices(status);
+  const losses = listLosses(before, after).filter(({ service }) => isNeeded(service));
+  const unstable = listDestabilized(before, after).filter(isNeeded);
   const remaining = status.nodeByName.get(node)?.activeResources.map(getDisplayId) ?? [];
   return [
     ...[...Map.groupBy(losses, ({ service }) => service)].map(([service, parts]) =>
@@ -115,6 +117,7 @@ export function listDamage(
         ? `without ${node}, ${service} has no primary: no other replica can be promoted`
         : `without ${node}, ${formatNames(parts.map(({ resource }) => resource))} cannot run anywhere`,
     ),
+    ...unstable.map(id => `without ${node}, ${id} has only unstable instances`),
     ...(remaining.length === 0 ? [] : [`the cluster cannot stop ${formatNames(remaining)} on ${node}`]),
   ];
 }

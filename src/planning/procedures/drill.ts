@@ -17,7 +17,7 @@ import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-st
 import type { XmlElement } from '../../core/xml/element.ts';
 import { createPlan, type Plan } from '../plan.ts';
 import { shouldRun } from './census.ts';
-import { findService, listLosses, listServices, type Service } from './copies.ts';
+import { findService, listDestabilized, listLosses, listServices, type Service } from './copies.ts';
 import { type Decision, stop, waitFor } from './decision.ts';
 import { describeActivity, findMaintenance, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 
@@ -162,9 +162,12 @@ function describeLosses(
   after: readonly Service[],
 ): readonly string[] {
   const accepted = mayStop.map(id => findService(status, id)?.id);
+  const isNeeded = (service: string): boolean => !accepted.includes(service) && shouldRun(status, service);
+  const unstable = listDestabilized(services, after).filter(isNeeded);
   return listLosses(services, after)
-    .filter(({ service }) => !accepted.includes(service) && shouldRun(status, service))
-    .map(({ resource, isPrimary }) => `${resource} ${isPrimary ? 'has no primary' : 'does not run'}`);
+    .filter(({ service }) => isNeeded(service))
+    .map(({ resource, isPrimary }) => `${resource} ${isPrimary ? 'has no primary' : 'does not run'}`)
+    .concat(unstable.map(id => `${id} has only unstable instances`));
 }
 
 /** Nothing if the cluster has recovered. `events`: those since the fault. */
