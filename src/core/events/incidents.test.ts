@@ -142,6 +142,21 @@ test('a drain that was over before a fault is no cost of it', () => {
   assert.match(readCost(standby, STOP, start), /^db was away/);
 });
 
+test('the downtime of a clone whose instances crash in turn is a lower limit', () => {
+  const relapse = { ...CRASH[0], resource: 'db', relapseOf: 'db' };
+  const start = {
+    kind: 'result',
+    resource: 'db',
+    operation: 'start',
+    outcome: 'ok',
+    isAvailable: true,
+    isAlone: true,
+    node: 'n1',
+  };
+  const events = createEvents([relapse, STOP, start, { ...STOP, awaySince: 3000 }, start, SETTLED]);
+  assert.equal(describeCost(listRecordedIncidents(events)[0]), 'db was away for 2.0 s (at least)');
+});
+
 test('in the story, a service whose stop has failed is only possibly away', () => {
   const isUncertain = outcome =>
     describeIncident(

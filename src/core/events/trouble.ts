@@ -217,6 +217,12 @@ function listCosts(incident: RecordedIncident): readonly RecordedAbsence[] {
   );
 }
 
+const isRelapseOfInstance = (event: ClusterEvent, resource: string): boolean =>
+  event.kind === 'result' &&
+  event.resource === resource &&
+  event.relapseOf !== undefined &&
+  event.awaySince === undefined;
+
 /** The ended downtime of each service. A run that crashes within the incident of its start may have served nobody, so it counts, too. */
 function sumDowntimes(incident: RecordedIncident) {
   const ended = listCosts(incident).flatMap(({ to, ...absence }) =>
@@ -226,7 +232,9 @@ function sumDowntimes(incident: RecordedIncident) {
   const isLoop = incident.events.some(event => event.kind === 'result' && event.relapseOf !== undefined);
   return byResource.map(([resource, absences]) => {
     const precisions = absences.map(({ precision }) => precision);
-    if (
+    // Between the absences of such a clone, its instances may or may not have served.
+    if (incident.events.some(event => isRelapseOfInstance(event, resource))) precisions.push('lower-limit');
+    else if (
       absences
         .slice(1)
         .some(({ cause }) => isLoop || (cause.kind === 'result' && cause.operation === 'monitor'))

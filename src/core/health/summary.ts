@@ -143,12 +143,12 @@ export const listCauses = memoize((overview: Overview): readonly Cause[] => {
   return [...causes, ...others].sort((left, right) => rankCause(left) - rankCause(right));
 });
 
-/** The same reason has other times and process ids on each node, and can have the name of the node or of the resource. */
+/** The same reason has other times and process ids on each node, and can have the name of the node or of the resource. Another file is another reason. */
 function identifyReason({ details, subject, failure }: Problem): string {
   const names = [stripInstanceNumber(subject), failure?.node];
   return details
-    .replace(/\d\d:\d\d:\d\d[.,]?\d*|\d+#\d+|\[\d+\]/g, '')
-    .replace(/[\w-]+/g, word => (names.includes(word) ? '' : word));
+    .replace(/\d\d:\d\d:\d\d[.,]?\d*|\d+#\d+|\[\d+\]|(?<=\] +)\(\d+\)/g, '')
+    .replace(/[\w/-]+(?:\.[\w/-]+)*/g, word => (names.includes(word.replace(/\.service$/, '')) ? '' : word));
 }
 
 function rankCause({ kind, severity, service }: Cause): number {

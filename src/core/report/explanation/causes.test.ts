@@ -27,6 +27,28 @@ function readLastAttempts(cluster: HealingCluster): string {
   return formatLastEvents(cluster.readEvents('n1'), new Set(), cluster.status, nodes).join('\n');
 }
 
+test('units that fail alike are one cause, unless each lacks a file of its own', () => {
+  const cluster = new HealingCluster(`${WEB}\nprimitive shop nginx op monitor interval=10s`);
+  for (const id of ['web', 'shop']) cluster.bringDown(id);
+  cluster.run(15_000);
+  const overview = createOverview(cluster.status);
+  const count = describe => {
+    const problems = overview.problems.map((problem, i) => ({
+      ...problem,
+      details: describe(problem.subject, i),
+    }));
+    return listCauses({ ...overview, problems }).filter(({ kind }) => kind === 'failed-operation').length;
+  };
+  assert.equal(
+    count((id, i) => `${id}.service has failed: [ALERT]    (${4000 + i}) : no space`),
+    1,
+  );
+  assert.equal(
+    count(id => `${id}.service has failed: /etc/${id}.conf is missing`),
+    2,
+  );
+});
+
 test('the last error line stands in for an exit reason, and is one cause on all nodes', () => {
   const cluster = new HealingCluster(WEB);
   cluster.printErrors((_, node) => `reading\nweb[${node.at(-1)}]: no disk on ${node}\n`);
