@@ -5,6 +5,8 @@ import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { formatMark } from '../core/cib/procedure-records.ts';
 import { createRetryRequest } from '../core/cib/retry-note.ts';
+import { readServiceNotes } from '../core/cib/service-notes.ts';
+import { judgeServices } from '../core/health/service-states.ts';
 import { retryOutline } from '../core/report/status/retries.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { describeActivity } from '../planning/procedures/outlook.ts';
@@ -106,6 +108,46 @@ for (const ties of FOLLOWING)
       assert.equal(cluster.locate('ip').length, 1);
       assert.ok(cluster.locate('web').includes(cluster.locate('ip')[0]));
     });
+
+const UNIT = 'primitive app systemd:app op monitor interval=10s meta self-heal=true\n';
+
+for (const ties of ['', 'clone apps app', `${PARTS}group site app ip`])
+  for (const nodes of [['n2'], ['n2', 'n3'], ['n3']])
+    test(`a unit by hand on n2 outlasts probes that time out on ${nodes}, with ${ties.split('\n').at(-1) || 'no ties'}`, () => {
+      const cluster = new HealingCluster(UNIT + ties);
+      cluster.bringDown('app');
+      const repair = cluster.inject({ service: 'app', actions: ['probe'], nodes, duration: 60_000 });
+      cluster.world.truth.set('app', 'n2', 'started');
+      assert.deepEqual(cluster.record(100_000, /^st.* app n2/), []);
+      assert.match(JSON.stringify(retryOutline(cluster.status, {})), /while its probe on n. times out/);
+      repair();
+      assert.deepEqual(cluster.record(400_000, /^st.* app n2/), []);
+      assert.deepEqual([cluster.locate('app'), cluster.fenced], [['n2'], []]);
+      assert.equal(readServiceNotes(cluster.status.cib).down.size, 0);
+    });
+
+test('the attempts of a unit continue after a probe that has timed out', () => {
+  const cluster = new HealingCluster(UNIT);
+  cluster.bringDown('app')();
+  const repair = cluster.inject({ service: 'app', actions: ['probe'], nodes: ['n2'], duration: 60_000 });
+  assert.deepEqual(cluster.record(100_000), []);
+  repair();
+  assert.match(cluster.record(400_000).join(), /^start app n.$/);
+});
+
+for (const id of ['app', 'web'])
+  test(`${id}, started by hand apart from its address, stays, and its group counts as down`, () => {
+    const cluster = new HealingCluster(`${PARTS}${UNIT}group site ip ${id}`);
+    const repair = cluster.bringDown(id);
+    const node = cluster.locate('ip')[0] === 'n1' ? 'n2' : 'n1';
+    cluster.world.truth.set(id, node, 'started');
+    assert.deepEqual(cluster.record(200_000), []);
+    assert.equal(judgeServices(cluster.status).get('site').state, 'down');
+    repair();
+    ENDS['a cleanup'](cluster);
+    cluster.run(30_000);
+    assert.deepEqual(cluster.locate(id), cluster.locate('ip'));
+  });
 
 test('the status does not offer the setting for Redis', () => {
   const cluster = new HealingCluster(

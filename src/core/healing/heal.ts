@@ -65,7 +65,9 @@ export function heal(input: ScheduleInput): Healing {
   const notes = { ...readHealingNotes(cib), ...followed };
   // The retries stay until the CIB of the cluster has these clearings.
   if (found.length > 0) return { plan, cib, notes, clearings: found, deadline: undefined };
-  return { plan, cib, ...takeStep(plan, notes) };
+  const step = takeStep(plan, notes);
+  const lateProbes = followLateProbes(input.cib, step.notes.retries);
+  return { plan, cib, ...step, notes: { ...step.notes, lateProbes } };
 }
 
 /** The parts of these notes that change the schedule. A mere count must not cost a recovery a second run of the scheduler. */
@@ -101,7 +103,7 @@ function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | '
     notes: {
       ...notes,
       retries,
-      lateProbes: followLateProbes(plan.status, retries),
+
       kept: old.kept,
       deferredAt: isDeferred ? waitingSince : 0,
       fenced,

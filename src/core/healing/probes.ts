@@ -15,7 +15,7 @@ import {
   type Retry,
 } from '../cib/retry-note.ts';
 import { probeElectsPrimary } from '../model/known-agents.ts';
-import { OCF } from '../model/operation-status.ts';
+import { EXECUTION, OCF } from '../model/operation-status.ts';
 import { lastRecordId } from '../operation-history/format-record.ts';
 import { findHistoryElement } from '../operation-history/node-history.ts';
 import { isDiscovery, isPending, OperationRecord } from '../operation-history/operation-record.ts';
@@ -140,7 +140,7 @@ export function dropImpossibleProbes(plan: Schedule, retry: Probing): Probing {
 }
 
 /** `retries` are the next notes. The first failed stop ends an attempt, and must not turn that of another node into a reason for a fencing. */
-export function followLateProbes({ cib }: ClusterStatus, retries: readonly Retry[]): readonly LateProbe[] {
+export function followLateProbes(cib: XmlElement, retries: readonly Retry[]): readonly LateProbe[] {
   const known = readHealingNotes(cib);
   const running = new Set(retries.filter(isAttempting).map(({ id }) => id));
   const ended = known.retries
@@ -166,7 +166,13 @@ export function hideStandIns(input: XmlElement, plan: Schedule): XmlElement {
     const last = history.children.filter(record => idOf(record) === lastRecordId(idOf(history) ?? ''));
     return withChildren(
       history,
-      last.map(record => withAttributes(record, { 'rc-code': OCF.notRunning, 'unit-trait': 'run-by-hand' })),
+      last.map(record =>
+        withAttributes(record, {
+          'op-status': EXECUTION.done,
+          'rc-code': OCF.notRunning,
+          'unit-trait': 'run-by-hand',
+        }),
+      ),
     );
   };
   return listStandIns(plan).reduce(

@@ -6,7 +6,7 @@ import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import { type Attempt, isAttempting, type Trying } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { executeWithFailures } from '../rehearsal/paper-transition.ts';
-import { listFoundFollowers } from '../report/status/found-followers.ts';
+import { listFoundCopies } from '../report/status/found-copies.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { schedule } from '../scheduler/schedule.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
@@ -100,9 +100,9 @@ export function listYieldingNodes(plan: Schedule, attempt: Trying): readonly str
   return [...new Set(places.filter(isTried).map(({ node }) => node))];
 }
 
-/** The found copies that the scheduler would only stop, because they need a resource that is down. Without the attempt they would serve on. */
+/** The found copies that the scheduler would stop, and start nowhere. Without the attempt they would continue. */
 export const listStandIns = memoize((plan: Schedule): readonly Place[] =>
-  listFoundFollowers(plan.status).filter(copy => {
+  listFoundCopies(plan.status).filter(copy => {
     const operations = listExecutedActions(plan)
       .filter(({ resource }) => resource?.id === copy.resource)
       .map(({ operation }) => operation);

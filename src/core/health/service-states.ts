@@ -14,6 +14,7 @@ import { isRunOn, listDeletedCrashes, readServiceNotes } from '../cib/service-no
 import { hashText } from '../events/record.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
 import { isPending, isProbe, type OperationRecord } from '../operation-history/operation-record.ts';
+import { listFoundCopies } from '../report/status/found-copies.ts';
 import { getDisplayId, isImplicitConnection } from '../report/status/resource-properties.ts';
 import { listOutages } from '../report/status/retries.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
@@ -291,6 +292,17 @@ function judgeReach(status: ClusterStatus, supply: Supply): Verdict | undefined 
     supply.copies.some(test) ? findGap(supply, copy => isWorkingCopy(copy) && !test(copy)) : undefined;
   if (findGapWithout(({ resource }) => listCutOffAddresses(status).has(resource)))
     return { state: 'down', parts: [...new Set(supply.needed.map(getDisplayId))] };
+  // A member that a person has started apart from its group does not serve the clients of that group.
+  const isSplit = supply.top.kind === 'group' && new Set(supply.copies.map(({ node }) => node)).size > 1;
+  const apart =
+    isSplit &&
+    findGapWithout(({ resource }) => listFoundCopies(status).some(({ part }) => part === resource));
+  if (apart)
+    return {
+      state: 'down',
+      parts: [...new Set(supply.needed.map(getDisplayId))],
+      since: findDownTime(status, supply.top.id),
+    };
   const unwatched = findGapWithout(copy => isLeftBehind(copy) || awaitsJoin(status, copy));
   return unwatched && { ...unwatched, state: 'unknown' };
 }

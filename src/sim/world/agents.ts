@@ -126,6 +126,12 @@ export function planAgentRun(run: AgentRun, behaviour: AgentBehaviour, context: 
         failureShare: behaviour.monitorFailureShare,
         status: () => monitorStatus(role()),
       });
+    case 'status':
+      return drawPlan(random, behaviour, {
+        typicalDuration: behaviour.monitor,
+        failureShare: behaviour.monitorFailureShare,
+        status: () => (role() === undefined ? UNIT_IS_STOPPED : OCF.ok),
+      });
     default:
       return drawPlan(random, behaviour, {
         typicalDuration: behaviour.monitor,
@@ -134,6 +140,9 @@ export function planAgentRun(run: AgentRun, behaviour: AgentBehaviour, context: 
       });
   }
 }
+
+/** A unit has the exit statuses of an init script. */
+const UNIT_IS_STOPPED = 3;
 
 interface PlanTemplate {
   /** In milliseconds. */

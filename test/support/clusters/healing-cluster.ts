@@ -63,7 +63,8 @@ export class HealingCluster extends ScenarioCluster {
   }
 
   #chooseBehaviour({ service, node, parameters, action: name }: AgentRun): AgentBehaviour {
-    const action = name === 'monitor' && !Number(parameters.CRM_meta_interval) ? 'probe' : name;
+    const query = Number(parameters.CRM_meta_interval) ? 'monitor' : 'probe';
+    const action = name === 'monitor' || name === 'status' ? query : name;
     if (action !== 'monitor' && action !== 'meta-data')
       this.#calls.push({ text: `${action} ${service} ${node}`, at: this.world.now });
     const fault = [...this.#faults].find(

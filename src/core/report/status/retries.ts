@@ -27,7 +27,7 @@ import {
 } from '../../status/healing-settings.ts';
 import { readFamilies } from '../../transition/families.ts';
 import { type Outline, section } from '../outline.ts';
-import { listFoundFollowers } from './found-followers.ts';
+import { describeFoundCopy, listFoundCopies } from './found-copies.ts';
 import { formatOutcome } from './operation-text.ts';
 import { isRequested, type View } from './view.ts';
 
@@ -208,12 +208,9 @@ function listProbeFindings(status: ClusterStatus, view: View): readonly string[]
     .flatMap(part =>
       status.nodes.flatMap(({ name, online }) => (online ? describeProbeFinding(status, part, name) : [])),
     );
-  const standIns = listFoundFollowers(status)
+  const standIns = listFoundCopies(status)
     .filter(({ service }) => isRequested(status, service, view))
-    .map(
-      ({ resource, node, service }) =>
-        `${resource} was found running on ${node}, and no attempt interrupts it. After the repair, run "crm resource retry ${service}".`,
-    );
+    .map(describeFoundCopy);
   return [...new Set([...lines, ...standIns])];
 }
 
