@@ -100,14 +100,7 @@ function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | '
     isDeferred ? waitingSince + MAX_DEFERRAL_MS : 0,
   ];
   return {
-    notes: {
-      ...notes,
-      retries,
-
-      kept: old.kept,
-      deferredAt: isDeferred ? waitingSince : 0,
-      fenced,
-    },
+    notes: { ...notes, retries, kept: old.kept, deferredAt: isDeferred ? waitingSince : 0, fenced },
     clearings: [
       ...clearings,
       ...old.clearings,

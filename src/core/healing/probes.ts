@@ -146,7 +146,10 @@ export function followLateProbes(cib: XmlElement, retries: readonly Retry[]): re
   const ended = known.retries
     .filter(retry => retry.state === 'probing')
     .filter(({ id }) => !running.has(id))
-    .flatMap(({ places }) => places.map(place => ({ ...place, attempted: listResources(places) })));
+    .flatMap(({ places }) => {
+      const attempted = listResources(places);
+      return places.map(place => ({ ...place, attempted }));
+    });
   const probes = new Map([...known.lateProbes, ...ended].map(probe => [formatPlace(probe), probe]));
   return [...probes.values()].filter(probe => {
     const last = readLastRecord(cib, probe);

@@ -3,7 +3,7 @@
 import { formatElapsed, formatSpan } from '../../core/base/duration-text.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { DrillKind } from '../../core/events/drills.ts';
-import type { ClusterEvent } from '../../core/events/event.ts';
+import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
 import { listWithdrawnScores } from '../../core/health/postgresql.ts';
 import { findMonitorInterval } from '../../core/health/recommendations.ts';
 import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
@@ -225,7 +225,7 @@ export function listUnmovedServices(
     .map(({ id }) => id);
 }
 
-type ResultEvent = Extract<ClusterEvent, { kind: 'result' }>;
+type ResultEvent = EventOfKind<'result'>;
 
 /** Until a lost node has joined again, a failure on it can be an effect of the fault. */
 function listRecoveryResults({ kind, node }: Drill, events: readonly ClusterEvent[]): readonly ResultEvent[] {
