@@ -81,7 +81,7 @@ test('a failed command stops the roll, and the repetition continues with that no
   const { status, errors } = await crm('cluster roll patch');
   assert.match(
     errors,
-    /failed on c with exit status 7\n.*c stays in standby.*\n.*stopped at the command of c/,
+    /failed on c with exit status 7\n.*c stays in standby.*\n.*may have changed that host.*\n.*stopped at the command of c/,
   );
   assert.equal(status, 2);
   assert.doesNotMatch(readConfiguration(), /cli-drain|patch/);
