@@ -35,6 +35,8 @@ type OwnRule =
   | 'keeps-last-failure'
   /** The record of a running action does not expire. */
   | 'pending-never-expires'
+  /** An ignored failure expires by the clock of the DC, like a counted one. */
+  | 'failures-expire-by-dc'
   /** Healthy resources leave their nodes only after the probes. */
   | 'waits-for-probes'
   /** An action also waits for a notification that has entered the graph after it. */

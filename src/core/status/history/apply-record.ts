@@ -49,7 +49,7 @@ import {
   isStateRecord,
   setActive,
 } from './evaluated-result.ts';
-import { blocksOnFailure, getFailCount } from './fail-counts.ts';
+import { blocksOnFailure, getFailCount, getLastFailureTime } from './fail-counts.ts';
 import {
   applyDeparture,
   endsCompletedMigration,
@@ -387,8 +387,10 @@ function checkExpiry(result: EvaluatedResult): Expiry {
   const timeout = Math.round(resource.failureTimeout / 1000);
   if (timeout === 0 || record.lastChange === undefined) return NOT_EXPIRED;
   const now = getEpochSeconds(draft);
-  const isCurrent = now < record.lastChange + timeout || needsFencingFirst(result);
   const total = getFailCount(resource, node, { now, effective: false });
+  const recordExpiresAt =
+    Math.max(record.lastChange, total.count === 0 ? dateUncounted(result) : 0) + timeout;
+  const isCurrent = now < recordExpiresAt || needsFencingFirst(result);
   if (total.count > 0 && blocksOnFailure(resource, [record])) {
     resource.failureTimeout = 0 as typeof resource.failureTimeout;
   }
@@ -396,10 +398,15 @@ function checkExpiry(result: EvaluatedResult): Expiry {
   const expiresAt = effective.lastFailure + timeout + 1;
   if (effective.count > 0 && now < expiresAt) addRecheckTime(draft, expiresAt);
   const expiry = total.count === 0 ? expireUncounted(result) : effective.count === 0 ? EXPIRED : NOT_EXPIRED;
-  if (expiry.reason !== undefined && now < record.lastChange + timeout)
-    addRecheckTime(draft, record.lastChange + timeout);
+  if (expiry.reason !== undefined && now < recordExpiresAt) addRecheckTime(draft, recordExpiresAt);
   return isCurrent ? NOT_EXPIRED : expiry;
 }
+
+/** The clock of the node can be behind. By that clock alone, an ignored failure would expire at once, and its monitor run without a pause. */
+const dateUncounted = ({ draft, resource, node, record }: EvaluatedResult): number =>
+  record.interval > 0 && isFailure(record) && followsRule(draft, 'failures-expire-by-dc')
+    ? getLastFailureTime(resource, node)
+    : 0;
 
 /** The expiry of a record without a fail count. */
 function expireUncounted(result: EvaluatedResult): Expiry {

@@ -80,16 +80,24 @@ interface FailCountQuery {
 
 const NO_FAILURES: FailCount = { count: 0, lastFailure: 0 };
 
+function findFailures(resource: FailingResource, node: Pick<NodeStatus, 'attributes'>): Failures | undefined {
+  const { byId, byPlainId } = readFailures(node.attributes);
+  const id = resource.historyId ?? resource.id;
+  return resource.flags.unique ? byId.get(id) : byPlainId.get(stripInstanceNumber(id));
+}
+
+/** In seconds since 1970, by the clock of the DC; 0 if there is none. An ignored failure has this time, but no count. */
+export const getLastFailureTime = (resource: FailingResource, node: Pick<NodeStatus, 'attributes'>): number =>
+  findFailures(resource, node)?.last ?? 0;
+
 /** Returns how often a resource has failed on a node. */
 export function getFailCount(
   resource: FailingResource,
   node: Pick<NodeStatus, 'attributes'>,
   query: FailCountQuery,
 ): FailCount {
-  const { byId, byPlainId } = readFailures(node.attributes);
-  if (byId.size === 0) return NO_FAILURES;
-  const id = resource.historyId ?? resource.id;
-  const failures = resource.flags.unique ? byId.get(id) : byPlainId.get(stripInstanceNumber(id));
+  if (!hasFailures(node)) return NO_FAILURES;
+  const failures = findFailures(resource, node);
   let count: number = failures?.count ?? 0;
   let last = failures?.last ?? 0;
   const timeout = resource.failureTimeout;
