@@ -29,6 +29,7 @@ import type { ClusterStatus } from '../status/cluster-status.ts';
 import { findPlacedResource, getServiceId } from '../status/healing-settings.ts';
 import { getActionAttribute } from '../transition/actions.ts';
 import { listLostConnections } from './lost-connections.ts';
+import { moveProbations } from './moving-probations.ts';
 import { findFamily, listExecutedActions } from './services.ts';
 
 /** After the demotion of a primary, the agents of its replicas need a monitor or two to name the next one. */
@@ -101,7 +102,7 @@ export function followServices(plan: Schedule): {
     work.busy.has(probation.service) ||
     listCopiesOn(status, probation).length > 0;
   // A restart turns a service off for a moment. A probation without an end would last as long as the service is off.
-  const probations = followProbations(status).filter(probation =>
+  const probations = moveProbations(plan, followProbations(status)).filter(probation =>
     off.has(probation.service) ? probation.until !== 0 : isAwaited(probation),
   );
   const times = [

@@ -7,6 +7,7 @@ import { memoize } from '../base/memoize.ts';
 import { formatPlace, type Place } from '../cib/note-fields.ts';
 import {
   findBrokenProbation,
+  isRunOn,
   listDeletedCrashes,
   type Probation,
   type RunFailure,
@@ -99,15 +100,19 @@ export function followProbations(status: ClusterStatus): readonly Probation[] {
   const known = readServiceNotes(status.cib).probations;
   const advanced = known.flatMap(probation => advanceProbation(status, probation) ?? []);
   const next = new Map(advanced.map(probation => [formatPlace(probation), probation]));
+  const moved = advanced.filter(({ node, run }) => node !== '' && !isRunOn(run, node));
   for (const failure of [...listDeletedCrashes(status.cib), ...listRunFailures(status)]) {
     const resource = findPlacedResource(status, failure.resource);
     if (resource === undefined) continue;
     const place = locateFailure(resource, failure);
     const { run } = failure;
     const own = next.get(formatPlace(place));
-    if (own?.run === run) {
+    // The note of an instance moves to its next node while the failed copy is still stopping.
+    const noted =
+      own?.run === run ? own : moved.find(other => other.run === run && other.resource === place.resource);
+    if (noted !== undefined) {
       // With `on-fail=ignore`, one run can recover and fail again.
-      next.set(formatPlace(place), { ...own, until: 0 });
+      next.set(formatPlace(noted), { ...noted, until: 0 });
       continue;
     }
     const broken = failure.isCrash ? findBrokenProbation(known, place, status.now) : undefined;

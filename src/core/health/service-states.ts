@@ -10,7 +10,7 @@ import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
 import { getBoot, readIncarnation } from '../cib/incarnations.ts';
 import { hasLeftCleanly } from '../cib/node-state.ts';
-import { isRunOn, listDeletedCrashes, readServiceNotes } from '../cib/service-notes.ts';
+import { isRunOn, listDeletedCrashes, type Probation, readServiceNotes } from '../cib/service-notes.ts';
 import { hashText } from '../events/record.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
 import { isPending, isProbe, type OperationRecord } from '../operation-history/operation-record.ts';
@@ -349,13 +349,13 @@ const hasNotedOutage = ({ cib }: ClusterStatus, id: string): boolean =>
 /** Neither a move nor a cleanup ends a crash loop. A single instance of a clone does not count. */
 function listLoopingParts(status: ClusterStatus, id: string): readonly string[] {
   const byPart = Map.groupBy(indexUnstable(status).get(id) ?? [], ({ resource }) => resource);
-  return [...byPart].flatMap(([part, places]) =>
+  const maxInstances = status.resourceById.get(id)?.clone?.max ?? Number.POSITIVE_INFINITY;
+  const coversAll = (places: readonly Probation[]): boolean =>
+    places.length >= maxInstances ||
     status.nodes.every(
       ({ name, online }) => !online || places.some(({ node }) => node === '' || node === name),
-    )
-      ? part
-      : [],
-  );
+    );
+  return [...byPart].flatMap(([part, places]) => (coversAll(places) ? part : []));
 }
 
 /** A cleanup or a join has deleted its results, and nothing shows that it has ended. */

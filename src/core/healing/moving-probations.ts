@@ -1,0 +1,44 @@
+/**
+ * Suppose a clone has fewer instances than nodes, and its instance moves to the next node after each crash. No node sees two failures,
+ * so the probation of that instance moves with it.
+ */
+
+import { formatPlace, isSamePlace, type Place } from '../cib/note-fields.ts';
+import type { Probation } from '../cib/service-notes.ts';
+import { listCopiesOn } from '../health/probations.ts';
+import { getDisplayId } from '../report/status/resource-properties.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import { findPlacedResource } from '../status/healing-settings.ts';
+import { toPlace } from '../transition/actions.ts';
+import { listExecutedActions } from './services.ts';
+
+const listPlaces = (plan: Schedule, operations: readonly string[]): readonly Place[] =>
+  listExecutedActions(plan)
+    .filter(({ operation }) => operations.includes(operation))
+    .map(toPlace)
+    .flatMap(({ resource: id, node }) => {
+      const resource = findPlacedResource(plan.status, id);
+      return resource === undefined ? [] : { resource: getDisplayId(resource), node };
+    });
+
+/** The move is noted with its plan: the next crash can come before the next transition. */
+export function moveProbations(plan: Schedule, probations: readonly Probation[]): readonly Probation[] {
+  if (probations.every(({ node }) => node === '')) return probations;
+  const starts = listPlaces(plan, ['start', 'migrate_from']);
+  const started = new Set(starts.map(formatPlace));
+  const stopped = new Set(listPlaces(plan, ['stop']).map(formatPlace));
+  const newPlaces = new Set(
+    starts.filter(
+      place => !stopped.has(formatPlace(place)) && !probations.some(other => isSamePlace(other, place)),
+    ),
+  );
+  return probations.map(probation => {
+    const place = formatPlace(probation);
+    if (probation.node === '' || started.has(place)) return probation;
+    const isLeaving = stopped.has(place) || listCopiesOn(plan.status, probation).length === 0;
+    const target = [...newPlaces].find(({ resource }) => resource === probation.resource);
+    if (!isLeaving || target === undefined) return probation;
+    newPlaces.delete(target);
+    return { ...probation, node: target.node };
+  });
+}
