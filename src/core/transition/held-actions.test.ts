@@ -274,6 +274,21 @@ test('an action on a remote node holds the stop of its connection, but not its s
   assert.equal(waits('monitor'), false);
 });
 
+test('a group that waits for the stop of an attempt holds the stop of a relative, but not its start', () => {
+  const running = `${BASE}; group both other slow; location both-home both 10: n2; order o Optional: web both`;
+  const cib = withHealingNotes(element('cib', {}, [element('status')]), {
+    confined: [{ resource: 'slow', node: 'n2', stop: { phase: 'repeating', attempted: [] } }],
+  });
+  const splitAfter = (change: string, operations: string[]) =>
+    split(
+      { running, change: `location away both -inf: n2; ${change}`, event: { operations } },
+      'stop slow n2',
+      { cib },
+    );
+  assert.deepEqual(splitAfter('', ['web_stop_0@n1=0']), { proceeds: 'web', held: 'other slow' });
+  assert.deepEqual(splitAfter('location out web -inf: n1', []), { proceeds: '', held: 'other slow web' });
+});
+
 for (const notify of [false, true])
   test(`the stop of an attempt in a clone with notify=${notify} does not hold a crashed relative`, () => {
     const scenario = {

@@ -14,7 +14,8 @@
  * 7. A held fencing, unfencing or shutdown holds the new actions that would hold it in turn. Otherwise two services that
  *    restart alternately could delay it for ever.
  * 8. The stop of an attempt of `self-heal` holds its family only through an action that the graph orders after it. Without the
- *    attempt, a crashed relative would not wait. The notifications of that stop count as a part of it.
+ *    attempt, a crashed relative would not wait. The notifications of that stop count as a part of it. Even then it holds no
+ *    start that the graph orders after no held action: that service would be down for the timeout of the stop.
  */
 
 import { assert, expectDefined } from '../base/assert.ts';
@@ -56,7 +57,7 @@ export function findHeldActions(
     for (const synapse of candidates ?? []) {
       if (held.has(synapse)) continue;
       held.set(synapse, cause);
-      take(locks.listTakenByHeld(synapse), cause);
+      take(locks.listTakenByHeld(synapse, cause), cause);
     }
   };
   // These loops also visit the locks that they add.
@@ -101,7 +102,9 @@ function findRivals(
     [...held.keys()].filter(({ actions }) => actions.some(isNodeAction)).flatMap(listAwaited),
   );
   if (awaited.size === 0) return [];
-  const takers = groupByLock([...held.keys()], synapse => locks.listTakenByHeld(synapse));
+  const takers = groupByLock([...held.keys()], synapse =>
+    locks.listTakenByHeld(synapse, expectDefined(held.get(synapse), 'the cause of a held action')),
+  );
   // The loop also visits the locks that it adds.
   for (const lock of awaited)
     for (const next of takers.get(lock)?.flatMap(listAwaited) ?? []) awaited.add(next);
@@ -185,15 +188,16 @@ class Locks {
     ];
   }
 
-  listTakenByHeld({ actions, inputs }: Synapse): readonly string[] {
+  listTakenByHeld({ actions, inputs }: Synapse, cause: GraphAction): readonly string[] {
     const earlier = actions.some(isFencing) ? inputs : [];
+    const scope = this.#isPartOfRetriedStop(cause) ? 'interruptions of' : 'family';
     return [
-      ...actions.flatMap(action => [`action ${action.id}`, ...this.#listTakenBy(action)]),
+      ...actions.flatMap(action => [`action ${action.id}`, ...this.#listTakenBy(action, scope)]),
       ...earlier.map(({ id }) => `fencing ${id}`),
     ];
   }
 
-  #listTakenBy(action: GraphAction): readonly string[] {
+  #listTakenBy(action: GraphAction, scope: 'family' | 'interruptions of' = 'family'): readonly string[] {
     if (action.resource === undefined) return [];
     const family = this.#families.of(action.resource.id);
     const target = getActionAttribute(action, 'CRM_meta_migrate_target');
@@ -201,7 +205,7 @@ class Locks {
     return [
       ...(this.#isPartOfRetriedStop(action)
         ? [namePlaceLock(action), nameNotificationLock(action)]
-        : [`family ${family}`]),
+        : [`${scope} ${family}`]),
       `connections of ${family}`,
       ...[...this.#listConnections(action), ...targets].map(connection => `remote nodes of ${connection}`),
       ...listNodes(action).map(node => `resources on ${node}`),
@@ -227,6 +231,7 @@ class Locks {
     return [
       ...locks,
       `family ${family}`,
+      ...(isPartOfStart(action) ? [] : [`interruptions of ${family}`]),
       namePlaceLock(action),
       ...(operation === 'notify' ? [nameNotificationLock(action)] : []),
       // The start or the monitor of a connection ends no action on its node.
@@ -243,6 +248,9 @@ class Locks {
     return node === undefined || routerNode === undefined ? [] : [this.#families.of(node.name)];
   }
 }
+
+const isPartOfStart = (action: GraphAction): boolean =>
+  ['start', 'monitor'].includes(getActionAttribute(action, 'CRM_meta_notify_operation') ?? action.operation);
 
 const namePlaceLock = (action: GraphAction): string => `place ${formatPlace(toPlace(action))}`;
 
