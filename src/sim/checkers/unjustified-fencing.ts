@@ -121,8 +121,8 @@ export class UnjustifiedFencingChecker extends Checker {
       verdicts.justify('client-request', event);
       return;
     }
-    if (this.#downNodes.get(dc)?.has(target) && !this.#mayHavePassedQuorum(from))
-      this.#fail(`${event}, which it has recorded as down`);
+    this.#recordDownNodes();
+    if (this.#downNodes.get(dc)?.has(target)) this.#fail(`${event}, which it has recorded as down`);
     const cause = this.#findCause(dc, target);
     if (cause === 'unconfirmed-fencing' && isPending) this.#duplicateRequests.set(id, from);
     if (cause !== undefined) verdicts.justify(cause, event);
@@ -222,8 +222,12 @@ export class UnjustifiedFencingChecker extends Checker {
       const isCurrent =
         cib !== undefined && hasTerm && cibAgreed && view?.quorate && attribute(cib, 'have-quorum') === '1';
       for (const other of nodes) {
+        const hasRecord = () => cib !== undefined && isRecordedAsDown(nodeStateOf(cib, other.member.id));
         if (!isDown(other) || view?.peers.has(other.member.name)) downNodes.delete(other);
-        else if (isCurrent && isRecordedAsDown(nodeStateOf(cib, other.member.id))) downNodes.add(other);
+        else if (isCurrent && hasRecord()) downNodes.add(other);
+        // The DC must delete such a record, because the other half may have started services meanwhile.
+        else if (downNodes.has(other) && !hasRecord() && this.#mayHavePassedQuorum(node.member.name))
+          downNodes.delete(other);
       }
     }
   }
