@@ -33,6 +33,7 @@ import {
 } from '../turn.ts';
 import { addFencedNode } from './fenced-instances.ts';
 import { clearFencingFailures, countFencingFailure } from './fencing-retries.ts';
+import { recheckAfterFencing } from './healing.ts';
 import { completeAction } from './results.ts';
 import { abortTransition, requestFollowUp, requestTransition } from './transition-requests.ts';
 
@@ -137,8 +138,10 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
   const isRequested = [...(dcState?.fencingRequests.values() ?? [])].some(
     request => request.target === target,
   );
-  if (isRequested) addFencedNode(turn, target);
-  else if (!isRecordedAsFenced(findNodeState(turn.state.cib, target)))
+  if (isRequested) {
+    addFencedNode(turn, target);
+    recheckAfterFencing(turn);
+  } else if (!isRecordedAsFenced(findNodeState(turn.state.cib, target)))
     requestTransition(turn, `${target} was fenced`);
 }
 

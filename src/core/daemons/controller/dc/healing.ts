@@ -7,15 +7,17 @@
  */
 
 import { formatList } from '../../../base/text.ts';
-import { addDuration, seconds } from '../../../base/time.ts';
+import { addDuration, earliest, seconds } from '../../../base/time.ts';
 import {
   findNotesElement,
   formatHealingNotes,
   type HealingStep,
   OUTDATED_PEERS,
+  readHealingNotes,
 } from '../../../cib/healing-notes.ts';
 import { findNodeState } from '../../../cib/node-state.ts';
 import type { Place } from '../../../cib/note-fields.ts';
+import { getHoldKind } from '../../../cib/retry-note.ts';
 import { peerCan } from '../../../cluster/protocol.ts';
 import { nodeName, resourceId } from '../../../model/names.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
@@ -27,6 +29,8 @@ import { requestTransition } from './transition-requests.ts';
 
 /** A recovery waits this long at most. */
 const CLEARING_TIMEOUT = seconds(1);
+/** The starts of the failover come first. */
+const RECHECK_AFTER_FENCING = seconds(1);
 
 export function markOutdatedPeers({ state, env }: Turn, cib: XmlElement): XmlElement {
   const outdated = [...state.view.peers].filter(peer => !peerCan(env, peer, 'heals'));
@@ -85,4 +89,11 @@ export function handleChangedNotes(
   if (computing !== undefined || activeTransition === undefined || hasReleasedBrake)
     requestTransition(turn, 'the notes of self-heal changed');
   else updateDcState(turn, { recheckAt: turn.env.now });
+}
+
+/** A requested fencing continues its transition. Without another run, the attempts would wait for it until a long start has ended. */
+export function recheckAfterFencing(turn: Turn): void {
+  if (!readHealingNotes(turn.state.cib).retries.some(retry => getHoldKind(retry) === 'fencing')) return;
+  const due = addDuration(turn.env.now, RECHECK_AFTER_FENCING);
+  updateDcState(turn, { recheckAt: earliest(getDcState(turn).recheckAt, due) });
 }
