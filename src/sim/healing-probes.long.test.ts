@@ -126,6 +126,45 @@ for (const ties of ['', 'clone apps app', `${PARTS}group site app ip`])
       assert.equal(readServiceNotes(cluster.status.cib).down.size, 0);
     });
 
+for (const standard of ['systemd', 'service'])
+  for (const hasStarted of [true, false])
+    test(`after a join, a new probe decides about a ${standard} resource that ${hasStarted ? 'has started' : 'still hangs'}`, () => {
+      const cluster = new HealingCluster(UNIT.replace('systemd', standard));
+      const repair = cluster.bringDown('app');
+      const endHang = cluster.inject({ service: 'app', actions: ['probe'], nodes: ['n2'], duration: 60_000 });
+      cluster.world.truth.set('app', 'n2', 'started');
+      cluster.run(400_000);
+      cluster.run(
+        400_000,
+        () =>
+          cluster.notes.retries[0].due > cluster.status.now + 150_000 &&
+          cluster.notes.retries[0].state === 'waiting',
+      );
+      repair();
+      if (hasStarted) endHang();
+      cluster.node('n3').reset();
+      const calls = cluster.record(100_000, /^(st.* app|probe app n2)/);
+      assert.deepEqual(
+        calls,
+        hasStarted ? ['probe app n2'] : ['probe app n2', 'stop app n2', 'start app n3'],
+      );
+      assert.deepEqual(cluster.locate('app'), [hasStarted ? 'n2' : 'n3']);
+    });
+
+test('the attempts continue after a fencing, also during a long start of the failover', () => {
+  const cluster = new HealingCluster(
+    `${PARTS}primitive db ocf:heartbeat:mysql op monitor interval=10s op start timeout=100s\nlocation home db 10: n2`,
+  );
+  cluster.bringDown('web');
+  cluster.inject({ service: 'db', duration: 60_000, startFailureShare: 0 });
+  cluster.node('n2').powerOff();
+  cluster.run(30_000, () => cluster.notes.retries[0].hold?.kind === 'fencing' && cluster.fenced.length > 0);
+  assert.equal(cluster.notes.retries[0].hold.kind, 'fencing');
+  cluster.run(3000);
+  assert.equal(cluster.status.resourceById.get('db').pendingAction, 'start');
+  assert.notEqual(cluster.notes.retries[0].state, 'held');
+});
+
 test('the attempts of a unit continue after a probe that has timed out', () => {
   const cluster = new HealingCluster(UNIT);
   cluster.bringDown('app')();

@@ -8,7 +8,7 @@ import { readHealingNotes } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import type { Objection } from '../cib/retry-note.ts';
 import { readServiceNotes } from '../cib/service-notes.ts';
-import { isSafeToRetry, mayBeStorage } from '../model/known-agents.ts';
+import { isSafeToRetry, mayBeStorage, mayBeUnit } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
@@ -27,8 +27,6 @@ import {
   listPrimitives,
 } from './services.ts';
 import { needsTicket } from './tickets.ts';
-
-const UNIT_STANDARDS = ['systemd', 'service'];
 
 const listFamiliesWithStorage = memoize((status: ClusterStatus): ReadonlySet<string> => {
   const storage = status.resources
@@ -81,14 +79,13 @@ function isCovered(plan: Schedule, place: Place): boolean {
   // A start that hangs would delay the stop that the other site waits for.
   if (needsTicket(plan, resource)) return false;
   // A running unit has no trait. To keep it is no start.
-  if (UNIT_STANDARDS.includes(resource.agent.standard) && endsWithDiscovery(status, place)) return true;
+  if (mayBeUnit(resource.agent) && endsWithDiscovery(status, place)) return true;
   const readTrait = (node: string) => findLastRecord(status, { ...place, node })?.unitTrait;
   // A person may be copying a changed unit to all hosts.
   if (status.nodes.some(({ name }) => readTrait(name) === 'storage')) return false;
   // Pacemaker's remote daemon does not examine a unit, so even that of a web server may start a database.
   const isRemote = status.nodeByName.get(place.node)?.kind !== 'cluster';
-  if (isRemote && UNIT_STANDARDS.includes(resource.agent.standard) && readTrait(place.node) === undefined)
-    return false;
+  if (isRemote && mayBeUnit(resource.agent) && readTrait(place.node) === undefined) return false;
   if (isSafeToRetry(resource.agent)) return true;
   if (listHalts(plan, place).length > 0) return false;
   // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
@@ -109,7 +106,7 @@ export function isUnexamined(status: ClusterStatus, place: Place): boolean {
   const resource = findPlacedResource(status, place.resource);
   if (resource?.agent === undefined || hasOwnSetting(status, resource)) return false;
   const trait = findLastRecord(status, place)?.unitTrait;
-  return UNIT_STANDARDS.includes(resource.agent.standard) && (trait === undefined || trait === 'unanswered');
+  return mayBeUnit(resource.agent) && (trait === undefined || trait === 'unanswered');
 }
 
 /** The default covers such a unit only for the probes. A failure that bars its node stays until one of them has the answer. */

@@ -72,6 +72,8 @@ function readLastRecord(cib: XmlElement, { resource, node }: Place): OperationRe
   return last && new OperationRecord(last);
 }
 
+const markForProbe = (history: XmlElement): XmlElement => withAttribute(history, 'needs-probe', 'true');
+
 export const listOutstanding = (cib: XmlElement, { places }: Probing): readonly AttemptPlace[] =>
   places.filter(place => readLastRecord(cib, place)?.call === place.call);
 
@@ -90,7 +92,7 @@ export function requestProbes(cib: XmlElement): XmlElement {
     const outstanding = listOutstanding(cib, retry);
     for (const place of outstanding.length === 0 ? [] : retry.places) {
       const last = readLastRecord(cib, place);
-      if (outstanding.includes(place)) edit(place, history => withAttribute(history, 'needs-probe', 'true'));
+      if (outstanding.includes(place)) edit(place, markForProbe);
       else if (place.call !== NO_CALL && last !== undefined && isDiscovery(last))
         edit(place, () => undefined);
     }
@@ -163,7 +165,7 @@ export function followLateProbes(cib: XmlElement, retries: readonly Retry[]): re
 export const hasMissedCopy = (status: ClusterStatus, { places }: Probing): boolean =>
   places.some(place => place.call !== NO_CALL && findLastRecord(status, place)?.unitTrait === 'run-by-hand');
 
-/** In the scheduler's input, a stand-in is such a copy, too. It is visible again as soon as its resource could start anywhere. */
+/** In the scheduler's input, a stand-in is such a copy, too. When its resource could start anywhere, it is visible again, or probed. */
 export function hideStandIns(input: XmlElement, plan: Schedule): XmlElement {
   const hide = (history: XmlElement): XmlElement => {
     const last = history.children.filter(record => idOf(record) === lastRecordId(idOf(history) ?? ''));
@@ -179,9 +181,12 @@ export function hideStandIns(input: XmlElement, plan: Schedule): XmlElement {
     );
   };
   return listStandIns(plan).reduce(
-    (cib, { resource, node }) =>
+    (cib, { resource, node, needsProbe }) =>
       editNodeElements(cib, node, {
-        history: history => (idOf(history) === resource ? hide(history) : history),
+        history: history => {
+          if (idOf(history) !== resource) return history;
+          return needsProbe ? markForProbe(hide(history)) : hide(history);
+        },
       }),
     input,
   );

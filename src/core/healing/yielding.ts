@@ -6,15 +6,21 @@ import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import { type Attempt, isAttempting, type Trying } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { executeWithFailures } from '../rehearsal/paper-transition.ts';
-import { listFoundCopies } from '../report/status/found-copies.ts';
+import { type FoundCopy, listFoundCopies } from '../report/status/found-copies.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { schedule } from '../scheduler/schedule.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
-import { toPlace } from '../transition/actions.ts';
+import { isProbe, toPlace } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import { mayUseStorage } from './coverage.ts';
 import { toInput } from './rehearse.ts';
-import { findActiveAt, findFamily, listExecutedActions, listFailedServices } from './services.ts';
+import {
+  findActiveAt,
+  findFamily,
+  findLastRecord,
+  listExecutedActions,
+  listFailedServices,
+} from './services.ts';
 import { hasLostTicket, needsTicket } from './tickets.ts';
 
 /** Whether a person or a ticket demands the end of the resource at this place. */
@@ -100,16 +106,39 @@ export function listYieldingNodes(plan: Schedule, attempt: Trying): readonly str
   return [...new Set(places.filter(isTried).map(({ node }) => node))];
 }
 
-/** The found copies that the scheduler would stop, and start nowhere. Without the attempt they would continue. */
-export const listStandIns = memoize((plan: Schedule): readonly Place[] =>
-  listFoundCopies(plan.status).filter(copy => {
-    const operations = listExecutedActions(plan)
-      .filter(({ resource }) => resource?.id === copy.resource)
-      .map(({ operation }) => operation);
-    if (!operations.includes('stop') || operations.includes('start')) return false;
+/** The timeout of its probe is older than the probe of a node that has joined. The start by hand may have ended since. */
+function hasOutdatedProbe(plan: Schedule, copy: FoundCopy): boolean {
+  const { status } = plan;
+  const own = findLastRecord(status, copy);
+  if (!copy.isUncertain || own === undefined) return false;
+  const endedAt = (own.lastChange ?? 0) + (own.executionTime ?? 0) / 1000;
+  const probed = listExecutedActions(plan).filter(isProbe).map(toPlace);
+  return status.nodes.some(({ name: node, online }) => {
+    const place = { resource: copy.resource, node };
+    if (!online || node === copy.node) return false;
     return (
-      !isUnwanted(plan, copy) && !needsTicket(plan, copy.part) && !mayUseStorage(plan.status, copy.resource)
+      probed.some(other => isSamePlace(other, place)) ||
+      (findLastRecord(status, place)?.lastChange ?? 0) > endedAt
     );
+  });
+}
+
+export interface StandIn extends Place {
+  /** The resource can start elsewhere, so a new probe decides about this copy. */
+  readonly needsProbe: boolean;
+}
+
+/** The found copies that the scheduler would stop, and start nowhere or for an outdated probe. Without the attempt they would continue. */
+export const listStandIns = memoize((plan: Schedule): readonly StandIn[] =>
+  listFoundCopies(plan.status).flatMap(copy => {
+    const { resource, node, part } = copy;
+    const operations = listExecutedActions(plan)
+      .filter(action => action.resource?.id === resource)
+      .map(({ operation }) => operation);
+    if (!operations.includes('stop')) return [];
+    if (isUnwanted(plan, copy) || needsTicket(plan, part) || mayUseStorage(plan.status, resource)) return [];
+    const needsProbe = operations.includes('start');
+    return needsProbe && !hasOutdatedProbe(plan, copy) ? [] : { resource, node, needsProbe };
   }),
 );
 
@@ -127,7 +156,7 @@ export const listBackgroundFamilies = memoize((plan: Schedule): ReadonlySet<stri
 
 /** Whether `--wait` and the procedures wait for an action of this resource, or of a node. */
 export function isAwaited(plan: Schedule, resource: string | undefined): boolean {
-  if (listStandIns(plan).some(copy => copy.resource === resource)) return false;
+  if (listStandIns(plan).some(copy => copy.resource === resource && !copy.needsProbe)) return false;
   const families = listBackgroundFamilies(plan);
   return !resource || families.size === 0 || !families.has(findFamily(plan.status, resource));
 }

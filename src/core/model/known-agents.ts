@@ -97,6 +97,9 @@ export function classifyAgent({ standard, provider = '', type }: Agent): AgentKi
   return HARMLESS_UNITS.test(type) ? 'harmless' : undefined;
 }
 
+/** The class `service` stands for a unit on a host with systemd. */
+export const mayBeUnit = ({ standard }: Agent): boolean => standard === 'systemd' || standard === 'service';
+
 /** Its start harms no repair by hand. */
 export const isSafeToRetry = (agent: Agent): boolean => (classifyAgent(agent) ?? 'storage') !== 'storage';
 

@@ -7,7 +7,7 @@ import { readHealingNotes } from '../../cib/healing-notes.ts';
 import type { Place } from '../../cib/note-fields.ts';
 import { isOpenRetry } from '../../cib/retry-note.ts';
 import { readServiceNotes } from '../../cib/service-notes.ts';
-import { isSafeToRetry } from '../../model/known-agents.ts';
+import { isSafeToRetry, mayBeUnit } from '../../model/known-agents.ts';
 import { EXECUTION } from '../../model/operation-status.ts';
 import { findResourceHistory } from '../../operation-history/node-history.ts';
 import { isDiscovery, isProbe, type OperationRecord } from '../../operation-history/operation-record.ts';
@@ -27,7 +27,7 @@ export interface FoundCopy extends Place {
 /** A record has whole seconds, from the clock of its node. */
 const TOLERANCE_MS = 2000;
 
-const isUnit = ({ agent }: ResourceStatus): boolean => agent?.standard === 'systemd';
+const isUnit = ({ agent }: ResourceStatus): boolean => agent !== undefined && mayBeUnit(agent);
 
 /** A web server or an address outside of a group moves instead, if a constraint forbids its node. */
 function mayStay(status: ClusterStatus, part: ResourceStatus): boolean {
