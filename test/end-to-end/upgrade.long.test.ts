@@ -92,14 +92,17 @@ async function replacePacemakerds({
 
   await context.test('an upgrade of all nodes at the same time', async () => {
     const findExecutors = () => demo.nodes.map(node => demo.findDaemon(node, 'pacemaker-execd'));
-    const executors = findExecutors();
+    const [executors, webServer] = [findExecutors(), demo.findWebServer()];
     const startedAt = performance.now();
     await Promise.all(demo.nodes.map(node => replaceProcess(node, 'SIGHUP')));
     await demo.waitUntil('the cluster is idle', () => demo.isSettled());
     const duration = performance.now() - startedAt;
     // On an overloaded host, a pacemakerd may start after the end of its grace period.
     if (duration > GRACE_PERIOD_MS) context.diagnostic(`the restart took ${duration.toFixed(0)} ms`);
-    else assert.deepEqual(findExecutors(), executors, 'no node was fenced');
+    else {
+      assert.deepEqual(findExecutors(), executors, 'no node was fenced');
+      assert.deepEqual(demo.findWebServer(), webServer, demo.readLogs());
+    }
   });
 
   await context.test('all nodes report the state of the DC', async () => {
