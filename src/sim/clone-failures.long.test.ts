@@ -57,3 +57,22 @@ test('an ignored failure on a node whose clock is behind expires only after its 
   const count = countTransitions() - before;
   assert.ok(count >= 3 && count < 20, `${count} transitions`);
 });
+
+for (const [node, maxSeconds, minSeconds] of [
+  ['n2', 20, 0],
+  ['n1', 330, 150],
+] as const)
+  test(`after long attempts on n1, an instance on ${node} is tried again within ${maxSeconds} s`, () => {
+    const cluster = new HealingCluster(
+      'primitive copy ocf:heartbeat:nginx op monitor interval=5s\nclone copies copy',
+    );
+    const repair = cluster.bringDown('copy', { nodes: ['n1'] });
+    cluster.run(200_000);
+    repair();
+    cluster.run(400_000, () => cluster.notes.retries[0].state === 'recovered');
+    assert.equal(cluster.notes.retries[0].attempts, 5);
+    cluster.bringDown('copy', { nodes: [node] })();
+    const [start] = cluster.time(400_000, /^start/);
+    assert.equal(start.text, `start copy ${node}`);
+    assert.ok(start.seconds > minSeconds && start.seconds < maxSeconds, `after ${start.seconds} s`);
+  });

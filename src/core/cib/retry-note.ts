@@ -56,11 +56,11 @@ interface Outage {
   readonly attempts: number;
   /** The begin of the pause, the attempt or the probation. */
   readonly at: number;
+  /** Of the running or the last attempt. Before the first one, the node of the last failure. */
+  readonly scope: Scope;
 }
 
 interface OpenOutage extends Outage {
-  /** Of the running or the last attempt. Before the first one, the node of the last failure. */
-  readonly scope: Scope;
   /** The nodes with old failures, which need no pause. */
   readonly spares: readonly string[];
   /** A person has requested the running or the next attempt. */
@@ -216,11 +216,11 @@ export function readRetry(xml: XmlElement): Retry {
     since: readNumber(xml, 'since'),
     attempts: readNumber(xml, 'attempts'),
     at: readNumber(xml, 'at'),
+    scope: parseScope(readText(xml, 'node')),
   };
   if (state === 'recovered') return { ...outage, state, due, failedAt };
   const open = {
     ...outage,
-    scope: parseScope(readText(xml, 'node')),
     spares: readNames(xml, 'spares'),
     isRequested: readFlag(xml, 'requested') || attribute(xml, 'due') === '0',
     objection: readObjection(xml),
@@ -238,7 +238,7 @@ export function readRetry(xml: XmlElement): Retry {
 }
 
 export function formatRetry(retry: Retry): XmlElement {
-  const { id, state, since, attempts, at } = retry;
+  const { id, state, since, attempts, at, scope } = retry;
   const places = isAttempting(retry) ? retry.places : [];
   return element(
     'retry',
@@ -249,6 +249,7 @@ export function formatRetry(retry: Retry): XmlElement {
       since,
       attempts,
       at,
+      node: formatScope(scope),
       ...(isOpenRetry(retry) && formatOpenFields(retry)),
       ...formatStateFields(retry),
     },
@@ -256,8 +257,7 @@ export function formatRetry(retry: Retry): XmlElement {
   );
 }
 
-const formatOpenFields = ({ scope, spares, isRequested, objection }: OpenOutage): AttributeValues => ({
-  node: formatScope(scope),
+const formatOpenFields = ({ spares, isRequested, objection }: OpenOutage): AttributeValues => ({
   spares: spares.join(' '),
   requested: isRequested || undefined,
   uncovered: objection?.kind === 'no-setting' ? objection.resources.join(' ') : undefined,

@@ -95,6 +95,12 @@ function endOutage(status: ClusterStatus, retry: Retry): Recovered | undefined {
   return hasHealed ? beginProbation(retry, status.now) : undefined;
 }
 
+/** The replica on node1 has returned, and now that on node2 fails. The long pauses of the first one are no reason to keep the second one down. */
+const isOfOtherInstance = (service: Service, { scope }: Recovered): boolean =>
+  service.top.kind === 'clone' &&
+  scope.kind === 'node' &&
+  listObstacles(service).every(({ node }) => node !== scope.node);
+
 /** `earlier` has had a successful attempt. Without a failure since, the service has lost its node, or lacks further instances. */
 function describeOutage(
   { now }: ClusterStatus,
@@ -102,7 +108,9 @@ function describeOutage(
   earlier: Recovered | Trying | undefined,
 ): Waiting {
   const hasSucceeded = earlier !== undefined && findLastFailure(service) <= earlier.failedAt;
-  const isNew = earlier === undefined || (hasSucceeded && earlier.state === 'recovered');
+  const isNew =
+    earlier === undefined ||
+    (earlier.state === 'recovered' && (hasSucceeded || isOfOtherInstance(service, earlier)));
   const attempts = isNew ? 0 : earlier.attempts;
   const obstacles = listObstacles(service).toSorted((left, right) => left.time - right.time);
   const recent = hasSucceeded ? [] : obstacles.filter(({ time }) => time + findPause(attempts) > now);

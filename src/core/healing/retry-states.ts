@@ -185,12 +185,13 @@ export const resumeAttempts = (retry: Held | Trying): Waiting =>
   checkTransition('resume', retry, createPause(retry, retry.due));
 
 export function beginProbation(retry: Trying, now: number): Recovered {
-  const { id, since, attempts, failedAt } = retry;
+  const { id, since, attempts, scope, failedAt } = retry;
   const due = now + Math.max(MIN_PROBATION_MS, findPause(attempts));
   return checkTransition('recover', retry, {
     id,
     since,
     attempts,
+    scope,
     failedAt,
     state: 'recovered',
     at: now,
