@@ -81,8 +81,10 @@ export function startByHand(stage: Stage, service: string, node: string): void {
   actWhenDown(stage, defect, () => {
     world.note(`a person starts ${service} on ${node}`);
     defect.until = world.now;
-    if (!stage.healing.hasRoom(service, node))
+    if (!stage.healing.hasRoom(service, node)) {
+      stage.healing.misplaced.add({ resource: service, node });
       world.notifyCheckers(checker => checker.copyMisplaced(service, node));
+    }
     world.truth.set(service, nodeName(node), 'started');
     world.notifyCheckers(checker => checker.serviceChanged(service));
   });

@@ -33,6 +33,8 @@ export class HealingJudge {
   busyUntil = 0;
   readonly #world: World;
   readonly #brakes: BrakeChecker;
+  /** The copies by hand for which the configuration has no room. If the cluster keeps one, the person cleans up, as the status advises. */
+  readonly misplaced = new Set<Required<Omit<Cleanup, 'excuse'>>>();
   #waitingSince: number | undefined;
   #gains: readonly Gain[] = [];
   readonly #readStatus = memoize((cib: XmlElement) => readClusterStatus({ cib, now: this.#dc.clock() }));
@@ -127,6 +129,11 @@ export class HealingJudge {
       ...listFinalFailures(status).map((failure): Cleanup => ({ ...failure, excuse: 'final-failure' })),
       ...this.#listIgnored(status).map((failure): Cleanup => ({ ...failure, excuse: 'ignored-failure' })),
       ...this.#brakes.listBraked().map((resource): Cleanup => ({ resource, excuse: 'engaged-brake' })),
+      ...[...this.misplaced]
+        .filter(({ resource, node }) =>
+          status.nodeByName.get(node)?.activeResources.some(({ id }) => id === resource),
+        )
+        .map(({ resource }) => ({ resource })),
     ];
   }
 
@@ -146,6 +153,7 @@ export class HealingJudge {
     this.#world.note(`a person cleans up ${resource}: ${excuse ?? 'not covered'}`);
     if (excuse !== undefined) this.#world.verdicts.excuse(excuse);
     if (excuse === 'engaged-brake') this.#brakes.release(resource);
+    for (const copy of this.misplaced) if (copy.resource === resource) this.misplaced.delete(copy);
     const selection = { resource: resourceId(resource), ...(node !== undefined && { node: nodeName(node) }) };
     sendToNode(
       this.#dc,
