@@ -139,6 +139,24 @@ for (const isHalted of [false, true])
     assert.deepEqual(listClearings(found), ['app b']);
   });
 
+test('a unit that 0.5.0 has stopped is probed, and its trait then decides', () => {
+  const old = setAll(
+    bringDown('primitive app systemd:app'),
+    'lrm_rsc_op',
+    'crm-debug-origin',
+    'do_update_resource',
+  );
+  const { cib, verdict } = decide(step(old));
+  assert.equal(verdict, 'probing');
+  const probed = reportProbes({ a: 7, b: 7, c: 7 }, cib, 'app');
+  const withTrait = trait => setAll(probed, 'lrm_rsc_op', 'unit-trait', trait);
+  assert.notDeepEqual(listClearings(withTrait('endless')), []);
+  for (const trait of ['plain', undefined]) {
+    assert.deepEqual(listClearings(withTrait(trait)), []);
+    assert.deepEqual(decide(withTrait(trait)).verdict, ['app']);
+  }
+});
+
 test('a missing answer of systemd clears no failure, and does not end the attempts', () => {
   const withTrait = (cib, trait) => setAll(cib, 'lrm_rsc_op', 'unit-trait', trait);
   const { cib } = decide(withTrait(bringDown('primitive app systemd:app'), 'endless'));

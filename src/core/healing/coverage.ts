@@ -18,11 +18,13 @@ import {
   getServiceId,
   hasOwnSetting,
 } from '../status/healing-settings.ts';
+import { attribute } from '../xml/element.ts';
 import {
   endsWithDiscovery,
   type Failure,
   findFamily,
   findLastRecord,
+  isFault,
   listFailedServices,
   listPrimitives,
 } from './services.ts';
@@ -70,6 +72,15 @@ export function listHalts(plan: Schedule, place: Place): readonly string[] {
   });
 }
 
+/** The executor of 0.5.0 has examined no unit. So after the upgrade, the probes of one attempt must do that. */
+function hasOldStop(status: ClusterStatus, place: Place): boolean {
+  const agent = findPlacedResource(status, place.resource)?.agent;
+  if (agent?.standard !== 'systemd' || isSafeToRetry(agent)) return false;
+  const last = findLastRecord(status, place);
+  const isReal = last !== undefined && attribute(last.xml, 'crm-debug-origin') !== 'crm_simulate';
+  return isReal && last.operation === 'stop' && !isFault(last) && last.unitTrait === undefined;
+}
+
 function isCovered(plan: Schedule, place: Place): boolean {
   const { status } = plan;
   const resource = findPlacedResource(status, place.resource);
@@ -89,7 +100,7 @@ function isCovered(plan: Schedule, place: Place): boolean {
   if (isSafeToRetry(resource.agent)) return true;
   if (listHalts(plan, place).length > 0) return false;
   // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
-  const trait = readTrait(place.node);
+  const trait = hasOldStop(status, place) ? 'unanswered' : readTrait(place.node);
   const mayBeEndless = trait === 'endless' || trait === 'disruptive' || trait === 'unanswered';
   return mayBeEndless && !mayUseStorage(status, resource.id);
 }
@@ -111,7 +122,8 @@ export function isUnexamined(status: ClusterStatus, place: Place): boolean {
 
 /** The default covers such a unit only for the probes. A failure that bars its node stays until one of them has the answer. */
 export const awaitsAnswer = (status: ClusterStatus, place: Place): boolean =>
-  findLastRecord(status, place)?.unitTrait === 'unanswered' && isUnexamined(status, place);
+  (hasOldStop(status, place) || findLastRecord(status, place)?.unitTrait === 'unanswered') &&
+  isUnexamined(status, place);
 
 /** Without `self-heal`, a failed promotion is repeated, too, and without a pause. */
 export const mayClearUnasked = (plan: Schedule, failure: Failure): boolean =>
