@@ -64,8 +64,7 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
         text: `${id} is ${Object.keys(cells).length === 0 || agent.startsWith('stonith:') ? 'not running' : 'down'}${mark}`,
         details: inaction,
       };
-    const details =
-      'No instance works in the promoted role. A promotion needs a score from the agent; crm_mon -A shows the scores.';
+    const details = `No instance works in the promoted role. ${describePromotion(status, id)}`;
     return {
       ...common,
       kind: 'no-primary',
@@ -114,6 +113,17 @@ function describeInaction(resource: ResourceStatus | undefined): string {
   return resource.flags.maintenance
     ? `${MAINTENANCE_REASON} ${refresh} End the maintenance when the work is done.`
     : `It is unmanaged, so the cluster does not start it. ${refresh} Have it managed again when the work is done.`;
+}
+
+function describePromotion(status: ClusterStatus, id: string): string {
+  const parts = listSupplies(status).find(({ top }) => top.id === id)?.needed ?? [];
+  if (parts.some(({ pendingAction }) => pendingAction === 'promote')) return 'A promotion is running.';
+  const failure = status.failures.findLast(
+    ({ resource, record }) => record.operation === 'promote' && parts.some(part => part.id === resource),
+  );
+  return failure === undefined
+    ? 'A promotion needs a score from the agent; crm_mon -A shows the scores.'
+    : `A promotion has failed on ${failure.node.name}; crm_mon shows the reason.`;
 }
 
 export const findUnwatchedServices = (

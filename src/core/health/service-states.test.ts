@@ -176,6 +176,7 @@ test('a promotable clone is down until a promotion has succeeded', () => {
     state: 'down',
     lacksPrimary: true,
   });
+  assert.match(createOverview(shop.status).problems[0].details, /A promotion is running/);
   assert.equal(shop.report('promote').service.state, 'running');
 });
 

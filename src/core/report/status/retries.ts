@@ -214,6 +214,15 @@ function listProbeFindings(status: ClusterStatus, view: View): readonly string[]
   return [...new Set([...lines, ...standIns])];
 }
 
+function listFencings(status: ClusterStatus, view: View): readonly string[] {
+  const fenced = readHealingNotes(status.cib).fenced.filter(
+    ({ resource, node }) => isRequested(status, resource, view) && !status.nodeByName.get(node)?.unclean,
+  );
+  return [...Map.groupBy(fenced, formatFencedFailure)].map(([line, { length }]) =>
+    length === 1 ? line : `${line} (${length} times)`,
+  );
+}
+
 /** While the resource runs elsewhere, nothing else shows that it has lost a spare node. */
 function listBars(status: ClusterStatus, view: View): readonly string[] {
   const lines = readHealingNotes(status.cib).fenced.flatMap(({ resource, node }) => {
@@ -236,11 +245,7 @@ export function retryOutline(status: ClusterStatus, view: View): readonly Outlin
     ...listStopsWithoutOutage(status)
       .filter(({ resource }) => isRequested(status, resource, view))
       .map(({ resource, node }) => `The stop of ${resource} has failed on ${node}. ${REPEATED_STOP}`),
-    ...readHealingNotes(status.cib)
-      .fenced.filter(
-        ({ resource, node }) => isRequested(status, resource, view) && !status.nodeByName.get(node)?.unclean,
-      )
-      .map(formatFencedFailure),
+    ...listFencings(status, view),
     ...listBars(status, view),
     ...readHealingNotes(status.cib)
       .loops.filter(({ resource }) => isRequested(status, resource, view))
