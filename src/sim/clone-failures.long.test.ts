@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { readServiceNotes } from '../core/cib/service-notes.ts';
+import { createOverview } from '../core/health/overview.ts';
 import { judgeServices } from '../core/health/service-states.ts';
 
 const readState = cluster => judgeServices(cluster.status).get('copies').state;
@@ -76,3 +77,84 @@ for (const [node, maxSeconds, minSeconds] of [
     assert.equal(start.text, `start copy ${node}`);
     assert.ok(start.seconds > minSeconds && start.seconds < maxSeconds, `after ${start.seconds} s`);
   });
+
+const BLOCKS = {
+  'an attempt': (cluster, node) => {
+    cluster.bringDown('copy', { nodes: [node] });
+    cluster.inject({ service: 'copy', actions: ['stop'], nodes: [node] });
+  },
+  'the brake': (cluster, node) => {
+    cluster.inject({ service: 'copy', actions: ['probe', 'start', 'stop'], nodes: [node] });
+    cluster.kill('copy', node);
+  },
+};
+
+/** n3 has the primary, n2 the next one, and n1 a blocked instance. */
+function createBlockedClone(agent: string, block): HealingCluster {
+  const cluster = new HealingCluster(
+    `primitive copy ocf:heartbeat:${agent} op monitor interval=5s role=Promoted op monitor interval=6s role=Unpromoted\n` +
+      'clone copies copy meta promotable=true notify=true self-heal=true',
+  );
+  for (const i of [3, 2, 1]) cluster.change(`node ${i}: n${i} attributes master-copy=${i}`);
+  cluster.run(10_000);
+  block(cluster, 'n1');
+  cluster.run(200_000);
+  assert.deepEqual([findPrimary(cluster), cluster.notes.confined[0].stop.phase], ['n3', 'blocked']);
+  return cluster;
+}
+
+const findPrimary = cluster =>
+  [...cluster.world.truth.activeOn('copy')].find(([, role]) => role === 'promoted')?.[0];
+
+/** Returns the nodes that are fenced before n2 is promoted. */
+function failOver(cluster, cause: () => void): readonly string[] {
+  const { length } = cluster.fenced;
+  cause();
+  cluster.run(60_000, () => findPrimary(cluster) === 'n2');
+  assert.equal(findPrimary(cluster), 'n2');
+  return cluster.fenced.slice(length);
+}
+
+for (const [title, block] of Object.entries(BLOCKS)) {
+  for (const [agent, fenced] of [
+    ['pgsqlms', ['n1']],
+    ['pgsql', []],
+  ] as const)
+    test(`a promotion of ${agent} gets ${fenced[0] ?? 'no node'} fenced for an instance that ${title} has blocked`, () => {
+      const cluster = createBlockedClone(agent, block);
+      assert.deepEqual(
+        failOver(cluster, () => cluster.change('node 3: n3 attributes standby=on')),
+        fenced,
+      );
+    });
+
+  test(`an instance that ${title} has blocked is fenced after a promotion has timed out`, () => {
+    const cluster = createBlockedClone('pgsql', block);
+    const { length } = cluster.fenced;
+    cluster.inject({ service: 'copy', actions: ['promote'], duration: 60_000, failedEffectShare: 0 });
+    cluster.change('node 3: n3 attributes standby=on');
+    cluster.run(40_000, () => cluster.fenced.length > length);
+    assert.deepEqual(cluster.fenced.slice(length), ['n1']);
+  });
+
+  test(`a promotion beside an instance that ${title} has blocked does not cost the quorum`, () => {
+    const cluster = createBlockedClone('pgsqlms', block);
+    assert.deepEqual(
+      failOver(cluster, () => cluster.destroy('n3')),
+      ['n3'],
+    );
+  });
+}
+
+test('the health names a failed promotion, and no missing score', () => {
+  const cluster = new HealingCluster(
+    'primitive copy ocf:heartbeat:pgsqlms op monitor interval=5s\nclone copies copy meta promotable=true self-heal=true',
+  );
+  const readDetails = () =>
+    createOverview(cluster.status).problems.find(({ kind }) => kind === 'no-primary').details;
+  assert.match(readDetails(), /needs a score/);
+  cluster.inject({ service: 'copy', actions: ['promote'] });
+  cluster.change('node 1: n1 attributes master-copy=1');
+  cluster.run(5000);
+  assert.match(readDetails(), /A promotion has failed on n1/);
+});

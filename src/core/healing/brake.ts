@@ -8,7 +8,6 @@ import {
 } from '../cib/healing-notes.ts';
 import { hasIncarnation, isSameBoot, readIncarnation } from '../cib/incarnations.ts';
 import { isSamePlace } from '../cib/note-fields.ts';
-import { countVotesWithout } from '../health/quorum.ts';
 import { getPrimitiveId, listPrimitiveIds, listTies } from '../health/ties.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { EXECUTION } from '../model/operation-status.ts';
@@ -26,6 +25,7 @@ import { findPlacedResource, getPlaceId, getServiceId, healsItself } from '../st
 import { findOnFail } from '../status/history/apply-record.ts';
 import { toPlace } from '../transition/actions.ts';
 import { attribute } from '../xml/element.ts';
+import { continuesWithout, listLostMembers } from './affordable-fencings.ts';
 import { isLastToStay } from './held-shutdowns.ts';
 import { GOOD_RUNNING_MS } from './old-failures.ts';
 import { toInput } from './rehearse.ts';
@@ -90,13 +90,9 @@ function deferFencings(plan: Schedule, fenced: readonly FencedFailure[]): readon
       listRecordsAt(status, failure).some(({ transitionKey }) => transitionKey === failure.result),
   );
   const targets = new Set(open.map(({ node }) => node));
-  const lost = members.flatMap(({ name, online, unclean, pending }) =>
-    targets.has(name) || (online && !unclean && !pending) ? [] : name,
-  );
+  const lost = listLostMembers(status).filter(name => !targets.has(name));
   for (const target of targets) {
-    const isAffordable =
-      lost.length + 1 < members.length &&
-      (status.options.noQuorumPolicy === 'ignore' || countVotesWithout(status, [...lost, target]).isQuorate);
+    const isAffordable = continuesWithout(status, [...lost, target]);
     const mayWait = !isAffordable && fenced.some(({ node }) => lost.includes(node));
     if (
       !mayWait ||

@@ -7,8 +7,11 @@ import {
   withHealingNotes,
 } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
+import { awaitsAllInstances } from '../model/known-agents.ts';
+import { stripInstanceNumber } from '../model/names.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { type SettledCluster, settle } from '../rehearsal/settle.ts';
+import { getTopResource } from '../report/status/resource-properties.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isUnderBrake, type RecordedFailure } from '../status/fenced-failures.ts';
@@ -17,6 +20,7 @@ import { toPlace } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
+import { continuesWithout, listLostMembers } from './affordable-fencings.ts';
 import { toInput } from './rehearse.ts';
 import { findActiveAt, findFamily, findLastRecord, isFault, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
@@ -40,9 +44,10 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
   // The next boot can lead to the same failed stop, and to the next fencing. Only a service that would run elsewhere is worth that.
   if (isUnderBrake(status, failure)) {
     const arrivals = wanted.filter(action => isArrivalOnGoodNode(status, action, note));
+    if (blocksPromotion(status, failure, arrivals)) return true;
     return arrivals.length > 0 && holdsUp(status, { unblocked, note }, arrivals);
   }
-  if (node.standby) return true;
+  if (node.standby || blocksPromotion(status, failure, wanted)) return true;
   const ofOthers = wanted.filter(
     action => !isSamePlace(toPlace(action), note) && servesOthers(plan, action, { note, notes }),
   );
@@ -52,6 +57,32 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
   if (ofOthers.some(action => !ARRIVALS.includes(action.operation) && followers.includes(action)))
     return true;
   return holdsUp(status, { unblocked, note }, ofOthers);
+}
+
+/**
+ * The notifications list a blocked instance as active, and no rehearsal shows what the agent does with that. `pgsqlms` waits for the
+ * position of each listed instance, so each promotion would time out. For another agent, only a promotion that has timed out is a sign of that.
+ */
+function blocksPromotion(
+  status: ClusterStatus,
+  { resource, node }: RecordedFailure,
+  actions: readonly GraphAction[],
+): boolean {
+  const id = getPlaceId(resource);
+  const isPromoted = actions.some(
+    action =>
+      action.operation === 'promote' && toPlace(action).resource === id && toPlace(action).node !== node.name,
+  );
+  if (!isPromoted || !getTopResource(resource).flags.notify) return false;
+  // Without the quorum no instance is promoted either, and all other services would stop.
+  if (!continuesWithout(status, [...new Set([...listLostMembers(status), node.name])])) return false;
+  if (resource.agent !== undefined && awaitsAllInstances(resource.agent)) return true;
+  return status.failures.some(
+    failure =>
+      failure.record.operation === 'promote' &&
+      stripInstanceNumber(failure.resource) === id &&
+      failure.record.executionStatus === EXECUTION.timeout,
+  );
 }
 
 /** Whether one of the actions is impossible while the stop of this note stays blocked. */

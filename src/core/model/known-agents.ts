@@ -123,3 +123,7 @@ export const probeElectsPrimary = (agent: Agent): boolean => isRedis(agent);
 
 /** If its last primary starts without its files, the replicas become empty, too. */
 export const overwritesReplicas = (agent: Agent): boolean => isRedis(agent);
+
+/** Its promotion waits for an answer of each instance that the notification lists as active. */
+export const awaitsAllInstances = ({ standard, type }: Agent): boolean =>
+  standard === 'ocf' && type === 'pgsqlms';
