@@ -9,6 +9,7 @@ import { createRetryRequest, isAttempting } from '../core/cib/retry-note.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { describeIncident } from '../core/events/story.ts';
 import { createOverview } from '../core/health/overview.ts';
+import { judgeServices } from '../core/health/service-states.ts';
 import { answerLines, describeAnswer } from '../core/report/explanation/answer.ts';
 import { explain } from '../core/scheduler/explain/explain.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
@@ -155,4 +156,17 @@ test('attempts that hang in all slots of all nodes do not delay a recovery', () 
   const times = Array.from({ length: 11 }, timeRecovery);
   assert.equal(cluster.notes.retries.filter(isAttempting).length, 10);
   assert.ok(Math.max(...times) < alone + 1, `${times} s, and ${alone} s alone`);
+});
+
+test('the service of a fenced node is down, also while a node that has joined still probes it', () => {
+  const cluster = new HealingCluster('primitive shop ocf:heartbeat:nginx op monitor interval=10s');
+  const [host] = cluster.locate('shop');
+  const joining = cluster.world.nodes.find(node => node !== cluster.dc && node.member.name !== host);
+  cluster.inject({ service: 'shop', actions: ['probe'], duration: 15_000, monitorFailureShare: 0 });
+  joining.reset();
+  cluster.run(60_000, () => cluster.record(100, /^probe shop/).length > 0);
+  cluster.send({ kind: 'fencer', operation: 'fence', target: host, action: 'off' });
+  cluster.run(3000);
+  assert.deepEqual([cluster.fenced.at(-1), cluster.locate('shop')], [host, []]);
+  assert.equal(judgeServices(cluster.status).get('shop').state, 'down');
 });

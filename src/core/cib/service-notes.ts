@@ -41,7 +41,7 @@ export interface Probation extends Place {
 export interface ServiceNotes {
   /** The node that has written them. A DC of 0.5.0 leaves the notes of its predecessor as they are. */
   readonly dc: string;
-  /** Changes with the reboot of any node. */
+  /** Changes with the reboot or the fencing of any node. */
   readonly boots: string;
   /** With the time since which they are down. */
   readonly down: ReadonlyMap<string, number>;
