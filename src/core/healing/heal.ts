@@ -5,7 +5,8 @@
  * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing, and has started only resources that
  *    `coverage.ts` or a person allows. The exception is a failure that healing itself has caused: see `spare-nodes.ts`.
  * 3. Before a retry, each resource that it would start has had a new probe on each node, unless that probe would elect a primary.
- * 4. Without a resource that has `self-heal`, the schedule is that of the CIB.
+ * 4. A schedule that hides a stand-in starts that resource nowhere, except after a new probe of the stand-in.
+ * 5. Without a resource that has `self-heal`, the schedule is that of the CIB.
  */
 
 import { earliest, type Instant, instant } from '../base/time.ts';
@@ -28,11 +29,18 @@ import { followConfinedFailures, listStopTimes } from './failed-stops.ts';
 import { findShutdownHold, hideShutdowns } from './held-shutdowns.ts';
 import { clearOldFailures } from './old-failures.ts';
 import { followOutages } from './pauses.ts';
-import { followLateProbes, hideStandIns, keepFoundCopies, requestProbes } from './probes.ts';
+import {
+  followLateProbes,
+  hideStandIns,
+  keepFoundCopies,
+  requestProbes,
+  startsBesideStandIn,
+} from './probes.ts';
 import { clearFencedCounts, clearOnPaper } from './rehearse.ts';
 import { MAX_PAUSE_MS } from './retry-states.ts';
 import { findFamily, listExecutedActions } from './services.ts';
 import { clearNeededSpares } from './spare-nodes.ts';
+import { listStandIns } from './yielding.ts';
 
 export interface Healing extends HealingStep {
   /** The schedule to execute, and the CIB that it was computed from. */
@@ -61,7 +69,9 @@ export function heal(input: ScheduleInput): Healing {
   if (findShutdownHold(plan.status) !== undefined) edit(hideShutdowns(cib, plan.status));
   const found = keepFoundCopies(plan);
   edit(clearOnPaper(cib, found));
+  const visible = { cib, plan };
   edit(hideStandIns(cib, plan));
+  if (startsBesideStandIn(plan, listStandIns(visible.plan))) ({ cib, plan } = visible);
   const notes = { ...readHealingNotes(cib), ...followed };
   // The retries stay until the CIB of the cluster has these clearings.
   if (found.length > 0) return { plan, cib, notes, clearings: found, deadline: undefined };

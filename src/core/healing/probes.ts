@@ -26,6 +26,7 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluste
 import { followsLateProbe } from '../status/fenced-failures.ts';
 import { findPlacedResource, getPlaceId } from '../status/healing-settings.ts';
 import { isProbe, toPlace } from '../transition/actions.ts';
+import { listActions } from '../transition/continuation.ts';
 import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
 import { child, idOf, withAttribute, withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
 import { listAttemptClearings } from './choices.ts';
@@ -189,6 +190,17 @@ export function hideStandIns(input: XmlElement, plan: Schedule): XmlElement {
         },
       }),
     input,
+  );
+}
+
+/** `plan` has these copies as stopped. The schedule that had them can lack a start just because of them: it would migrate them, for example. */
+export function startsBesideStandIn(plan: Schedule, standIns: readonly Place[]): boolean {
+  if (standIns.length === 0) return false;
+  const actions = listActions(plan.graph.synapses);
+  return standIns.some(
+    copy =>
+      actions.some(({ operation, resource }) => operation === 'start' && resource?.id === copy.resource) &&
+      !listExecutedActions(plan).some(action => isProbeAt([copy], action)),
   );
 }
 
