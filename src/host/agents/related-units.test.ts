@@ -43,6 +43,8 @@ for (const [title, app, off, expected] of [
   ['a running database', { Requires: ['db.service'] }, {}, false],
   ['a missing unit', WANTS, { LoadState: 'not-found' }, false],
   ['a running part', { ConsistsOf: ['worker.service'] }, {}, true],
+  ['a running unit that gets its stop', { PropagatesStopTo: ['worker.service'] }, {}, true],
+  ['a running unit that is bound to it', { BoundBy: ['worker.service'] }, {}, true],
   ['its own part', WANTS, { PartOf: ['app'] }, false],
   ['a unit that stops when it is unneeded', WANTS, { StopWhenUnneeded: true }, false],
   ['a unit whose condition has failed', WANTS, { ConditionResult: false, ConditionTimestamp: 1 }, false],

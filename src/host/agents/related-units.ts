@@ -6,6 +6,9 @@ import { isRunning, type Unit, type UnitState } from './systemd-unit.ts';
 const UNIT_OF_HOST =
   /^(?:-|tmp|var|var-tmp)\.mount$|\.(?:slice|device)$|^(?:sysinit|basic|(?:network|nss-|time-|local-fs|remote-fs).*)\.target$|^(?:systemd-|dbus\.)/;
 
+/** systemd has these from version 249 on. */
+const NEWER_PROPERTIES = ['Upholds', 'PropagatesStopTo'];
+
 const PULLS = ['Wants', 'Requires', 'BindsTo', 'Upholds'];
 
 async function readNames(
@@ -16,8 +19,7 @@ async function readNames(
   const lists = await Promise.all(
     properties.map(name =>
       unit.readProperty(state, `Unit.${name}`).catch((error: unknown) => {
-        // systemd has it from version 249 on.
-        if (name === 'Upholds' && error instanceof Refusal) return [];
+        if (NEWER_PROPERTIES.includes(name) && error instanceof Refusal) return [];
         throw error;
       }),
     ),
@@ -89,7 +91,10 @@ export async function wouldChangeOthers(owner: Unit): Promise<boolean> {
     const state = await unit.readState();
     if (state === undefined) continue;
     if (name !== owner.name && (await isHalted(unit, state, owner.name))) return true;
-    const ties = name === owner.name ? [...CONFLICTS, 'ConsistsOf', 'RequiredBy'] : CONFLICTS;
+    const ties =
+      name === owner.name
+        ? [...CONFLICTS, 'ConsistsOf', 'RequiredBy', 'BoundBy', 'PropagatesStopTo']
+        : CONFLICTS;
     for (const rival of await readNames(unit, state, ties))
       if (rival !== 'shutdown.target' && (await isActive(owner.selectOther(rival)))) return true;
     for (const pulled of await readNames(unit, state, name === owner.name ? [...PULLS, 'OnFailure'] : PULLS))

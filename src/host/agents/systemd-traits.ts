@@ -6,7 +6,7 @@ import { readCommands, START_SETTINGS, STOP_SETTINGS, type UnitCommand } from '.
 import type { SystemdConnection } from './systemd-connection.ts';
 import { type JournalLine, readJournal } from './systemd-journal.ts';
 import { Unit, type UnitState } from './systemd-unit.ts';
-import { readShellScript } from './unit-scripts.ts';
+import { readUnitScripts, type UnitScripts } from './unit-scripts.ts';
 
 export interface RestartPolicy {
   readonly restart: string;
@@ -37,7 +37,10 @@ export const attachesStorage = (commands: readonly UnitCommand[]): boolean =>
 export const mayScriptMount = (script: string): boolean =>
   STORAGE_PROGRAM.test(script) || (/^\s*(?:\.|source)\s/m.test(script) && /\btrap\s/.test(script));
 
-/** A script can call others, which are not read. A pair of commands before and after the service may attach and release a disk. */
+const mayScriptsMount = ({ texts, isComplete }: UnitScripts): boolean =>
+  !isComplete || texts.some(mayScriptMount);
+
+/** A script can call programs, which are not read. A pair of commands before and after the service may attach and release a disk. */
 export const mayHoldClaim = (commands: readonly UnitCommand[]): boolean =>
   commands.some(({ setting }) => setting === 'ExecStartPre') &&
   commands.some(({ setting, line }) => setting.startsWith('ExecStop') && !SIGNAL_PROGRAM.test(line));
@@ -119,7 +122,7 @@ interface LastStart {
   /** The cluster has stopped the unit since. */
   isEnded: boolean;
   /** The shell scripts of its commands, once they have been read. */
-  scripts?: readonly string[];
+  scripts?: UnitScripts;
 }
 
 interface Inactivity {
@@ -134,9 +137,9 @@ async function readScripts(
   start: LastStart | undefined,
   commands: readonly UnitCommand[],
   signal: AbortSignal,
-): Promise<readonly string[]> {
-  if (start === undefined) return [];
-  start.scripts ??= await Promise.all(commands.map(command => readShellScript(command, signal)));
+): Promise<UnitScripts> {
+  if (start === undefined) return { texts: [], isComplete: true };
+  start.scripts ??= await readUnitScripts(commands, signal);
   return start.scripts;
 }
 
@@ -186,7 +189,7 @@ export class UnitTraits {
     if (commands.some(({ line }) => mayControlService(line))) return true;
     // Debian's apachectl starts its own unit if a person calls it.
     if (isSafeToRetry({ standard: 'systemd', type: unit.name })) return false;
-    return (await readScripts(this.#starts.get(unit.name), commands, signal)).some(mayControlService);
+    return (await readScripts(this.#starts.get(unit.name), commands, signal)).texts.some(mayControlService);
   }
 
   async #readOwnTrait(
@@ -202,7 +205,7 @@ export class UnitTraits {
     const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
     if (attachesStorage(commands) || (await requiresOwnUnit(unit, state))) return 'storage';
     const scripts = await readScripts(start, commands, signal);
-    if (scripts.some(mayScriptMount)) return 'storage';
+    if (mayScriptsMount(scripts)) return 'storage';
     // The commands of a web server only check its configuration, and end it.
     const isKnown = isSafeToRetry({ standard: 'systemd', type: name });
     if (mayHoldClaim(commands) && !isKnown) return 'storage';
@@ -217,7 +220,7 @@ export class UnitTraits {
       if (lines.some(({ jobType }) => jobType === 'stop')) return 'halted';
       const lifeMs = await measureLifeMs(unit, state, { startedAtMs: start.timeMs, lines });
       const isShortLived = lifeMs <= START_CHECK_MS;
-      if (mayHaveOuterWorker(commands, scripts, { isShortLived }) && !isKnown) return 'lingering';
+      if (mayHaveOuterWorker(commands, scripts.texts, { isShortLived }) && !isKnown) return 'lingering';
       if (isShortLived) return 'short-lived';
     }
     return (await this.#restartsEndlessly(unit, state, { mayReload: hasStopped, signal }))
