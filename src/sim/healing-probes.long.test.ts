@@ -174,6 +174,23 @@ test('the attempts of a unit continue after a probe that has timed out', () => {
   assert.match(cluster.record(400_000).join(), /^start app n.$/);
 });
 
+for (const [mayMigrate, expected] of [
+  [false, ['stop copy n2', 'start copy n1']],
+  [true, ['migrate_to copy n2', 'migrate_from copy n1', 'stop copy n2']],
+] as const)
+  test(`a cleanup starts no second copy beside a stand-in with allow-migrate=${mayMigrate}`, () => {
+    const cluster = new HealingCluster(
+      `${PARTS}primitive copy ocf:heartbeat:IPaddr2 op monitor interval=10s meta allow-migrate=${mayMigrate}\n` +
+        'group site ip copy\nlocation only ip rule -inf: #uname ne n1',
+    );
+    const repair = cluster.bringDown('copy');
+    cluster.world.truth.set('copy', 'n2', 'started');
+    assert.deepEqual(cluster.record(100_000), []);
+    repair();
+    ENDS['a cleanup'](cluster);
+    assert.deepEqual(cluster.record(30_000), expected);
+  });
+
 for (const id of ['app', 'web'])
   test(`${id}, started by hand apart from its address, stays, and its group counts as down`, () => {
     const cluster = new HealingCluster(`${PARTS}${UNIT}group site ip ${id}`);
@@ -188,10 +205,14 @@ for (const id of ['app', 'web'])
     assert.deepEqual(cluster.locate(id), cluster.locate('ip'));
   });
 
-test('the status does not offer the setting for Redis', () => {
-  const cluster = new HealingCluster(
-    'primitive db ocf:heartbeat:redis op monitor interval=10s\nclone dbs db meta promotable=true',
-  );
-  cluster.bringDown('db');
-  assert.match(JSON.stringify(retryOutline(cluster.status, {})), /crm resource retry dbs(?!.*set self-heal)/);
-});
+for (const agent of ['redis', 'galera'])
+  test(`the status does not offer the setting for ${agent}`, () => {
+    const cluster = new HealingCluster(
+      `primitive db ocf:heartbeat:${agent} op monitor interval=10s\nclone dbs db meta promotable=true`,
+    );
+    cluster.bringDown('db');
+    assert.match(
+      JSON.stringify(retryOutline(cluster.status, {})),
+      /crm resource retry dbs(?!.*set self-heal)/,
+    );
+  });

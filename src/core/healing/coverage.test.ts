@@ -272,3 +272,17 @@ test('a web server whose probe has not examined its unit is not started, and is 
   assert.deepEqual(listClearings(probed), []);
   assert.equal(readHealingNotes(step(step(probed, PAUSE_MS), HOUR_MS)).retries[0].state, 'probing');
 });
+
+test('a stand-in on the only node of its unit does not end the probes', () => {
+  const failed = step(
+    failStarts(
+      run(load(RUNNING, 'primitive app systemd:app\nlocation only app rule -inf: #uname ne a')),
+      'app',
+      ['a'],
+    ),
+  );
+  const { cib, verdict } = decide(step(setAll(failed, 'lrm_rsc_op', 'unit-trait', 'run-by-hand')));
+  assert.equal(verdict, 'probing');
+  const probed = reportProbes({ a: 7, b: 7, c: 7 }, cib, 'app');
+  assert.deepEqual(listClearings(setAll(probed, 'lrm_rsc_op', 'unit-trait', 'run-by-hand')), []);
+});

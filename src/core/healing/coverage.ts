@@ -8,7 +8,7 @@ import { readHealingNotes } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import type { Objection } from '../cib/retry-note.ts';
 import { readServiceNotes } from '../cib/service-notes.ts';
-import { isSafeToRetry, mayBeStorage, mayBeUnit } from '../model/known-agents.ts';
+import { isSafeToRetry, mayBeStorage, mayBeUnit, type UnitTrait } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
@@ -72,6 +72,9 @@ export function listHalts(plan: Schedule, place: Place): readonly string[] {
   });
 }
 
+/** With each but the first, only the probes follow. A unit has `run-by-hand` while it is a stand-in. */
+const POSSIBLY_ENDLESS: readonly UnitTrait[] = ['endless', 'disruptive', 'unanswered', 'run-by-hand'];
+
 /** The executor of 0.5.0 has examined no unit. So after the upgrade, the probes of one attempt must do that. */
 function hasOldStop(status: ClusterStatus, place: Place): boolean {
   const agent = findPlacedResource(status, place.resource)?.agent;
@@ -101,7 +104,7 @@ function isCovered(plan: Schedule, place: Place): boolean {
   if (listHalts(plan, place).length > 0) return false;
   // Without a cluster, systemd would restart the unit during a repair, too. But it would not do so on another host with the same disk.
   const trait = hasOldStop(status, place) ? 'unanswered' : readTrait(place.node);
-  const mayBeEndless = trait === 'endless' || trait === 'disruptive' || trait === 'unanswered';
+  const mayBeEndless = trait !== undefined && POSSIBLY_ENDLESS.includes(trait);
   return mayBeEndless && !mayUseStorage(status, resource.id);
 }
 

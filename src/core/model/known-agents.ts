@@ -124,6 +124,9 @@ export const probeElectsPrimary = (agent: Agent): boolean => isRedis(agent);
 /** If its last primary starts without its files, the replicas become empty, too. */
 export const overwritesReplicas = (agent: Agent): boolean => isRedis(agent);
 
+/** The state transfer to a joining server can block all writes on a healthy one, for as long as it hangs. */
+export const blocksDonor = ({ standard, type }: Agent): boolean => standard === 'ocf' && type === 'galera';
+
 /** Its promotion waits for an answer of each instance that the notification lists as active. */
 export const awaitsAllInstances = ({ standard, type }: Agent): boolean =>
   standard === 'ocf' && type === 'pgsqlms';

@@ -13,7 +13,7 @@ import {
   type Retry,
 } from '../../cib/retry-note.ts';
 import { formatTimestamp } from '../../model/iso8601.ts';
-import { overwritesReplicas } from '../../model/known-agents.ts';
+import { blocksDonor, overwritesReplicas } from '../../model/known-agents.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { findResourceHistory } from '../../operation-history/node-history.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
@@ -117,7 +117,7 @@ const mustStayUnset = ({ resourceById }: ClusterStatus, id: string): boolean =>
   [...resourceById.values()].some(
     part =>
       part.agent !== undefined &&
-      overwritesReplicas(part.agent) &&
+      (overwritesReplicas(part.agent) || blocksDonor(part.agent)) &&
       [getPlaceId(part), getServiceId(part)].includes(id),
   );
 
