@@ -146,6 +146,10 @@ test('a unit that 0.5.0 has stopped is probed, and its trait then decides', () =
     'crm-debug-origin',
     'do_update_resource',
   );
+  assert.match(
+    JSON.stringify(retryOutline(healAfter(step(old), 0).plan.status, {})),
+    /first examines the unit of app/,
+  );
   const { cib, verdict } = decide(step(old));
   assert.equal(verdict, 'probing');
   const probed = reportProbes({ a: 7, b: 7, c: 7 }, cib, 'app');

@@ -18,13 +18,12 @@ import {
   getServiceId,
   hasOwnSetting,
 } from '../status/healing-settings.ts';
-import { attribute } from '../xml/element.ts';
+import { hasOldStop } from '../status/unexamined-units.ts';
 import {
   endsWithDiscovery,
   type Failure,
   findFamily,
   findLastRecord,
-  isFault,
   listFailedServices,
   listPrimitives,
 } from './services.ts';
@@ -74,15 +73,6 @@ export function listHalts(plan: Schedule, place: Place): readonly string[] {
 
 /** With each but the first, only the probes follow. A unit has `run-by-hand` while it is a stand-in. */
 const POSSIBLY_ENDLESS: readonly UnitTrait[] = ['endless', 'disruptive', 'unanswered', 'run-by-hand'];
-
-/** The executor of 0.5.0 has examined no unit. So after the upgrade, the probes of one attempt must do that. */
-function hasOldStop(status: ClusterStatus, place: Place): boolean {
-  const agent = findPlacedResource(status, place.resource)?.agent;
-  if (agent?.standard !== 'systemd' || isSafeToRetry(agent)) return false;
-  const last = findLastRecord(status, place);
-  const isReal = last !== undefined && attribute(last.xml, 'crm-debug-origin') !== 'crm_simulate';
-  return isReal && last.operation === 'stop' && !isFault(last) && last.unitTrait === undefined;
-}
 
 function isCovered(plan: Schedule, place: Place): boolean {
   const { status } = plan;

@@ -25,6 +25,7 @@ import {
   getServiceId,
   hasOwnSetting,
 } from '../../status/healing-settings.ts';
+import { hasOldStop } from '../../status/unexamined-units.ts';
 import { readFamilies } from '../../transition/families.ts';
 import { type Outline, section } from '../outline.ts';
 import { describeFoundCopy, listFoundCopies } from './found-copies.ts';
@@ -187,12 +188,19 @@ function listStopsWithoutOutage(status: ClusterStatus): readonly Place[] {
   });
 }
 
+const awaitsAttempt = (status: ClusterStatus, part: ResourceStatus): boolean =>
+  listOutages(status).some(({ id, state }) => id === getServiceId(part) && state === 'waiting');
+
 function describeProbeFinding(status: ClusterStatus, part: ResourceStatus, node: string): readonly string[] {
   const resource = getPlaceId(part);
   const records = findResourceHistory(status.nodeHistories.get(node), resource)?.records ?? [];
   if (records.some(({ unitTrait }) => unitTrait === 'run-by-hand'))
     return [`No attempt starts ${resource} while ${node} has a copy that the cluster cannot take over.`];
   const isWaiting = part.activeOn.length === 0 && !hasOwnSetting(status, part);
+  if (isWaiting && hasOldStop(status, { resource, node }) && awaitsAttempt(status, part))
+    return [
+      `The next attempt first examines the unit of ${resource}, and starts it only if systemd would restart it without end.`,
+    ];
   if (!isWaiting || !records.some(({ unitTrait }) => unitTrait === 'disruptive')) return [];
   return [
     `No attempt starts ${resource} on ${node} while that would start or stop another unit there. "crm resource retry ${getServiceId(part)}" accepts that.`,
