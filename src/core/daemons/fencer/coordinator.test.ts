@@ -277,3 +277,21 @@ test('a run has the timeout of the request, and without one fencing-timeout', ()
     [7000, 60_000],
   );
 });
+
+for (const [first, second, calls, answers] of [
+  ['on', 'off', ['a on', 'a off', 'b off'], 'failed,ok'],
+  ['off', 'on', ['a off', 'b off'], 'failed,ok'],
+] as const)
+  test(`an unfencing of the DC yields to a fencing of that node, if ${first} is requested first`, () => {
+    const cluster = new FencerCluster({
+      devices: DEVICES.filter(({ id }) => id === 'a' || id === 'b'),
+      cib: formatTopology('spare', 'a,b'),
+      nodes: ['n1'],
+    });
+    for (const action of [first, second]) cluster.requestFencing('n1', 'spare', { action });
+    assert.deepEqual(
+      cluster.finishAllAgents().map(call => call.split(' ').slice(1, 3).join(' ')),
+      calls,
+    );
+    assert.equal(String(cluster.takeAnswers()), answers);
+  });

@@ -7,7 +7,7 @@ import { assert } from '../../base/assert.ts';
 import { addDuration, hasTimedOut, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { findLevels } from '../../cib/fencing-levels.ts';
-import type { FenceOffer, FenceRunResult } from '../../messages/fencer.ts';
+import { CONTROLLER_CLIENT, type FenceOffer, type FenceRunResult } from '../../messages/fencer.ts';
 import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import type { NodeName } from '../../model/names.ts';
 import { hostNow } from '../host-clock.ts';
@@ -96,9 +96,34 @@ function continueFencing(turn: Turn, fencing: PlannedFencing, operation: Fencing
   else if (currentRun !== undefined) checkRun(turn, { ...fencing, currentRun }, operation);
   else if (planning.isDone(plan)) multicastResult(turn, fencing, operation, undefined);
   else if (step === undefined) endRound(turn, fencing, operation);
+  else if (isOverruled(turn, operation))
+    multicastResult(turn, fencing, operation, {
+      refusal: 'failed',
+      reason: `${operation.target} is being fenced`,
+    });
+  else if (listOpposites(turn, operation).earlier.length > 0) setFencing(turn, fencing);
   else if (step.device !== WATCHDOG_DEVICE) startStep(turn, fencing, operation, step);
   else if (!tryWatchdog(turn, fencing, { ...operation, ...step }))
     continueFencing(turn, { ...fencing, plan: planning.failStep(plan) }, operation);
+}
+
+/** A fencing and an unfencing of one node must not overlap: the late `on` of one device could undo the `off` of another. */
+function listOpposites({ state }: Turn, { id, target, action }: FencingOperation) {
+  const pending = [...state.operations.values()];
+  const position = pending.findIndex(other => other.id === id);
+  const isOpposite = (other: FencingOperation): boolean =>
+    other.target === target && (other.action === 'on') !== (action === 'on');
+  return {
+    earlier: pending.slice(0, position).filter(isOpposite),
+    later: pending.slice(position).filter(isOpposite),
+  };
+}
+
+/** Only a person can decide to connect a node right after its fencing. */
+function isOverruled(turn: Turn, operation: FencingOperation): boolean {
+  if (operation.action !== 'on') return false;
+  const { earlier, later } = listOpposites(turn, operation);
+  return later.length > 0 || (earlier.length > 0 && operation.client === CONTROLLER_CLIENT);
 }
 
 /** Without a result the device may be intact, so another peer repeats the step. */

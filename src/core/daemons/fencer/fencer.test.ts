@@ -343,7 +343,7 @@ test('a reboot that an administrator requests is not merged into a pending off, 
   const cluster = new FencerCluster({ nodes: ['n1'] });
   cluster.requestFencing('n1', 'n3', { action: 'off' });
   cluster.sendRequest('n1', { operation: 'fence', target: nodeName('n3'), action: 'reboot' });
-  cluster.requestFencing('n1', 'n3', { action: 'on' });
+  cluster.sendRequest('n1', { operation: 'fence', target: nodeName('n3'), action: 'on' });
   assert.deepEqual(
     cluster.finishAllAgents(),
     ['off', 'reboot', 'on'].map(action => `n1 switch ${action} n3`),
