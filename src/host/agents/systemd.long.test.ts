@@ -54,6 +54,8 @@ async function startFake(context, intercept = (_message, _bus) => false) {
             'Conflicts',
             'ConflictedBy',
             'ConsistsOf',
+            'BoundBy',
+            'PropagatesStopTo',
             'Upholds',
             'OnFailure',
           ].map(name => [name, new Variant('as', [])]),

@@ -81,7 +81,10 @@ describe('verify-stop', { concurrency: true }, () => {
   ])
     test(title, async context => {
       const host = new ServiceHost(context);
-      writeFileSync(join(host.folder, 'server'), `trap '${handler}' TERM; echo $$ >db; sleep 100 & wait`);
+      writeFileSync(
+        join(host.folder, 'server'),
+        `trap '${handler}' TERM; echo $$ >db; while :; do sleep 100 & wait; done`,
+      );
       await host.act('start', web, `setsid -f sh -c 'echo $$ >web; sh server & wait'; ${awaitFile('db')}`);
       const [server] = await host.find('db', 'web');
       assert.deepEqual(await host.act('stop', { ...web, ...FIRST }, STOP), []);
