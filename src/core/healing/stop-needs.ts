@@ -60,8 +60,8 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
 }
 
 /**
- * The notifications list a blocked instance as active, and no rehearsal shows what the agent does with that. `pgsqlms` waits for the
- * position of each listed instance, so each promotion would time out. For another agent, only a promotion that has timed out is a sign of that.
+ * The notifications list a blocked instance as active, and no rehearsal includes the agent's reaction to that list. `pgsqlms` waits for the
+ * position of each listed instance, so each promotion would time out. For another agent, only a promotion that has timed out is a sign of such a wait.
  */
 function blocksPromotion(
   status: ClusterStatus,
