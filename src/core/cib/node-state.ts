@@ -7,7 +7,7 @@
  * - `expected`: `member` while it may run services, `down` after a clean shutdown or a fencing. Missing before its first join.
  */
 import { isSameNodeName } from '../model/names.ts';
-import { attribute, type XmlElement } from '../xml/element.ts';
+import { attribute, child, type XmlElement } from '../xml/element.ts';
 import { sectionOf } from './sections.ts';
 
 export const findNodeState = (cib: XmlElement | undefined, node: string): XmlElement | undefined =>
@@ -28,6 +28,12 @@ export const isBanned = (nodeState: XmlElement): boolean => attribute(nodeState,
 /** The node has shut down cleanly, or was fenced. `FENCING_ORIGIN` tells these apart. */
 export const hasLeftCleanly = (nodeState: XmlElement): boolean =>
   attribute(nodeState, 'crmd') !== 'online' && attribute(nodeState, 'expected') === 'down';
+
+/** A fencing deletes the operation history of the node. A clean shutdown keeps it. */
+export const isDownWithoutHistory = (nodeState: XmlElement | undefined): boolean =>
+  nodeState !== undefined &&
+  attribute(nodeState, 'expected') === 'down' &&
+  child(nodeState, 'lrm') === undefined;
 
 /** The node was down, and its new `pacemakerd` has not joined yet. */
 export const isReturning = (nodeState: XmlElement): boolean =>

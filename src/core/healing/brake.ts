@@ -23,13 +23,14 @@ import {
 } from '../status/fenced-failures.ts';
 import { findPlacedResource, getPlaceId, getServiceId, healsItself } from '../status/healing-settings.ts';
 import { findOnFail } from '../status/history/apply-record.ts';
+import { findLastRecord, listRecordsAt } from '../status/place-records.ts';
 import { toPlace } from '../transition/actions.ts';
 import { attribute } from '../xml/element.ts';
 import { continuesWithout, listLostMembers } from './affordable-fencings.ts';
 import { isLastToStay } from './held-shutdowns.ts';
 import { GOOD_RUNNING_MS } from './old-failures.ts';
 import { toInput } from './rehearse.ts';
-import { findLastRecord, isFault, isWorking, listExecutedActions, listRecordsAt } from './services.ts';
+import { isFault, isWorking, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
 
 export function followFencedFailures(plan: Schedule): readonly FencedFailure[] {

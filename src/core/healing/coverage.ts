@@ -18,12 +18,12 @@ import {
   getServiceId,
   hasOwnSetting,
 } from '../status/healing-settings.ts';
+import { findLastRecord } from '../status/place-records.ts';
 import { hasOldStop } from '../status/unexamined-units.ts';
 import {
   endsWithDiscovery,
   type Failure,
   findFamily,
-  findLastRecord,
   listFailedServices,
   listPrimitives,
 } from './services.ts';

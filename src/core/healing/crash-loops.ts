@@ -31,11 +31,12 @@ import type { ClusterStatus, FailedOperation, ResourceStatus } from '../status/c
 import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { findPlacedResource, getServiceId, hasOwnSetting, healsItself } from '../status/healing-settings.ts';
 import { readOnFail } from '../status/history/apply-record.ts';
+import { findLastRecord } from '../status/place-records.ts';
 import { mayUseStorage } from './coverage.ts';
 import { findClusterHold } from './holds.ts';
 import { isWorseConnected } from './lost-connections.ts';
 import { rehearse } from './rehearse.ts';
-import { countCopies, findFamily, findLastRecord, listPrimitives } from './services.ts';
+import { countCopies, findFamily, listPrimitives } from './services.ts';
 import { followSpares, listUntouchedNodes } from './spare-nodes.ts';
 
 const MAX_CRASHES = 3;

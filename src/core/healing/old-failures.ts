@@ -5,13 +5,13 @@ import type { Clearing, HealingNotes } from '../cib/healing-notes.ts';
 import { formatPlace } from '../cib/note-fields.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
+import { findLastRecord } from '../status/place-records.ts';
 import { mayClearUnprobed } from './coverage.ts';
 import { findHold } from './holds.ts';
 import { rehearseClearing } from './rehearse.ts';
 import {
   endsWithFault,
   type Failure,
-  findLastRecord,
   isActiveAt,
   isWorking,
   listFailedServices,

@@ -25,6 +25,7 @@ import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { followsLateProbe } from '../status/fenced-failures.ts';
 import { findPlacedResource, getPlaceId } from '../status/healing-settings.ts';
+import { findLastRecord } from '../status/place-records.ts';
 import { isProbe, toPlace } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
 import type { GraphAction, GraphInput, TransitionGraph } from '../transition/graph.ts';
@@ -35,7 +36,6 @@ import { rehearseAdoption } from './rehearse.ts';
 import {
   endsWithDiscovery,
   endsWithFault,
-  findLastRecord,
   isFault,
   isWorking,
   listExecutedActions,
@@ -193,7 +193,7 @@ export function hideStandIns(input: XmlElement, plan: Schedule): XmlElement {
   );
 }
 
-/** `plan` has these copies as stopped. The schedule that had them can lack a start just because of them: it would migrate them, for example. */
+/** `plan` has these copies as stopped. The schedule that had them can lack a start just because of them. */
 export function startsBesideStandIn(plan: Schedule, standIns: readonly Place[]): boolean {
   if (standIns.length === 0) return false;
   const actions = listActions(plan.graph.synapses);

@@ -5,8 +5,6 @@ import type { Place } from '../cib/note-fields.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { OCF } from '../model/operation-status.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
-import { lastRecordId } from '../operation-history/format-record.ts';
-import { findResourceHistory } from '../operation-history/node-history.ts';
 import {
   isDiscovery,
   isFailure,
@@ -28,6 +26,7 @@ import { isBarredFromPromotion } from '../status/failed-promotions.ts';
 import { isConfined } from '../status/fenced-failures.ts';
 import { getPlaceId, healsItself } from '../status/healing-settings.ts';
 import { getFailCount, hasFailures } from '../status/history/fail-counts.ts';
+import { findLastRecord, listRecordsAt } from '../status/place-records.ts';
 import { getActionAttribute } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
 import { readFamilies } from '../transition/families.ts';
@@ -77,14 +76,6 @@ export const findActiveAt = (
   { resource, node }: Place,
 ): ResourceStatus | undefined =>
   nodeByName.get(node)?.activeResources.find(part => getPlaceId(part) === resource);
-
-export const listRecordsAt = (
-  { nodeHistories }: ClusterStatus,
-  { resource, node }: Place,
-): readonly OperationRecord[] => findResourceHistory(nodeHistories.get(node), resource)?.records ?? [];
-
-export const findLastRecord = (status: ClusterStatus, place: Place): OperationRecord | undefined =>
-  listRecordsAt(status, place).find(({ id }) => id === lastRecordId(place.resource));
 
 export const isFault = (record: OperationRecord): boolean => isFailure(record) && !isDiscovery(record);
 

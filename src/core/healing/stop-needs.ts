@@ -16,13 +16,14 @@ import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isUnderBrake, type RecordedFailure } from '../status/fenced-failures.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
+import { findLastRecord } from '../status/place-records.ts';
 import { toPlace } from '../transition/actions.ts';
 import { listActions } from '../transition/continuation.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
 import { continuesWithout, listLostMembers } from './affordable-fencings.ts';
 import { toInput } from './rehearse.ts';
-import { findActiveAt, findFamily, findLastRecord, isFault, listExecutedActions } from './services.ts';
+import { findActiveAt, findFamily, isFault, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
 import { isUnwanted } from './yielding.ts';
 

@@ -10,17 +10,12 @@ import { type FoundCopy, listFoundCopies } from '../report/status/found-copies.t
 import type { Schedule } from '../scheduler/schedule.ts';
 import { schedule } from '../scheduler/schedule.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
+import { findLastRecord } from '../status/place-records.ts';
 import { isProbe, toPlace } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import { mayUseStorage } from './coverage.ts';
 import { toInput } from './rehearse.ts';
-import {
-  findActiveAt,
-  findFamily,
-  findLastRecord,
-  listExecutedActions,
-  listFailedServices,
-} from './services.ts';
+import { findActiveAt, findFamily, listExecutedActions, listFailedServices } from './services.ts';
 import { hasLostTicket, needsTicket } from './tickets.ts';
 
 /** Whether a person or a ticket demands the end of the resource at this place. */

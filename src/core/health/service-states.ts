@@ -9,10 +9,10 @@
 import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
 import { getBoot, readIncarnation } from '../cib/incarnations.ts';
-import { hasLeftCleanly } from '../cib/node-state.ts';
+import { hasLeftCleanly, isDownWithoutHistory } from '../cib/node-state.ts';
 import { isRunOn, listDeletedCrashes, type Probation, readServiceNotes } from '../cib/service-notes.ts';
 import { hashText } from '../events/record.ts';
-import { findHistoryElement, findResourceHistory } from '../operation-history/node-history.ts';
+import { findResourceHistory } from '../operation-history/node-history.ts';
 import { isPending, isProbe, type OperationRecord } from '../operation-history/operation-record.ts';
 import { listFoundCopies } from '../report/status/found-copies.ts';
 import { getDisplayId, isImplicitConnection } from '../report/status/resource-properties.ts';
@@ -21,7 +21,6 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluste
 import { findPlacedResource, getPlaceId, getServiceId } from '../status/healing-settings.ts';
 import { endsWithFailure, listUnprobedNodes } from '../status/history/doubts.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
-import { attribute } from '../xml/element.ts';
 import { listCutOffAddresses } from './carriers.ts';
 import {
   type Copy,
@@ -363,14 +362,9 @@ function listLoopingParts(status: ClusterStatus, id: string): readonly string[] 
 const lacksOnlyHistory = (status: ClusterStatus, supply: Supply): boolean =>
   !hasNotedOutage(status, supply.top.id) && (isUnprobed(status, supply) || awaitsProbe(status, supply));
 
-/** A fencing ends a boot, too, even if no other one follows. It deletes the operation history of that node. */
-function identifyBoot(cib: ClusterStatus['cib'], { name, nodeState }: NodeStatus): string {
-  const isFenced =
-    nodeState !== undefined &&
-    attribute(nodeState, 'expected') === 'down' &&
-    findHistoryElement(nodeState) === undefined;
-  return isFenced ? '' : (getBoot(readIncarnation(cib, name)) ?? '');
-}
+/** A fencing ends a boot, too, even if no other one follows. */
+const identifyBoot = (cib: ClusterStatus['cib'], { name, nodeState }: NodeStatus): string =>
+  isDownWithoutHistory(nodeState) ? '' : (getBoot(readIncarnation(cib, name)) ?? '');
 
 export const identifyBoots = memoize(({ cib, nodes }: ClusterStatus): string =>
   hashText(nodes.flatMap(node => (node.kind === 'cluster' ? identifyBoot(cib, node) : [])).join()).toString(

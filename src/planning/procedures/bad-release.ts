@@ -6,7 +6,7 @@
  * 2. No change of the roll lets any other service start, or become the primary, on the drained host. A person decides that.
  */
 
-import { findFamily, listPrimitives, listRecordsAt } from '../../core/healing/services.ts';
+import { findFamily, listPrimitives } from '../../core/healing/services.ts';
 import { indexResources, listTies } from '../../core/health/ties.ts';
 import { DRAIN_PREFIX } from '../../core/model/command-ids.ts';
 import { classifyAgent, mayBeStorage } from '../../core/model/known-agents.ts';
@@ -14,6 +14,7 @@ import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { getPlaceId } from '../../core/status/healing-settings.ts';
+import { listRecordsAt } from '../../core/status/place-records.ts';
 import { attribute, element, idOf, type XmlElement } from '../../core/xml/element.ts';
 import { formatNames } from '../names.ts';
 import { type Write, writeChange } from './aftermath.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
-import { listRecordsAt } from '../../core/healing/services.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
+import { listRecordsAt } from '../../core/status/place-records.ts';
 import { createMonitorRequest } from './monitor-request.ts';
 import { listRuns, requireWatch } from './watch.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { formatSeconds } from '../../core/base/duration-text.ts';
-import { findLastRecord, listPrimitives, listRecordsAt } from '../../core/healing/services.ts';
+import { listPrimitives } from '../../core/healing/services.ts';
 import {
   isFailure,
   isRecurring,
@@ -15,6 +15,7 @@ import { isConnectionTest } from '../../core/scheduler/explain/connectivity.ts';
 import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { getPlaceId } from '../../core/status/healing-settings.ts';
+import { findLastRecord, listRecordsAt } from '../../core/status/place-records.ts';
 import { formatNames } from '../names.ts';
 import type { Write } from './aftermath.ts';
 import { isBeingTried, readCopy, type Service } from './copies.ts';

@@ -15,7 +15,6 @@ import {
 import { formatTimestamp } from '../../model/iso8601.ts';
 import { blocksDonor, overwritesReplicas } from '../../model/known-agents.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
-import { findResourceHistory } from '../../operation-history/node-history.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
 import type { ClusterStatus, ResourceStatus } from '../../status/cluster-status.ts';
 import { isBraked, listFencedFailures } from '../../status/fenced-failures.ts';
@@ -25,6 +24,7 @@ import {
   getServiceId,
   hasOwnSetting,
 } from '../../status/healing-settings.ts';
+import { listRecordsAt } from '../../status/place-records.ts';
 import { hasOldStop } from '../../status/unexamined-units.ts';
 import { readFamilies } from '../../transition/families.ts';
 import { type Outline, section } from '../outline.ts';
@@ -188,16 +188,16 @@ function listStopsWithoutOutage(status: ClusterStatus): readonly Place[] {
   });
 }
 
-const awaitsAttempt = (status: ClusterStatus, part: ResourceStatus): boolean =>
+const hasWaitingOutage = (status: ClusterStatus, part: ResourceStatus): boolean =>
   listOutages(status).some(({ id, state }) => id === getServiceId(part) && state === 'waiting');
 
 function describeProbeFinding(status: ClusterStatus, part: ResourceStatus, node: string): readonly string[] {
   const resource = getPlaceId(part);
-  const records = findResourceHistory(status.nodeHistories.get(node), resource)?.records ?? [];
+  const records = listRecordsAt(status, { resource, node });
   if (records.some(({ unitTrait }) => unitTrait === 'run-by-hand'))
     return [`No attempt starts ${resource} while ${node} has a copy that the cluster cannot take over.`];
   const isWaiting = part.activeOn.length === 0 && !hasOwnSetting(status, part);
-  if (isWaiting && hasOldStop(status, { resource, node }) && awaitsAttempt(status, part))
+  if (isWaiting && hasOldStop(status, { resource, node }) && hasWaitingOutage(status, part))
     return [
       `The next attempt first examines the unit of ${resource}, and starts it only if systemd would restart it without end.`,
     ];

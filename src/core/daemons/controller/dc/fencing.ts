@@ -10,7 +10,7 @@ import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, hasTimedOut, milliseconds, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { isSameBoot, readIncarnation } from '../../../cib/incarnations.ts';
-import { findNodeState, isConfirmedManually } from '../../../cib/node-state.ts';
+import { findNodeState, isConfirmedManually, isDownWithoutHistory } from '../../../cib/node-state.ts';
 import { isRemoteState, readRemoteState } from '../../../cib/remote-states.ts';
 import { CONTROLLER_CLIENT } from '../../../messages/fencer.ts';
 import { parseInterval } from '../../../model/interval.ts';
@@ -18,7 +18,7 @@ import { type NodeName, nodeName } from '../../../model/names.ts';
 import { getActionAttribute, getFencingAction } from '../../../transition/actions.ts';
 import { findAction, INFINITE_PRIORITY } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import { attribute, child, type XmlElement } from '../../../xml/element.ts';
+import { child, type XmlElement } from '../../../xml/element.ts';
 import type { FenceOutcome, FencingEnded } from '../../daemon-messages.ts';
 import { handleOwnFencing } from '../node/own-fencing.ts';
 import type { ControllerState } from '../state.ts';
@@ -149,13 +149,10 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
 const findLastIncarnation = ({ dcState, cib }: ControllerState, node: NodeName): string =>
   dcState?.joins.get(node)?.incarnation ?? readIncarnation(cib, node);
 
-/** Whether the node is expected to be down, and has no history. */
 const isRecordedAsFenced = (nodeState: XmlElement | undefined): boolean =>
-  nodeState !== undefined &&
-  (isRemoteState(nodeState)
-    ? readRemoteState(nodeState).isFenced
-    : attribute(nodeState, 'expected') === 'down') &&
-  child(nodeState, 'lrm') === undefined;
+  nodeState !== undefined && isRemoteState(nodeState)
+    ? readRemoteState(nodeState).isFenced && child(nodeState, 'lrm') === undefined
+    : isDownWithoutHistory(nodeState);
 
 /** Drops the fencings that the CIB shows, and those whose target has joined with another incarnation. */
 export function dropSettledFencings(turn: Turn): void {
