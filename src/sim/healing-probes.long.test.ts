@@ -6,6 +6,8 @@ import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { formatMark } from '../core/cib/procedure-records.ts';
 import { createRetryRequest } from '../core/cib/retry-note.ts';
 import { readServiceNotes } from '../core/cib/service-notes.ts';
+import { clearOnPaper } from '../core/healing/rehearse.ts';
+import { isAwaited } from '../core/healing/yielding.ts';
 import { judgeServices } from '../core/health/service-states.ts';
 import { retryOutline } from '../core/report/status/retries.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
@@ -190,6 +192,21 @@ for (const [mayMigrate, expected] of [
     ENDS['a cleanup'](cluster);
     assert.deepEqual(cluster.record(30_000), expected);
   });
+
+test('a command waits for the migration of a former stand-in', () => {
+  const cluster = new HealingCluster(
+    `${PARTS}primitive copy ocf:heartbeat:IPaddr2 op monitor interval=10s meta allow-migrate=true\n` +
+      'group site ip copy\nlocation only ip rule -inf: #uname ne n1',
+  );
+  const repair = cluster.bringDown('copy');
+  cluster.world.truth.set('copy', 'n2', 'started');
+  cluster.run(100_000);
+  repair();
+  const { cib, now } = cluster.status;
+  assert.equal(isAwaited(schedule({ cib, now }), 'copy'), false);
+  const cleared = clearOnPaper(cib, [{ resource: 'copy', node: 'n1' }]);
+  assert.equal(isAwaited(schedule({ cib: cleared, now }), 'copy'), true);
+});
 
 for (const id of ['app', 'web'])
   test(`${id}, started by hand apart from its address, stays, and its group counts as down`, () => {

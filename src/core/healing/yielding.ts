@@ -132,7 +132,7 @@ export const listStandIns = memoize((plan: Schedule): readonly StandIn[] =>
       .map(({ operation }) => operation);
     if (!operations.includes('stop')) return [];
     if (isUnwanted(plan, copy) || needsTicket(plan, part) || mayUseStorage(plan.status, resource)) return [];
-    const needsProbe = operations.includes('start');
+    const needsProbe = operations.includes('start') || operations.includes('migrate_from');
     return needsProbe && !hasOutdatedProbe(plan, copy) ? [] : { resource, node, needsProbe };
   }),
 );
