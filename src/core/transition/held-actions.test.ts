@@ -289,6 +289,24 @@ test('a group that waits for the stop of an attempt holds the stop of a relative
   assert.deepEqual(splitAfter('location out web -inf: n1', []), { proceeds: '', held: 'other slow web' });
 });
 
+test('a group that waits for the stop of an attempt holds only the recovery that is ordered after that stop', () => {
+  const listProceeding = (ties: string) => {
+    const scenario = {
+      running: `${BASE}; ${dummies('app')}; group both other slow; location both-home both 10: n2; ${ties}`,
+      change: 'location away both -inf: n2',
+      event: CRASH,
+    };
+    const cib = withHealingNotes(runScenario(scenario).status.cib, {
+      confined: [{ resource: 'slow', node: 'n2', stop: { phase: 'repeating', attempted: [] } }],
+    });
+    return split(scenario, 'stop slow n2', { cib }).proceeds;
+  };
+  const near = 'colocation near 1: both web';
+  assert.equal(listProceeding(near), 'web');
+  assert.equal(listProceeding(`${near}; order o Mandatory: web app`), 'app web');
+  assert.equal(listProceeding('order o Mandatory: web app; order p Mandatory: web both'), '');
+});
+
 for (const notify of [false, true])
   test(`the stop of an attempt in a clone with notify=${notify} does not hold a crashed relative`, () => {
     const scenario = {

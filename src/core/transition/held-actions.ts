@@ -15,7 +15,8 @@
  *    restart alternately could delay it for ever.
  * 8. The stop of an attempt of `self-heal` holds its family only through an action that the graph orders after it. Without the
  *    attempt, a crashed relative would not wait. The notifications of that stop count as a part of it. Even then it holds no
- *    start that the graph orders after no held action: that service would be down for the timeout of the stop.
+ *    start that the graph orders after no held action: that service would be down for the timeout of the stop. Nor does it
+ *    hold the recovery of a crashed service that the graph does not order after it (`recoveries.ts`).
  */
 
 import { assert, expectDefined } from '../base/assert.ts';
@@ -27,6 +28,7 @@ import { getActionAttribute, getFencingAction, isProbe, toPlace } from './action
 import { Families } from './families.ts';
 import type { GraphAction, Synapse } from './graph.ts';
 import { NodeLinks } from './node-links.ts';
+import { findRecoveries } from './recoveries.ts';
 
 export interface Situation {
   /** Running actions, and those that will follow them without another scheduler run. */
@@ -144,6 +146,7 @@ class Locks {
   /** Invariant 8. Only a graph that repeats such a stop has the actions that depend on it. */
   readonly #retriedStops: ReadonlySet<string>;
   readonly #retriedNotifications: ReadonlySet<string>;
+  readonly #recoveries: ReadonlySet<GraphAction>;
 
   constructor(
     synapses: readonly Synapse[],
@@ -159,6 +162,8 @@ class Locks {
       .filter(stop => this.#planned.has(identifyAction(stop)));
     this.#retriedStops = new Set(stops.map(identifyAction));
     this.#retriedNotifications = new Set(stops.map(nameNotificationLock));
+    const isRetriedStop = (action: GraphAction): boolean => this.#retriedStops.has(identifyAction(action));
+    this.#recoveries = cib && stops.length > 0 ? findRecoveries(synapses, cib, isRetriedStop) : new Set();
   }
 
   listNeeded({ actions, inputs }: Synapse): readonly string[] {
@@ -231,7 +236,7 @@ class Locks {
     return [
       ...locks,
       `family ${family}`,
-      ...(isPartOfStart(action) ? [] : [`interruptions of ${family}`]),
+      ...(isPartOfStart(action) || this.#recoveries.has(action) ? [] : [`interruptions of ${family}`]),
       namePlaceLock(action),
       ...(operation === 'notify' ? [nameNotificationLock(action)] : []),
       // The start or the monitor of a connection ends no action on its node.
