@@ -158,3 +158,33 @@ test('the health names a failed promotion, and no missing score', () => {
   cluster.run(5000);
   assert.match(readDetails(), /A promotion has failed on n1/);
 });
+
+test('a monitor with an ignored failure runs again after a maintenance', () => {
+  const cluster = new HealingCluster(
+    'primitive copy ocf:heartbeat:nginx op monitor interval=5s on-fail=ignore\nclone copies copy',
+  );
+  const monitored = new Set();
+  const { agentBehaviour } = cluster.world;
+  cluster.world.agentBehaviour = run => {
+    if (run.service === 'copy' && run.action === 'monitor') monitored.add(run.node);
+    return agentBehaviour(run);
+  };
+  const repair = cluster.inject({ service: 'copy', actions: ['monitor'], nodes: ['n2'] });
+  cluster.run(10_000);
+  repair();
+  cluster.run(10_000);
+  for (const [isOn, nodes] of [
+    [true, []],
+    [false, ['n1', 'n2', 'n3']],
+  ]) {
+    cluster.change(`property maintenance-mode=${isOn}`);
+    cluster.run(10_000);
+    monitored.clear();
+    cluster.run(10_000);
+    assert.deepEqual([...monitored].sort(), nodes);
+  }
+  const countTransitions = () => cluster.dc.supervisor.process.state.controller.dcState.lastTransition;
+  const before = countTransitions();
+  cluster.run(30_000);
+  assert.equal(countTransitions(), before);
+});

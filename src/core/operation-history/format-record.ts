@@ -53,7 +53,7 @@ export interface ReloadRules {
 }
 
 export const lastRecordId = (resource: string): string => `${resource}_last_0`;
-const lastFailureId = (resource: string): string => `${resource}_last_failure_0`;
+export const lastFailureId = (resource: string): string => `${resource}_last_failure_0`;
 
 /** Whether such an operation is recorded as the last one of its resource, in place of the one before it. */
 export const replacesLastRecord = ({

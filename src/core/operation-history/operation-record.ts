@@ -119,6 +119,11 @@ export class OperationRecord {
     return parseInteger(attribute(this.xml, 'hint-age'));
   }
 
+  /** For the failure of a recurring operation: that operation no longer runs. Pacemaker has no such attribute. */
+  get isCancelled(): boolean {
+    return attribute(this.xml, 'cancelled') === 'true';
+  }
+
   /** For a stopped unit. Pacemaker has no such attribute. */
   get unitTrait(): UnitTrait | undefined {
     return parseUnitTrait(attribute(this.xml, 'unit-trait'));

@@ -5,6 +5,7 @@ import { compareRoles } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
 import type { NodeHistory, ResourceHistory } from '../../operation-history/node-history.ts';
 import {
+  isLastFailure,
   isPending,
   isRecurring,
   mayBeActive,
@@ -158,7 +159,7 @@ function addRecurringOperations(
   const { start, stop } = active;
   for (let i = Math.max(start < stop ? stop + 1 : start, 0); i < records.length; i += 1) {
     const record = records[i] as OperationRecord;
-    if (!isRecurring(record) || isPending(record)) continue;
+    if (!isRecurring(record) || isPending(record) || (isLastFailure(record) && record.isCancelled)) continue;
     draft.findings.push({
       kind: 'recurring',
       resource,

@@ -3,7 +3,7 @@
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { OCF } from '../../../model/operation-status.ts';
-import { lastRecordId } from '../../../operation-history/format-record.ts';
+import { lastFailureId, lastRecordId } from '../../../operation-history/format-record.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isDiscovery,
@@ -66,6 +66,18 @@ export function deleteRecords(
   const history = turn.state.local.history?.get(resource);
   if (history === undefined || ![...history.records.values()].some(isDeleted)) return false;
   const records = new Map([...history.records].filter(([, record]) => !isDeleted(record)));
+  setResourceHistory(turn, resource, { ...history, records });
+  return true;
+}
+
+/** The record of a failure outlasts its recurring operation, and must not count as a running one. Returns whether the history has changed. */
+export function recordCancellation(turn: Turn, resource: string, key: string): boolean {
+  const isDeleted = deleteRecords(turn, resource, ({ id }) => id === key);
+  const history = turn.state.local.history?.get(resource);
+  const failure = history?.records.get(lastFailureId(resource));
+  if (history === undefined || failure?.operationKey !== key || failure.isCancelled) return isDeleted;
+  const cancelled = new OperationRecord(withAttribute(failure.xml, 'cancelled', 'true'));
+  const records = new Map(history.records).set(lastFailureId(resource), cancelled);
   setResourceHistory(turn, resource, { ...history, records });
   return true;
 }

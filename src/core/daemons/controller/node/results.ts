@@ -24,7 +24,7 @@ import {
 } from '../../../operation-history/operation-record.ts';
 import { acknowledgeOrder, executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
 import { findSendTime } from './burst.ts';
-import { addRecords, deleteRecords, listRecords } from './history.ts';
+import { addRecords, deleteRecords, listRecords, recordCancellation } from './history.ts';
 import { acknowledgeResults, writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf } from './metadata.ts';
 import { changeTimeAfterPeers } from './migration-protocol.ts';
@@ -87,7 +87,7 @@ export function handleCancellation(turn: Turn, { resource, operation, interval, 
   const transitionKey = turn.state.local.cancelling.get(key);
   if (transitionKey === undefined) return;
   updateLocal(turn, { cancelling: withoutEntry(turn.state.local.cancelling, key) });
-  if (deleteRecords(turn, resource, ({ id }) => id === key)) writeResourceHistory(turn, resource, []);
+  if (recordCancellation(turn, resource, key)) writeResourceHistory(turn, resource, []);
   acknowledgeOrder(turn, transitionKey, SUCCESS);
 }
 
