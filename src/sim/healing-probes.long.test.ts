@@ -233,3 +233,13 @@ for (const agent of ['redis', 'galera'])
       /crm resource retry dbs(?!.*set self-heal)/,
     );
   });
+
+test('a web server that a person has started starts no database that waits for its own setting', () => {
+  const cluster = new HealingCluster(
+    `${PARTS}primitive db ocf:heartbeat:mysql op monitor interval=10s\ncolocation near inf: db web\n` +
+      'location only db rule -inf: #uname ne n3',
+  );
+  cluster.bringDown('web');
+  cluster.world.truth.set('web', 'n3', 'started');
+  assert.deepEqual(cluster.record(100_000), []);
+});

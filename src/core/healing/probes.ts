@@ -222,7 +222,7 @@ export function keepFoundCopies(plan: Schedule): readonly Clearing[] {
     const own = [...new Set(found)].flatMap(({ name }) =>
       listAttemptClearings(plan, service, { kind: 'node', node: name }, { isRequested }),
     );
-    if (own.length === 0 || getHoldKind(retry) !== 'no-setting') return own;
+    if (own.length === 0 || (isRequested && getHoldKind(retry) !== 'no-setting')) return own;
     // The services after the copy would start, too.
     return findMissingSetting(plan, rehearseAdoption(plan, own).started) === undefined ? own : [];
   });

@@ -39,7 +39,9 @@ function mayStay(status: ClusterStatus, part: ResourceStatus): boolean {
   const hasFailedStart = status.failures.some(
     ({ resource, record }) => resource === id && record.operation === 'start',
   );
-  return isUnit(part) || (isSafeToRetry(agent) && (kind === 'group' || !hasFailedStart));
+  // If only this count bars its node, the DC clears it, unless that would start a database or interrupt a service.
+  const hasFailedHere = activeOn.some(({ attributes }) => attributes.has(`fail-count-${id}#start_0`));
+  return isUnit(part) || (isSafeToRetry(agent) && (kind === 'group' || !hasFailedStart || hasFailedHere));
 }
 
 function findNewestRecord(
