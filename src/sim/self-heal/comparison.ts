@@ -5,6 +5,7 @@ import type { World } from '../world/world.ts';
 import { type BadAttempt, FAILOVER_MS, type Measurement } from './bad-attempts.ts';
 import { TIMEOUT_MS } from './configuration.ts';
 import { AGENTS_WITHOUT_DATA } from './coverage.ts';
+import type { Downtimes } from './downtimes.ts';
 
 /** For the end of a cancelled agent, which may ignore SIGTERM, and for the stop after it. */
 const YIELDING_MS = 10_000;
@@ -36,6 +37,13 @@ function computeAllowedMs(
   return hasFencing ? allowedMs + FAILOVER_MS : allowedMs;
 }
 
+/** By their downtime, the longest first. If a unique clone has more instances than nodes, any of them can be the one that stays down. */
+const rankInstances = ({ byService }: Downtimes, service: string): readonly string[] =>
+  [...byService]
+    .filter(([id]) => stripInstanceNumber(id) === stripInstanceNumber(service))
+    .sort(([, leftMs], [, rightMs]) => rightMs - leftMs)
+    .map(([id]) => id);
+
 export function judgeRuns(world: World, attempt: BadAttempt, runs: Runs): void {
   const [healed, plain] = [runs.healed.downtimes, runs.plain.downtimes];
   const attempts = `the attempts of ${attempt.victim}`;
@@ -43,14 +51,10 @@ export function judgeRuns(world: World, attempt: BadAttempt, runs: Runs): void {
     world.fail('comparison', `${attempts} get ${healed.fenced.join(' and ')} fenced`);
   const hasFencing = healed.fenced.length > 0;
   for (const [service, healedMs] of healed.byService) {
-    const plainMs = plain.byService.get(service);
+    const peer = rankInstances(plain, service)[rankInstances(healed, service).indexOf(service)] ?? service;
+    const plainMs = plain.byService.get(peer);
     // Without the healing, the downtime of this service has no end.
-    if (plainMs === undefined || plain.down.includes(service)) continue;
-    // A unique clone has more instances than nodes are left. After the fencing, another one of them can be the one without a node.
-    const countDown = (down: readonly string[]): number =>
-      down.filter(id => stripInstanceNumber(id) === stripInstanceNumber(service)).length;
-    if (hasFencing && healed.down.includes(service) && countDown(healed.down) <= countDown(plain.down))
-      continue;
+    if (plainMs === undefined || plain.down.includes(peer)) continue;
     if (healedMs > plainMs + computeAllowedMs(world.initialCib, attempt, { service, hasFencing }))
       world.fail(
         'comparison',

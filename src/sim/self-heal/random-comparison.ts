@@ -59,11 +59,13 @@ export function drawBadAttempt(
 
 function startCalmWorld(original: World, name: 'healed' | 'plain'): World {
   const { seed, nodes, resources, constraints, features, selfHeal } = withoutFinalFailures(original.settings);
+  const calm = createCalmSettings(seed, nodes);
   const settings: Settings = {
-    ...createCalmSettings(seed, nodes),
+    ...calm,
     resources,
     constraints,
-    features,
+    // Nobody switches a node on here, and a reboot by two devices with unfencing leaves it off.
+    features: { ...features, needsBothDevices: features.needsBothDevices && !calm.unfencing },
     fencingAction: 'reboot',
     ...(selfHeal && { selfHeal: { ...selfHeal, isOff: name === 'plain' } }),
   };
