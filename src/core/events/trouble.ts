@@ -9,7 +9,7 @@ import { describeEvent, formatPrecision, isProblem } from './sentences.ts';
 import { listSettledWithQuorum } from './unseen-ends.ts';
 
 /** A cluster that starts has no quorum at first. If it loses the quorum by a fault, it also loses a node. */
-function isFault(event: ClusterEvent): boolean {
+export function isFault(event: ClusterEvent): boolean {
   if (event.kind === 'fencing') return event.action !== 'on' || isProblem(event);
   if (event.kind === 'result' && event.outage !== undefined) return false;
   if (event.kind === 'configuration') return event.isDrop === true;

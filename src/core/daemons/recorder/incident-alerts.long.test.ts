@@ -362,3 +362,21 @@ test('a start by hand on another node keeps the downtime in the record', () => {
   take(30_000);
   assert.match(listPage(cluster).join(), /^resolved: mail was away for /);
 });
+
+test('no alert resolves an incident just after the next failure of its service', () => {
+  const crash = () => {
+    const { cluster, take } = startCluster('primitive app ocf:heartbeat:nginx op monitor interval=200ms\n');
+    cluster.kill('app');
+    return { cluster, take };
+  };
+  const undisturbed = crash();
+  let resolvedAfterMs = 0;
+  do resolvedAfterMs += 50;
+  while (!listStates(undisturbed.take(50)).includes('incident resolved'));
+  const { cluster, take } = crash();
+  assert.deepEqual(listStates(take(resolvedAfterMs - 400)), ['incident open']);
+  for (const { supervisor } of cluster.world.nodes)
+    supervisor.findDelay = work => (work === 'compute-transition' ? 5000 : 1);
+  cluster.kill('app');
+  assert.deepEqual(take(3000), []);
+});

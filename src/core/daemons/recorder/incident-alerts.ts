@@ -20,11 +20,13 @@ import {
   describeFencings,
   describeLaterFailure,
   findLosses,
+  isFault,
   isResolved,
   type Losses,
   listAffected,
   listCountedAbsences,
   listLastFencings,
+  listPrimitives,
   listTroubles,
 } from '../../events/trouble.ts';
 import { formatWeaknessId } from '../../events/weaknesses.ts';
@@ -132,7 +134,15 @@ function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident):
     incident.isComplete && hasPassed(awaitsScheduler ? MAX_DELAY_MS : CHECK_INTERVAL_MS, incident.end, turn);
   const losses = findLosses(incident, record.events);
   // The reader of an alert takes it for the present state, and a service that has returned can be down again for a later incident.
-  const isServed = membership?.quorate === true && !listAffected(incident).some(id => isInTrouble(cib, id));
+  const failedAgain = listKnownEvents(turn)
+    // The record has such a failure only with the next batch, and the notes of the DC after its next run of the scheduler.
+    .filter(
+      event => event.order > Math.max(lastEnd, last?.order ?? 0) && event.kind === 'result' && isFault(event),
+    )
+    .flatMap(listPrimitives);
+  const isServed =
+    membership?.quorate === true &&
+    !listAffected(incident).some(id => isInTrouble(cib, id) || failedAgain.includes(id));
   const isWell = isSettled && isServed && isResolved(incident, record.events, losses);
   return { incident, troubles, losses: omitOnlineNodes(losses, cib), isSettled, isWell };
 }
