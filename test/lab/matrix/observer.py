@@ -18,6 +18,10 @@ def list_programs():
                 # A probe tests the configuration. Only a server changes its title.
                 with open(f'/proc/{pid}/cmdline') as file:
                     is_query = not file.read().startswith('nginx: ')
+            if name == 'haproxy':
+                # The check of a node tests the configuration.
+                with open(f'/proc/{pid}/cmdline') as file:
+                    is_query = '-c' in file.read().split('\0')
         except OSError:
             continue
         if name in PROGRAMS and rest[0] != 'Z' and not is_query:
