@@ -39,9 +39,21 @@ function mayStay(status: ClusterStatus, part: ResourceStatus): boolean {
   const hasFailedStart = status.failures.some(
     ({ resource, record }) => resource === id && record.operation === 'start',
   );
-  // If only this count bars its node, the DC clears it, unless that would start a database or interrupt a service.
-  const hasFailedHere = activeOn.some(({ attributes }) => attributes.has(`fail-count-${id}#start_0`));
-  return isUnit(part) || (isSafeToRetry(agent) && (kind === 'group' || !hasFailedStart || hasFailedHere));
+  if (isUnit(part)) return true;
+  return isSafeToRetry(agent) && (kind === 'group' || !hasFailedStart || mayStartData(status, part));
+}
+
+/** To take this copy over, the DC must clear the failure of its node. That can also start a stopped relative with data. */
+function mayStartData({ cib, resourceById }: ClusterStatus, { id, activeOn }: ResourceStatus): boolean {
+  if (!activeOn.some(({ attributes }) => attributes.has(`fail-count-${id}#start_0`))) return false;
+  const families = readFamilies(cib);
+  return [...resourceById.values()].some(
+    other =>
+      other.agent !== undefined &&
+      !isSafeToRetry(other.agent) &&
+      other.activeOn.length === 0 &&
+      families.of(other.id) === families.of(id),
+  );
 }
 
 function findNewestRecord(
