@@ -1,5 +1,7 @@
 /** Which incidents an administrator must hear of, and when they are over. */
+
 import { formatElapsed } from '../base/duration-text.ts';
+import { memoize } from '../base/memoize.ts';
 import { formatList } from '../base/text.ts';
 import { listAllAbsences, type Precision, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
@@ -69,20 +71,24 @@ export function findLosses(incident: RecordedIncident, events: readonly ClusterE
   };
 }
 
+const listClosings = memoize((events: readonly ClusterEvent[]): readonly EventOfKind<'settled'>[] =>
+  events.flatMap(event => (event.kind === 'settled' && event.closed !== undefined ? event : [])),
+);
+
+const findDeletion = (
+  { resource, cause }: RecordedAbsence,
+  events: readonly ClusterEvent[],
+): ClusterEvent | undefined =>
+  listClosings(events).find(({ order, closed }) => order > cause.order && closed?.includes(resource));
+
 /** The services that have neither returned nor been deleted. */
-export function listAwaitedServices(
+export const listAwaitedServices = (
   absences: readonly RecordedAbsence[],
   events: readonly ClusterEvent[],
-): readonly string[] {
-  const open = absences.filter(({ to }) => to === undefined);
-  if (open.length === 0) return [];
-  const closings = new Map(
-    events.flatMap(event =>
-      event.kind === 'settled' ? (event.closed ?? []).map(name => [name, event.order] as const) : [],
-    ),
+): readonly string[] =>
+  absences.flatMap(absence =>
+    absence.to === undefined && findDeletion(absence, events) === undefined ? absence.resource : [],
   );
-  return open.flatMap(({ resource, cause }) => ((closings.get(resource) ?? 0) > cause.order ? [] : resource));
-}
 
 /** The primitives that have failed or ended in the incident. */
 export const listAffected = (incident: RecordedIncident): readonly string[] => [
@@ -175,14 +181,16 @@ function listOwnAndInherited(
   return [...inherited, ...incident.absences];
 }
 
-/** The absences for the cost of an incident. A deleted service never returns, but it is not down either. */
+/** The absences for the cost of an incident. That of a deleted service ends with the deletion, and counts only after a fault. */
 export function listCountedAbsences(
   incident: RecordedIncident,
   events: readonly ClusterEvent[],
 ): readonly RecordedAbsence[] {
-  const absences = listOwnAndInherited(incident, events);
-  const awaited = new Set(listAwaitedServices(absences, events));
-  return absences.filter(({ resource, to }) => to !== undefined || awaited.has(resource));
+  return listOwnAndInherited(incident, events).flatMap((absence): RecordedAbsence | readonly [] => {
+    const end = absence.to === undefined ? findDeletion(absence, events) : undefined;
+    if (end === undefined) return absence;
+    return incident.events.some(isFault) ? { ...absence, to: end.time, end, precision: 'estimate' } : [];
+  });
 }
 
 /** The outcome of the last fencing of each node. A lost node is fenced as a matter of course. */

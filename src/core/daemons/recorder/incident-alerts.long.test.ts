@@ -151,7 +151,9 @@ test('an incident ends with the deletion of its service', () => {
   cluster.kill('old');
   assert.deepEqual(listStates(take(45_000)), ['incident open']);
   cluster.send({ kind: 'cib', operation: 'delete', xpath: "//primitive[@id='old']" }, 'crm');
-  assert.deepEqual(listStates(take(15_000)), ['incident resolved']);
+  const alerts = take(15_000);
+  assert.deepEqual(listStates(alerts), ['incident resolved']);
+  assert.match(alerts[0].CRM_alert_desc, /; old was away for (about )?[45]\d/);
   const events = cluster.readEvents('node2');
   assert.ok(listRecordedIncidents(events).every(incident => isResolved(incident, events)));
 });
