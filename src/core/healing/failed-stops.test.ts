@@ -75,6 +75,9 @@ test('a change that needs a blocked stop has the fencing among its risks', () =>
     judgeChange({ cib: BLOCKED, now }, cib, { interruptions: [] }).risks.map(({ message }) => message);
   assert.deepEqual(list(BLOCKED), []);
   assert.match(list(NEEDS['a standby'](BLOCKED)).join(), /if it fails again, a is fenced/);
+  const needed = NEEDS['a standby'](BLOCKED);
+  const unrelated = load(needed, define('new'));
+  assert.deepEqual(judgeChange({ cib: needed, now }, unrelated, { interruptions: [] }).risks, []);
 });
 
 for (const [title, cib] of [

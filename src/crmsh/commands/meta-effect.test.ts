@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { load } from '../../../test/support/clusters/paper-cluster.ts';
+import { apply, define, failStop, PROBED } from '../../../test/support/clusters/paper-healing.ts';
 import { createProcedureBench } from '../../../test/support/clusters/procedure-fixture.ts';
+import { checkMetaEffect } from './meta-effect.ts';
 
 const DUMMY = 'ocf:pacemaker:Dummy';
 const STARTED = 'target-role=Started';
@@ -62,4 +65,19 @@ test('a stop that a shared set overrules fails, and changes nothing', async cont
   assert.equal(status, 1);
   assert.match(errors, /target-role=Stopped has no effect on shop: a template/);
   assert.doesNotMatch(readConfiguration(), /Stopped/);
+});
+
+test('a stop has an effect on a resource that is blocked in an attempt, unless a person has unmanaged it', () => {
+  const blocked = apply(failStop(apply(PROBED), 'a'));
+  const countWarnings = more => {
+    const warnings = [];
+    const cib = load(blocked, define('web', `meta target-role=Stopped ${more}`));
+    checkMetaEffect({ warn: text => warnings.push(text) }, cib, {
+      ids: ['web'],
+      name: 'target-role',
+      value: 'Stopped',
+    });
+    return warnings.length;
+  };
+  assert.deepEqual(['', 'is-managed=false', 'maintenance=true'].map(countWarnings), [0, 1, 1]);
 });

@@ -2,9 +2,12 @@
 
 import { failWith } from '../../core/base/failure.ts';
 import { formatList } from '../../core/base/text.ts';
+import { hasOpenStopAt } from '../../core/cib/healing-notes.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
+import { isTrue } from '../../core/model/boolean.ts';
 import { getDisplayId, isActive } from '../../core/report/status/resource-properties.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
+import { getPlaceId } from '../../core/status/healing-settings.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -21,6 +24,12 @@ const listLeaves = (resource: ResourceStatus): readonly ResourceStatus[] =>
 
 const formatIds = (resources: readonly ResourceStatus[]): string =>
   formatList([...new Set(resources.map(getDisplayId))]);
+
+/** Such a resource counts as unmanaged, but the DC repeats its stop. */
+const isOnlyBlockedInAttempt = (cib: XmlElement, leaf: ResourceStatus): boolean =>
+  !leaf.flags.maintenance &&
+  isTrue(leaf.meta.get('is-managed') ?? 'true') &&
+  leaf.activeOn.some(({ name: node }) => hasOpenStopAt(cib, { resource: getPlaceId(leaf), node }));
 
 export function checkMetaEffect(
   session: Session,
@@ -42,7 +51,10 @@ export function checkMetaEffect(
     session.warn(`${text}: another value takes precedence`);
   }
   const unmanaged = leaves.filter(
-    leaf => !leaf.flags.managed && isActive(leaf, 'any') === (value === 'Stopped'),
+    leaf =>
+      !leaf.flags.managed &&
+      isActive(leaf, 'any') === (value === 'Stopped') &&
+      !isOnlyBlockedInAttempt(cib, leaf),
   );
   if (name === 'target-role' && unmanaged.length > 0)
     session.warn(`${name}=${value} has no effect while the cluster does not manage ${formatIds(unmanaged)}`);

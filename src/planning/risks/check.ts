@@ -1,6 +1,7 @@
 /** The one check that each change of the shell, the page and the API passes. Only a host can add the rejections of its agents. */
 
 import { readHealingNotes } from '../../core/cib/healing-notes.ts';
+import { isSamePlace } from '../../core/cib/note-fields.ts';
 import { listNeededStops } from '../../core/healing/failed-stops.ts';
 import type { Flaw } from '../../core/health/settings.ts';
 import type { Interruption } from '../../core/rehearsal/interruptions.ts';
@@ -77,7 +78,12 @@ export function judgeChange(
 /** The schedule has no fencing for the blocked stop of an attempt, because that stop is repeated first. */
 function listFencings(input: ScheduleInput, changed: XmlElement): readonly Risk[] {
   if (!readHealingNotes(changed).confined.some(({ stop }) => stop)) return [];
-  return listNeededStops(schedule({ ...input, cib: changed })).map(place => ({
+  // Earlier work can need that stop, too. The change then adds no risk.
+  const earlier = listNeededStops(schedule(input));
+  const added = listNeededStops(schedule({ ...input, cib: changed })).filter(
+    place => !earlier.some(other => isSamePlace(other, place)),
+  );
+  return added.map(place => ({
     kind: 'protection',
     object: place.node,
     message: formatNeededStop(place),
