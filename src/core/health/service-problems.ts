@@ -31,7 +31,7 @@ import { LAST_KNOWN } from './summary.ts';
 import { indexResources } from './ties.ts';
 
 const UNSTABLE_REASON = 'It has failed again soon after a start, and has not run long enough since.';
-const MAINTENANCE_REASON = 'In maintenance, the cluster neither monitors nor starts it.';
+const MAINTENANCE_REASON = 'In maintenance, the cluster does not start it.';
 
 export function findServiceProblems(status: ClusterStatus, rows: readonly ResourceRow[]): readonly Finding[] {
   const isDevice = ({ row }: TroubledRow): boolean => row.agent.startsWith('stonith:');
