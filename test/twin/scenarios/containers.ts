@@ -107,4 +107,10 @@ export const accepted: readonly AcceptedDifference[] = [
     step: /^promotable-has-a-follower\/3$/,
     fact: /\[a_promote_0 promote\]$|\[promote 0\]$|resource\[a\]#2 failed$|^text (?:Full List of Resources|Operations\/node2\/a)$/,
   },
+  {
+    row: 'a monitor with an ignored failure is cancelled, as in maintenance',
+    step: /^promotable-has-a-follower\/3$/,
+    fact: /_last_failure_0 monitor\] cancelled$/,
+    ours: /^true$/,
+  },
 ];
