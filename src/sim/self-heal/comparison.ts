@@ -37,7 +37,7 @@ function computeAllowedMs(
   return hasFencing ? allowedMs + FAILOVER_MS : allowedMs;
 }
 
-/** By their downtime, the longest first. If a unique clone has more instances than nodes, any of them can be the one that stays down. */
+/** The instances of a service, the longest downtime first. If a unique clone has more instances than nodes, any instance can stay down. */
 const rankInstances = ({ byService }: Downtimes, service: string): readonly string[] =>
   [...byService]
     .filter(([id]) => stripInstanceNumber(id) === stripInstanceNumber(service))
