@@ -105,7 +105,10 @@ test('the health and the explanation have the cause, the attempts and the next o
   cluster.bringDown('web');
   cluster.run(35_000);
   const { text, details, command, retry } = findProblem(cluster, 'retry');
-  assert.equal(text, `web is tried again at ${retry.next.slice(11, 19)} (2 attempts so far)`);
+  assert.equal(
+    text,
+    `web is tried again at ${retry.next.slice(11, 19)} (2 attempts so far), if that is safe`,
+  );
   assert.equal(
     details,
     `The start of web on n2 returned 'error'. To prevent an attempt, run "crm resource maintenance web on".`,

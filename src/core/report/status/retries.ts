@@ -85,7 +85,7 @@ export const needsCleanup = (retry: Retry): boolean =>
 export const listOutages = ({ cib }: ClusterStatus): readonly OpenRetry[] =>
   readHealingNotes(cib).retries.filter(isOpenRetry);
 
-/** Follows the id of the service: `is tried again at 03:12:40 (2 attempts so far)`. `zoneOffset` is in minutes. */
+/** Follows the id of the service: `is tried again at 03:12:40 (2 attempts so far), if that is safe`. `zoneOffset` is in minutes. */
 export function formatOutlook(
   retry: OpenRetry,
   { now, zoneOffset }: { readonly now: number; readonly zoneOffset: number },
@@ -98,8 +98,8 @@ export function formatOutlook(
     retry.due <= now
       ? 'as soon as possible'
       : `at ${formatTimestamp(instant(retry.due), zoneOffset).slice(11, 19)}`;
-  // The DC rehearses an attempt only when it is due.
-  return `is tried again ${time}${count || ', if that is safe'}`;
+  // The DC rehearses an attempt only when it is due, and the probes of the last one can have found a reason against it.
+  return `is tried again ${time}${count}, if that is safe`;
 }
 
 export const formatSettingCommand = (id: string): string => `crm resource meta ${id} set self-heal true`;
