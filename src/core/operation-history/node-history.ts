@@ -32,6 +32,13 @@ export function findHistoryElement(nodeState: XmlElement | undefined): XmlElemen
   return lrm === undefined ? undefined : child(lrm, 'lrm_resources');
 }
 
+/** The records of one resource in the CIB. */
+export function readRecords(nodeState: XmlElement | undefined, resource: string): readonly OperationRecord[] {
+  const resources = findHistoryElement(nodeState);
+  const history = resources && child(resources, 'lrm_resource', resource);
+  return history === undefined ? [] : readOperationRecords(history);
+}
+
 /** Histories that were read before, to be reused. */
 export interface KnownHistories {
   /** Of the same node in an earlier CIB: resource histories that have not changed are not read again. */

@@ -2,14 +2,9 @@
 
 import { findNodeState } from '../cib/node-state.ts';
 import { stripInstanceNumber } from '../model/names.ts';
-import { findHistoryElement } from '../operation-history/node-history.ts';
-import {
-  isFailure,
-  isPending,
-  isRecurring,
-  readOperationRecords,
-} from '../operation-history/operation-record.ts';
-import { child, type XmlElement } from '../xml/element.ts';
+import { readRecords } from '../operation-history/node-history.ts';
+import { isFailure, isPending, isRecurring } from '../operation-history/operation-record.ts';
+import type { XmlElement } from '../xml/element.ts';
 import { toPlace } from './actions.ts';
 import { listActions } from './continuation.ts';
 import type { GraphAction, Synapse } from './graph.ts';
@@ -19,9 +14,7 @@ const getServiceId = (action: GraphAction): string => stripInstanceNumber(toPlac
 /** Whether a monitor has failed at the place of this action, and no other operation has ended there since. */
 function followsCrash(cib: XmlElement, action: GraphAction): boolean {
   const { resource, node } = toPlace(action);
-  const histories = findHistoryElement(findNodeState(cib, node));
-  const history = histories && child(histories, 'lrm_resource', resource);
-  const records = history === undefined ? [] : readOperationRecords(history);
+  const records = readRecords(findNodeState(cib, node), resource);
   const crash = records.find(record => isRecurring(record) && isFailure(record));
   return (
     crash !== undefined &&

@@ -2,12 +2,11 @@
 
 import { failWith } from '../../core/base/failure.ts';
 import { formatList } from '../../core/base/text.ts';
-import { hasOpenStopAt } from '../../core/cib/healing-notes.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { getDisplayId, isActive } from '../../core/report/status/resource-properties.ts';
-import type { ResourceStatus } from '../../core/status/cluster-status.ts';
-import { getPlaceId } from '../../core/status/healing-settings.ts';
+import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import { awaitsRepeatedStop } from '../../core/status/fenced-failures.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -26,17 +25,18 @@ const formatIds = (resources: readonly ResourceStatus[]): string =>
   formatList([...new Set(resources.map(getDisplayId))]);
 
 /** Such a resource counts as unmanaged, but the DC repeats its stop. */
-const isOnlyBlockedInAttempt = (cib: XmlElement, leaf: ResourceStatus): boolean =>
+const isOnlyBlockedInAttempt = (status: ClusterStatus, leaf: ResourceStatus): boolean =>
   !leaf.flags.maintenance &&
   isTrue(leaf.meta.get('is-managed') ?? 'true') &&
-  leaf.activeOn.some(({ name: node }) => hasOpenStopAt(cib, { resource: getPlaceId(leaf), node }));
+  awaitsRepeatedStop(status, leaf);
 
 export function checkMetaEffect(
   session: Session,
   cib: XmlElement,
   { ids, name, value }: Setting,
 ): ChangeResult {
-  const leaves = [...readClusterStatus({ cib, ...hostTime() }).resourceById.values()]
+  const status = readClusterStatus({ cib, ...hostTime() });
+  const leaves = [...status.resourceById.values()]
     .filter(({ xml }) => ids.includes(idOf(xml) ?? ''))
     .flatMap(listLeaves)
     .filter(({ flags }) => !flags.removed);
@@ -54,7 +54,7 @@ export function checkMetaEffect(
     leaf =>
       !leaf.flags.managed &&
       isActive(leaf, 'any') === (value === 'Stopped') &&
-      !isOnlyBlockedInAttempt(cib, leaf),
+      !isOnlyBlockedInAttempt(status, leaf),
   );
   if (name === 'target-role' && unmanaged.length > 0)
     session.warn(`${name}=${value} has no effect while the cluster does not manage ${formatIds(unmanaged)}`);

@@ -4,11 +4,12 @@
  */
 
 import { seconds } from '../../base/time.ts';
+import { readRecords } from '../../operation-history/node-history.ts';
 import { isPending } from '../../operation-history/operation-record.ts';
 import { getActionAttribute } from '../../transition/actions.ts';
 import type { GraphAction } from '../../transition/graph.ts';
 import type { XmlElement } from '../../xml/element.ts';
-import { nodeStateOf, readRecords } from './node/history.ts';
+import { nodeStateOf } from './node/history.ts';
 
 /** Pacemaker's limit. */
 const MAX_AWAITED_DELAY = seconds(300);

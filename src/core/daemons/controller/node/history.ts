@@ -160,13 +160,6 @@ export function readTransientAttribute(nodeState: XmlElement | undefined, name: 
 export const listHistories = (nodeState: XmlElement | undefined): readonly XmlElement[] =>
   findHistoryElement(nodeState)?.children ?? [];
 
-/** The records of one resource in the CIB. */
-export function readRecords(nodeState: XmlElement | undefined, resource: string): readonly OperationRecord[] {
-  const resources = findHistoryElement(nodeState);
-  const history = resources && child(resources, 'lrm_resource', resource);
-  return history === undefined ? [] : readOperationRecords(history);
-}
-
 export const xpathOfNodeState = (id: string): string => `/cib/status/node_state[@id=${quoteXPath(id)}]`;
 export const xpathOfLrm = (nodeId: string): string => `${xpathOfNodeState(nodeId)}/lrm`;
 export const xpathOfResource = (nodeId: string, resource: string): string =>

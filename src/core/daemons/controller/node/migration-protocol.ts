@@ -24,7 +24,7 @@ import type { ResourceOrder } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { findOpenMigration, markAsLost } from '../../../operation-history/migration.ts';
-import { findHistoryElement } from '../../../operation-history/node-history.ts';
+import { findHistoryElement, readRecords } from '../../../operation-history/node-history.ts';
 import {
   isMigration,
   isPending,
@@ -34,7 +34,7 @@ import {
 import { attribute, child, idOf, type XmlElement } from '../../../xml/element.ts';
 import type { LocalState, ResourceHistory } from '../state.ts';
 import type { Turn } from '../turn.ts';
-import { readAgent, readRecords } from './history.ts';
+import { readAgent } from './history.ts';
 
 /** Id of the record of `migrate_to`. */
 export const migrateToKey = (resource: string): string =>

@@ -26,6 +26,7 @@ import { sectionOf } from '../../../cib/sections.ts';
 import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { lastRecordId } from '../../../operation-history/format-record.ts';
+import { readRecords } from '../../../operation-history/node-history.ts';
 import {
   isLastFailure,
   isRecurring,
@@ -33,7 +34,7 @@ import {
 } from '../../../operation-history/operation-record.ts';
 import { type AttributeValues, child } from '../../../xml/element.ts';
 import { endsConnection, hasRunningOperation } from '../node/connection-conditions.ts';
-import { listRecords, readRecords } from '../node/history.ts';
+import { listRecords } from '../node/history.ts';
 import { scheduleRewrite } from '../node/history-writes.ts';
 import { runLocally } from '../node/local-probes.ts';
 import { listMigrationTargets, migrateFromKey, migrateToKey } from '../node/migration-protocol.ts';
