@@ -41,12 +41,12 @@ const FINAL_REACTIONS = ['block', 'stop', 'standby', 'fence'];
 export function listFinalFailures(status: ClusterStatus): readonly Failure[] {
   return status.failures
     .filter(({ resource, record: { operation, interval } }) => {
-      // A probe and a demotion take `on-fail` from a monitor.
-      const names = operation === 'demote' ? [operation, 'monitor'] : [operation];
+      // A demotion takes `on-fail` from a monitor. A probe takes only its timeout from there.
       const reactions = (findPrimitive(status, resource)?.operations ?? [])
         .filter(
           configured =>
-            names.includes(configured.name) && (interval === 0 || configured.interval === interval),
+            (configured.name === operation && configured.interval === interval) ||
+            (operation === 'demote' && configured.name === 'monitor'),
         )
         .map(({ xml }) => attribute(xml, 'on-fail') ?? '');
       return reactions.some(reaction => FINAL_REACTIONS.includes(reaction));
