@@ -96,6 +96,8 @@ for (const [seed, title] of [
   [200411, 'the scheduler does not run between the clearings of two nodes'],
   [200482, 'the old failures of a running service are cleared if only that lets another one start'],
   [200490, 'a monitor whose failure changes before the fencing counts once for the brake'],
+  [6000551, 'a failed probe does not have the on-fail of a monitor, so an attempt follows'],
+  [6000961, 'the members that an attempt has started stop after the repeated stop of the last one'],
 ])
   test(title, () => assert.equal(run({ seed, hasSelfHeal: true }).violation, undefined));
 

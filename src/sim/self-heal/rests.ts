@@ -1,3 +1,4 @@
+import { findAttempt } from '../../core/cib/healing-notes.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
@@ -8,6 +9,7 @@ import { isFailedResult } from '../checkers/operations.ts';
 import { isWorking } from '../checkers/outages.ts';
 import { compareWithGroundTruth } from '../checkers/settled.ts';
 import { isIdle } from '../checkers/unjustified-stop.ts';
+import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import { findDc, readCibOfDc } from '../world/dc.ts';
 import type { SimNode } from '../world/node.ts';
@@ -127,6 +129,13 @@ export class Rests extends Checker {
   #disturb(): void {
     this.#rest = undefined;
     this.#busyAt = this.#world.now;
+  }
+
+  /** A fault may have ended the copy of the last rest. The one that an attempt starts in its place has not settled. */
+  override actionStarted({ action, service, node }: AgentRun): void {
+    const cib = action === 'start' ? readCibOfDc(this.#world) : undefined;
+    if (cib !== undefined && findAttempt(cib, { resource: service, node }) !== undefined)
+      this.#settledCopies = this.#settledCopies.filter(copy => copy !== `${service} ${node}`);
   }
 
   override executorRequested(_node: number, request: ExecutorRequest): void {
