@@ -89,8 +89,11 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     await run(`dpkg -i ${deb}; sleep 2; rm /usr/sbin/policy-rc.d`);
     assert.match(await run('cat /run/policy'), /pacemaker.service reload/);
     assert.equal(await readProcess(), old);
+    const readHealth = () => run('crm cluster health 2>&1 || true');
+    assert.match(await readHealth(), /still runs the program from before the last upgrade/);
     await run(`dpkg -i ${deb}`);
     await waitUntil('a new pacemakerd runs', async () => !['0\n', old].includes(await readProcess()));
+    assert.doesNotMatch(await readHealth(), /still runs the program/);
   });
 
   test(

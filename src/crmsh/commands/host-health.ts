@@ -10,7 +10,14 @@ import { MEMBER_UNITS } from '../../planning/procedures/setup/operations.ts';
 import { findClockDifference } from '../hosts/clock-offset.ts';
 import { findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { COROSYNC_PAUSES } from '../hosts/corosync-pauses.ts';
-import { type Observation, observeHost, observeHosts, probeLines, probeText } from '../hosts/observe.ts';
+import {
+  type Observation,
+  observeHost,
+  observeHosts,
+  probeLines,
+  probeTest,
+  probeText,
+} from '../hosts/observe.ts';
 import { selectProbes } from '../hosts/probes.ts';
 import { getWatchdog } from '../hosts/settings-file.ts';
 import { auditDatabases } from '../postgresql/audits.ts';
@@ -26,6 +33,10 @@ import { checkNodes } from './node-checks.ts';
 const PROBES = {
   ...selectProbes('version', 'units', 'sbd', 'votes', 'configuration'),
   key: probeText('sha256sum </etc/corosync/authkey'),
+  /** `policy-rc.d` can forbid the reload after an upgrade, and a reload can fail. */
+  runsReplacedProgram: probeTest(
+    'readlink /proc/"$(systemctl show --value -p MainPID pacemaker)"/exe | grep -q " (deleted)$"',
+  ),
   pauses: COROSYNC_PAUSES,
   brokenLinks: NODE_PROBES.brokenLinks,
 };
@@ -93,6 +104,10 @@ async function checkHost(
   let ok = true;
   for (const unit of MEMBER_UNITS)
     if (!activeUnits.includes(unit)) ok = session.error(`${name}: ${unit} does not run`);
+  if (facts.runsReplacedProgram)
+    session.warn(
+      `${name}: pacemakerd still runs the program from before the last upgrade; run "systemctl reload pacemaker" there`,
+    );
   for (const { level, text } of judgeStartAtBoot(enabledUnits, status))
     if (level === 'info') session.info(`${name}: ${text}`);
   const toAbsentPeers = facts.brokenLinks.filter(link => findMember(facts, status, link) === undefined);

@@ -62,8 +62,8 @@ const PROBES = {
   nodeName: probeText('timeout 20 crm_node --name'),
   /** The kind of virtual machine or container; `none` for a physical host. */
   platform: probeText('systemd-detect-virt'),
-  /** Of the cluster manager. */
-  version: probeText('pacemakerd --version | head -n 1'),
+  /** Of the installed cluster manager. `--version` is the same in all releases. */
+  version: probeText("pacemakerd --features | sed -n '1{s/:$//;p;}'"),
   /** The installed ones, of those that a cluster needs. */
   programs: probeLines(
     'for program in corosync corosync-qdevice pacemakerd systemctl; do command -v $program >/dev/null && echo $program; done',
