@@ -13,8 +13,8 @@ import { assessWeaknesses } from './weaknesses.ts';
 
 const now = instant(Date.UTC(2026, 0, 1));
 
-function readStatus(attributes: string, agent = 'PostgreSQL') {
-  const text = `node 1: n1 attributes master-db=1000 db-state=primary\nnode 2: n2 attributes master-db=1 ${attributes}
+function readStatus(attributes: string, agent = 'PostgreSQL', primaryState = 'primary') {
+  const text = `node 1: n1 attributes master-db=1000 db-state=${primaryState}\nnode 2: n2 attributes master-db=1 ${attributes}
 property stonith-enabled=false\nprimitive db ocf:pacemaker:${agent}\nclone shop db meta promotable=true\n`;
   return readClusterStatus({ cib: startOnPaper(text, now).cib, now });
 }
@@ -51,6 +51,28 @@ for (const [attributes, expected, agent] of [
       expected,
     );
   });
+
+const readWarnings = status =>
+  listLineProblems(createOverview(status)).others.filter(text => /^shop on/.test(text));
+
+test('a hindered standby is not ready to take over, although it has its score', () => {
+  const status = readStatus('db-state="hindered: no password supplied"');
+  assert.deepEqual(readWarnings(status), [
+    'shop on n2 is not ready to take over',
+    'shop on n2: no password supplied',
+  ]);
+  assert.deepEqual(
+    assessWeaknesses(status).weaknesses.map(({ text }) => text),
+    ['shop on n2 is not ready to take over'],
+  );
+});
+
+test('the line for monitoring warns of a hindered primary, but not of a repair', () => {
+  assert.deepEqual(readWarnings(readStatus('', 'PostgreSQL', '"hindered: no login"')), [
+    'shop on n1: no login',
+  ]);
+  assert.deepEqual(readWarnings(readStatus('db-state="repairing: copy"')), []);
+});
 
 const startWithReportingNode = (standby: string) =>
   startOnPaper(

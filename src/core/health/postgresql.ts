@@ -10,7 +10,7 @@ import {
 import { listRecordedNodes, readRecord } from '../postgresql/record.ts';
 import { findRestoredNode, formatFinish, formatScript, nameRestoreBan } from '../postgresql/restore-ban.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
-import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import type { Finding } from './problems.ts';
 
 const isCopy = ({ agent }: ResourceStatus): boolean =>
@@ -62,6 +62,16 @@ function adviseOnWait(id: string, node: string, details: string): string {
   return `Bring back the node with the newest data. If it is online, "crm_resource --why -r ${id}" shows what delays its promotion. If those data are gone, "${takeover}" shows the loss.`;
 }
 
+const HINDERED_ADVICE = 'The agent tries again.';
+
+/** Its agent can neither promote that copy, nor release the commits that wait for a lost standby. */
+export const isHindered = (instance: ResourceStatus, { attributes }: NodeStatus): boolean =>
+  isCopy(instance) &&
+  parseState(attributes.get(nameAttributes(getDisplayId(instance)).state) ?? '').condition === 'hindered';
+
+export const isHindrance = ({ kind, details }: Finding): boolean =>
+  kind === 'database-copy' && details === HINDERED_ADVICE;
+
 function judgeState(id: string, node: string, state: string): Judgement | undefined {
   const { condition, details } = parseState(state);
   const copy = `${id} on ${node}`;
@@ -79,7 +89,7 @@ function judgeState(id: string, node: string, state: string): Judgement | undefi
         details: adviseOnConflict(id, node, details),
       };
     case 'hindered':
-      return { severity: 'attention', text: `${copy}: ${details}`, details: 'The agent tries again.' };
+      return { severity: 'attention', text: `${copy}: ${details}`, details: HINDERED_ADVICE };
     case 'repairing':
       return { severity: 'attention', text: `${copy} is being repaired: ${details}` };
     default:

@@ -28,7 +28,7 @@ import { findHeldServices } from './held-services.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findCheckProblems } from './node-checks.ts';
-import { findDatabaseProblems } from './postgresql.ts';
+import { findDatabaseProblems, isHindrance } from './postgresql.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import { findFencedFailures, findRetries, isBarring, recommendHealing } from './retries.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
@@ -198,7 +198,9 @@ const WEAKNESSES: readonly Problem['kind'][] = [
 /** For `CLUSTER WARN`. */
 export const selectWarnings = (problems: readonly Problem[]): readonly Problem[] =>
   problems.filter(
-    ({ severity, kind }) => severity === 'failed' || (severity !== 'note' && WEAKNESSES.includes(kind)),
+    problem =>
+      problem.severity === 'failed' ||
+      (problem.severity !== 'note' && (WEAKNESSES.includes(problem.kind) || isHindrance(problem))),
   );
 
 export type Finding = Pick<Problem, 'kind' | 'severity' | 'text'> & Partial<Problem>;

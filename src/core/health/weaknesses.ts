@@ -19,7 +19,7 @@ import { isNoCandidate, isScoredAfterLoss } from './agent-designs.ts';
 import { isWorkingCopy } from './copies.ts';
 import { isStoppedOnPurpose, lacksPrimary } from './expectations.ts';
 import { findHeldServices } from './held-services.ts';
-import { listStalledDatabases } from './postgresql.ts';
+import { isHindered, listStalledDatabases } from './postgresql.ts';
 import type { Finding } from './problems.ts';
 import { countVotesWithout } from './quorum.ts';
 import { findLostConnections, hasFailedOn } from './redundancy.ts';
@@ -39,6 +39,8 @@ interface Instance {
   readonly score: number | undefined;
   readonly isCandidate: boolean;
   readonly isScoredLater: boolean;
+  /** It keeps the score from before the fault. */
+  readonly isHindered: boolean;
 }
 
 export const listPromotables = ({ resources }: ClusterStatus): readonly ResourceStatus[] =>
@@ -70,6 +72,7 @@ function readInstance(status: ClusterStatus, instance: ResourceStatus, node: Nod
     score: scores.length === 0 ? undefined : Math.min(...scores),
     isCandidate: !parts.some(part => isNoCandidate(status, part, node)),
     isScoredLater: parts.some(part => isScoredAfterLoss(status, part, node)),
+    isHindered: isHindered(instance, node),
   };
 }
 
@@ -92,7 +95,8 @@ function listUnreadyReplicas(status: ClusterStatus, clone: ResourceStatus) {
   // Some agents set no scores at all, and leave the choice to constraints.
   if (instances.every(({ score }) => score === undefined)) return [];
   const unready = instances.filter(
-    ({ isPrimary, isScoredLater, score = 0 }) => !isPrimary && !isScoredLater && score <= 0,
+    ({ isPrimary, isScoredLater, isHindered, score = 0 }) =>
+      !isPrimary && (isHindered || (!isScoredLater && score <= 0)),
   );
   return unready.map(replica => ({ ...replica, isLastReserve: instances.length - unready.length === 1 }));
 }
@@ -103,10 +107,15 @@ const describeReplica = (id: string, node: string): Weakness => ({
   subjects: [id, node],
 });
 
+function describeCause({ score, isHindered }: Pick<Instance, 'score' | 'isHindered'>): string {
+  if (isHindered) return 'Its agent cannot do its work.';
+  const cause = score === undefined ? 'no promotion score' : `the promotion score ${score}`;
+  return `Its agent has set ${cause}: check the replication.`;
+}
+
 const findUnreadyReplicas = (status: ClusterStatus): readonly Finding[] =>
   listPromotables(status).flatMap(clone =>
-    listUnreadyReplicas(status, clone).map(({ node, score, isLastReserve }): Finding => {
-      const cause = score === undefined ? 'no promotion score' : `the promotion score ${score}`;
+    listUnreadyReplicas(status, clone).map(({ node, isLastReserve, ...replica }): Finding => {
       const risk = isLastReserve ? ' No replica can replace the primary.' : '';
       const common = {
         kind: 'replica-not-ready',
@@ -120,7 +129,7 @@ const findUnreadyReplicas = (status: ClusterStatus): readonly Finding[] =>
       return {
         ...common,
         severity: isLastReserve ? 'failed' : 'attention',
-        details: `Its agent has set ${cause}: check the replication.${risk}`,
+        details: `${describeCause(replica)}${risk}`,
       };
     }),
   );
