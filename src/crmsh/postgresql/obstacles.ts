@@ -2,6 +2,7 @@
 import { holds, withoutEnd } from '../../core/postgresql/position.ts';
 import { listRecordedNodes } from '../../core/postgresql/record.ts';
 import { formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
+import { describeUnusableCopy } from '../../planning/procedures/database-copies.ts';
 import { describeCronJob, describeStarter } from './audits.ts';
 import { type Copy, type Database, isCurrent } from './database.ts';
 
@@ -115,7 +116,7 @@ export function listTakeoverObstacles(
     return [
       `the data of ${name} were given up with replace=, but are still there: to use them, delete ${target.side}/replace on ${name}`,
     ];
-  if (position === undefined) return [`${name} has no usable data`, ...target.problems];
+  if (position === undefined) return describeUnusableCopy(target);
   if (target.needsRecovery)
     return [`${name} has not ended the recovery of its restore; "${formatFinish(id, name)}" does that`];
   return copies

@@ -168,7 +168,7 @@ test('a snapshot counts as restored', async () => {
 for (const [title, a, b, reason] of [
   ['nothing was restored', {}, {}, /still has the present data/],
   ['another node was restored', {}, RESTORED, /b has been restored/],
-  ['the folder is empty', { position: undefined }, {}, /no usable data/],
+  ['the folder is empty', { hasData: false, position: undefined }, {}, /no usable data/],
   ['the settings are unsafe', { isManual: true, problems: ['fsync'] }, {}, /fsync/],
   [
     'the history is wrong',

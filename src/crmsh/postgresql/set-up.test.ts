@@ -53,9 +53,16 @@ for (const [title, node, change, reason] of [
   });
 
 const MANUAL = { isManual: true };
+const REFUSES_LOGIN = { position: undefined, problems: ['no login'] };
 
 for (const [line, copies, errors, changes] of [
   ['postgresql replace=b keep=false', {}, /^$/, 'b: delete data'],
+  [
+    'postgresql-takeover primary=c',
+    { b: MANUAL, c: REFUSES_LOGIN },
+    /c has data, but they cannot be used now\n.*no login/,
+    '',
+  ],
   ['postgresql replace=b keep=flase', {}, /true or false/, ''],
   ['postgresql keep=false', {}, /needs the nodes/, ''],
   ['postgresql replace=c keep=false', { c: { format: undefined } }, /upgrade it/, ''],
@@ -90,6 +97,23 @@ for (const [line, copies, errors, changes] of [
     hosts.settle();
     assert.match((await hosts.crm(`script run ${line}`)).errors, errors);
     assert.equal(hosts.changes.filter(change => !change.includes('admit')).join(', '), changes);
+  });
+
+for (const [words, isGivenUp, changes] of [
+  ['keep=false', true, ['b: delete data']],
+  ['keep=false', false, ['b: delete data']],
+  ['keep=false primary=a', true, ['b: delete data']],
+  ['keep=true', true, ['b: give up data']],
+  ['keep=true primary=a', true, []],
+] as const)
+  test(`"${words}" for data that wait for their copy${isGivenUp ? ' after a replace=' : ''}`, async () => {
+    const hosts = new DatabaseHosts();
+    Object.assign(hosts.copies.b, { hasData: false, position: undefined, mark: undefined, isGivenUp });
+    await hosts.crm(`script run postgresql replace=b ${words}`);
+    assert.deepEqual(
+      hosts.changes.filter(change => !change.includes('admit')),
+      changes,
+    );
   });
 
 const POWER = 'primitive power stonith:fence_xvm\n';
@@ -210,7 +234,7 @@ for (const [title, situation, reason] of [
   ['a takeover would replace an absent copy', { ...TAKEOVER, replaced: ['c'] }, /c is offline/],
   [
     'a takeover would promote an empty folder',
-    { ...TAKEOVER, facts: { a: { position: undefined } } },
+    { ...TAKEOVER, facts: { a: { hasData: false, position: undefined } } },
     /no usable data/,
   ],
 ] as const)

@@ -107,14 +107,16 @@ async function survey(session: Session, database: Database, values: Values): Pro
 
 /** A repetition of the first command must not replace the copies that it has made. */
 function selectReplaced(
-  { replaced, parameters, primary }: Database,
+  { replaced, parameters, primary, keepsOld }: Database,
   source: Copy,
   copies: readonly Copy[],
 ): readonly Copy[] {
   const isRepetition = parameters !== undefined && primary !== undefined;
-  return copies.filter(({ name, position, hasData, mark }) => {
+  return copies.filter(({ name, position, hasData, mark, isGivenUp }) => {
     if (!replaced.includes(name)) return false;
     assert(name !== source.name, 'the data of the primary are never given up');
+    // Data that wait for their copy get the new choice, whether they are kept.
+    if (!hasData && (!keepsOld || (isGivenUp && !isRepetition))) return true;
     if (isRepetition) return hasData && position?.system !== source.position?.system;
     // The mark of deleted data can still be a conflict.
     return hasData || mark !== undefined;

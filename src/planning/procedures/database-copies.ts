@@ -38,6 +38,12 @@ export interface Copy {
   readonly unarchivedFolders?: readonly string[];
 }
 
+/** A server that refuses the login has no known position, but a person must not take its data for lost. */
+export const describeUnusableCopy = ({ name, hasData, problems }: Copy): readonly [string, ...string[]] => [
+  hasData ? `${name} has data, but they cannot be used now` : `${name} has no usable data`,
+  ...problems,
+];
+
 export interface RestoreFacts {
   readonly status: ClusterStatus;
   readonly record: DatabaseRecord | undefined;

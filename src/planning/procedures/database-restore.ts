@@ -29,6 +29,7 @@ import {
   describeOldData,
   describeShortfall,
   describeUnarchived,
+  describeUnusableCopy,
   describeWayBack,
   type RestoreFacts,
   type RestoreGoal,
@@ -176,7 +177,7 @@ function handOver(situation: Situation): Decision<RestoreAction> {
   const { id, node, target, copies, record, hasTried } = situation;
   assert(target.role === 'stopped' && !target.needsRecovery, 'the restored copy has ended its recovery');
   const { position, mark, problems } = target;
-  if (position === undefined || problems.length > 0) return stop(`${node} has no usable data`, ...problems);
+  if (position === undefined || problems.length > 0) return stop(...describeUnusableCopy(target));
   const others = copies.filter(copy => copy !== target);
   const isRecorded = record?.system === position.system && listRecordedNodes(record).join() === node;
   // A snapshot has no timeline of its own, but it is behind a mark.
