@@ -91,7 +91,7 @@ export const MONITORING_SCRIPTS: Need = {
   title: 'two scripts for monitoring',
   check: '[ -x "$MONITORING_SCRIPTS/check_mk_agent" ] && [ -x "$MONITORING_SCRIPTS/check_crm" ]',
   advice:
-    'Save agents/check_mk_agent.linux of Checkmk 1.6 as check_mk_agent, and check_crm of Nagios Exchange, as programs in this folder.',
+    'Save agents/check_mk_agent.linux of Checkmk 2.0 as check_mk_agent, and check_crm of Nagios Exchange, as programs in this folder. In check_crm, replace Nagios::Plugin by Monitoring::Plugin.',
   folders: { MONITORING_SCRIPTS: 'monitoring' },
 };
 

@@ -108,7 +108,7 @@ testOnHosts(
     await hosts.execute('node1', 'crm configure location cli-prefer-web web inf: node1');
     assert.match(await run(hosts, readExample('check_crm')), /WARNING.*web blocking.*status 1\n$/s);
     await hosts.execute('node1', 'crm --wait resource stop web');
-    assert.match(await run(hosts, readExample('check_crm')), /CRITICAL.*web stopped.*status 2\n$/s);
+    assert.match(await run(hosts, readExample('check_crm')), /CRITICAL.*web [Ss]topped.*status 2\n$/s);
     await hosts.execute('node1', 'systemctl stop pacemaker');
     assert.doesNotMatch(await run(hosts, readExample('Checkmk')), /heartbeat_crm/);
   },
