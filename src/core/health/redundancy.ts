@@ -60,6 +60,12 @@ export const hasFailedOn = ({ failures }: ClusterStatus, clone: ResourceStatus, 
       hasPart(clone, part => stripInstanceNumber(part.id) === stripInstanceNumber(failure.resource)),
   );
 
+const HAS_FAILED = 'It has failed there.';
+
+/** Its subject is the clone. */
+export const isBarredInstance = ({ kind, details = '' }: Finding): boolean =>
+  kind === 'lost-redundancy' && details.startsWith(HAS_FAILED);
+
 /** A failure below the threshold can be long over, while a ban or the node's health keeps the instance away. */
 function describeCause({ now }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): string {
   const query = { now: Math.floor(now / 1000), effective: true };
@@ -70,7 +76,7 @@ function describeCause({ now }: ClusterStatus, clone: ResourceStatus, node: Node
       part.migrationThreshold > 0 &&
       getFailCount(part, node, query).count >= part.migrationThreshold,
   );
-  return isBarred ? 'It has failed there.' : `"crm_resource --why -r ${clone.id}" shows the reason.`;
+  return isBarred ? HAS_FAILED : `"crm_resource --why -r ${clone.id}" shows the reason.`;
 }
 
 /** By the location constraints without rules. */

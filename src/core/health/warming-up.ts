@@ -3,6 +3,8 @@
  * cannot take over, and nobody has to act.
  */
 
+import { readHealingNotes } from '../cib/healing-notes.ts';
+import { isOpenRetry } from '../cib/retry-note.ts';
 import { isConnectionTest } from '../scheduler/explain/connectivity.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { listRecords } from '../status/history/doubts.ts';
@@ -31,6 +33,9 @@ export const listReportingClones = ({ resources }: ClusterStatus): readonly Reso
 /** The instances that have just joined a working clone. After a failure, a start is no reason for trust. */
 export const listWarmingInstances = (status: ClusterStatus): readonly WarmingInstance[] =>
   listReportingClones(status).flatMap(clone => {
+    // An attempt has cleared the fail count.
+    if (readHealingNotes(status.cib).retries.some(retry => retry.id === clone.id && isOpenRetry(retry)))
+      return [];
     const instances = listPrimitives(clone).flatMap(primitive =>
       primitive.activeOn.map(node => ({
         clone,
