@@ -88,7 +88,7 @@ export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): 
   });
   const [first] = settled.transitions;
   const obstacles = listObstacles(first);
-  const { status, retried } = tryLastResorts(present, settled);
+  const { status, retried } = tryLastResorts(present, settled, findCasualties);
   const casualties = findCasualties(status);
   const services = casualties.filter(({ parts }) => parts.length > 0);
   const pins = services.length === 0 ? new Set() : findPinnedParts(first.cluster, nodes);
@@ -151,6 +151,7 @@ function separateAccepted(status: ClusterStatus, casualties: readonly Casualty[]
 function tryLastResorts(
   present: ClusterStatus,
   settled: SettledCluster,
+  findCasualties: (status: ClusterStatus) => readonly Casualty[],
 ): { readonly status: ClusterStatus; readonly retried: readonly string[] } {
   const retried: string[] = [];
   if (present.failures.length === 0 && !present.nodes.some(hasFailures))
@@ -161,14 +162,20 @@ function tryLastResorts(
     present.resourceById.get(id)?.kind === 'clone' && countCopies(present, id) > 0;
   const down = listOutages(present).flatMap(({ id }) => (isWorkingClone(id) ? [] : id));
   // The return of one service can make that of another possible.
-  for (let count = -1; count < retried.length; ) {
-    count = retried.length;
+  const tried: string[] = [];
+  for (let count = -1; count < tried.length; ) {
+    count = tried.length;
     for (const retry of followOutages(plan, [])) {
       const { id } = retry;
-      if (retry.state !== 'waiting' || down.includes(id) || retried.includes(id)) continue;
+      if (retry.state !== 'waiting' || down.includes(id) || tried.includes(id)) continue;
       const end = rehearseOutage(plan, retry);
       if (end === undefined) continue;
-      retried.push(id);
+      tried.push(id);
+      // A clone that survives the loss does not need the instance that the attempt adds.
+      const isNeeded =
+        findCasualties(plan.status).some(casualty => casualty.id === id) ||
+        findCasualties(end).length < findCasualties(plan.status).length;
+      if (isNeeded || present.resourceById.get(id)?.kind !== 'clone') retried.push(id);
       plan = schedule(toInput(end, end.cib));
     }
   }
