@@ -35,6 +35,18 @@ test('a remote node is lost if its connection has failed since its last start', 
   }
 });
 
+test('the services of a silent remote node are away since the begin of the unanswered monitor', () => {
+  const history = {
+    n2: [createRecord(1, 'start'), createRecord(2, 'monitor', { rc: 1, 'exec-time': 30_000 })],
+  };
+  const recorder = new LoneRecorder({ n1: { history }, n2: { state: REMOTE, history: { web: STARTED } } });
+  const [loss] = recorder.setNode('n2', { state: { ...REMOTE, ...OFFLINE }, history: { web: STARTED } });
+  assert.deepEqual(
+    loss.services.map(({ since }) => recorder.now - since),
+    [30_000],
+  );
+});
+
 test('a lost node takes the services that only it has provided, and is lost once', () => {
   const recorder = new LoneRecorder({
     n1: { history: { cache: STARTED } },

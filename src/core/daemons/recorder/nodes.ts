@@ -9,7 +9,11 @@ import { sectionOf } from '../../cib/sections.ts';
 import { formatVersion } from '../../cib/version.ts';
 import type { ClusterEvent, EventOfKind } from '../../events/event.ts';
 import { isTrue } from '../../model/boolean.ts';
-import { isFailure, readOperationRecords } from '../../operation-history/operation-record.ts';
+import {
+  isFailure,
+  type OperationRecord,
+  readOperationRecords,
+} from '../../operation-history/operation-record.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import type { EventOf, FencingEnded } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
@@ -73,7 +77,13 @@ function markAsGone(turn: Turn, node: string, since: Instant) {
   const absent = listNodeStates(cib)
     .filter(state => !isRemote(state) && !membership?.members.some(({ name }) => name === nameOf(state)))
     .map(nameOf);
-  return listLostServices(cib, { node, since, excluded: [...goneNodes, ...absent] });
+  // A remote host that is cut off closes no connection, so the monitor has waited for its timeout.
+  const silence = findConnectionFailure(cib, node)?.executionTime ?? 0;
+  return listLostServices(cib, {
+    node,
+    since: instant(since - silence),
+    excluded: [...goneNodes, ...absent],
+  });
 }
 
 function observeLoss(
@@ -222,7 +232,7 @@ function observeDeparture(turn: Turn, cib: XmlElement, state: XmlElement): void 
   const node = nameOf(state);
   const key = `${node} ${identifyCib(cib)}`;
   if (isRemote(state)) {
-    if (hasFailedConnection(cib, node)) observeLoss(turn, node, 'connection');
+    if (findConnectionFailure(cib, node) !== undefined) observeLoss(turn, node, 'connection');
     else observeFact(turn, key, { kind: 'left', node, isRemote: true });
   } else if (attribute(state, 'expected') === 'down') observeFact(turn, key, { kind: 'left', node });
   // After a quick reboot, a node gets the DC's write of its own loss. The others have recorded that loss, under another key.
@@ -230,14 +240,17 @@ function observeDeparture(turn: Turn, cib: XmlElement, state: XmlElement): void 
     observeLoss(turn, node, attribute(state, 'in_ccm') === 'false' ? 'host' : 'pacemakerd');
 }
 
-/** Whether the connection resource of a remote node has failed since its last start. */
-const hasFailedConnection = (cib: XmlElement, node: string): boolean =>
-  listNodeStates(cib).some(state => {
-    const history = findHistory(state, node);
-    const records = history === undefined ? [] : readOperationRecords(history);
-    const lastStart = records.find(record => record.operation === 'start' && !isFailure(record))?.call ?? -1;
-    return records.some(record => record.interval > 0 && isFailure(record) && record.call > lastStart);
-  });
+/** The monitor of a remote node's connection that has failed since its last start. */
+const findConnectionFailure = (cib: XmlElement, node: string): OperationRecord | undefined =>
+  listNodeStates(cib)
+    .flatMap(state => {
+      const history = findHistory(state, node);
+      const records = history === undefined ? [] : readOperationRecords(history);
+      const lastStart =
+        records.find(record => record.operation === 'start' && !isFailure(record))?.call ?? -1;
+      return records.filter(record => record.interval > 0 && isFailure(record) && record.call > lastStart);
+    })
+    .at(0);
 
 const RECORDED_ATTRIBUTE = /^(?:standby|maintenance|shutdown|terminate|#health.*|master-.*|fail-count-.*)$/;
 
