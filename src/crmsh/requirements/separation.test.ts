@@ -96,3 +96,12 @@ test('the health names the cause, and has no warning for connected nodes', async
   assert.match(await check(separate(LOOPBACK)), /^WARNING: node1: .*127.0.1.1.*\n$/);
   assert.equal(await check(new ModelCluster(3)), '');
 });
+
+test('the health warns of a host that has another release, or runs a replaced program', async () => {
+  const cluster = new ModelCluster(3);
+  cluster.host('node2').outputs = { version: 'Pacemaker 2.1.5 (Build: pacemaker-ts 0.5.0)' };
+  cluster.host('node3').outputs = { runsReplacedProgram: 'yes' };
+  const { session, takeErrors } = createModelShell(cluster);
+  await checkHosts(session, readDocument(cluster), undefined);
+  assert.match(takeErrors(), /node3: pacemakerd still runs .*\n.*node2 and node1 have different versions/);
+});

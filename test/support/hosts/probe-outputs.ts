@@ -41,6 +41,7 @@ export const NEW_HOST: ProbeOutputs = {
   loadedValues: '',
   folders: '',
   domains: '',
+  runsReplacedProgram: '',
   pauses: '',
   brokenLinks: '',
   fencing: 'tested',
