@@ -3,8 +3,7 @@
  * cannot take over, and nobody has to act.
  */
 
-import { readHealingNotes } from '../cib/healing-notes.ts';
-import { isOpenRetry } from '../cib/retry-note.ts';
+import { listOutages } from '../report/status/retries.ts';
 import { isConnectionTest } from '../scheduler/explain/connectivity.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { listRecords } from '../status/history/doubts.ts';
@@ -34,8 +33,7 @@ export const listReportingClones = ({ resources }: ClusterStatus): readonly Reso
 export const listWarmingInstances = (status: ClusterStatus): readonly WarmingInstance[] =>
   listReportingClones(status).flatMap(clone => {
     // An attempt has cleared the fail count.
-    if (readHealingNotes(status.cib).retries.some(retry => retry.id === clone.id && isOpenRetry(retry)))
-      return [];
+    if (listOutages(status).some(({ id }) => id === clone.id)) return [];
     const instances = listPrimitives(clone).flatMap(primitive =>
       primitive.activeOn.map(node => ({
         clone,

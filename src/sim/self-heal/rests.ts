@@ -131,7 +131,7 @@ export class Rests extends Checker {
     this.#busyAt = this.#world.now;
   }
 
-  /** A fault may have ended the copy of the last rest. The one that an attempt starts in its place has not settled. */
+  /** A start in an attempt creates a new copy of the service, so its entry from the last rest is outdated. */
   override actionStarted({ action, service, node }: AgentRun): void {
     const cib = action === 'start' ? readCibOfDc(this.#world) : undefined;
     if (cib !== undefined && findAttempt(cib, { resource: service, node }) !== undefined)
