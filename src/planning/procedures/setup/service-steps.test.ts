@@ -2,7 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { load, startOnPaper } from '../../../../test/support/clusters/paper-cluster.ts';
 import { readStatedCluster } from '../../../../test/support/clusters/stated-cluster.ts';
-import { HOSTS, N1, N2, ONLINE, observe, WITHOUT_N3 } from '../../../../test/support/hosts/setup-facts.ts';
+import {
+  createHost,
+  HOSTS,
+  N1,
+  N2,
+  N3,
+  ONLINE,
+  observe,
+  WITHOUT_N3,
+} from '../../../../test/support/hosts/setup-facts.ts';
 import { schedule } from '../../../core/scheduler/schedule.ts';
 import { waitFor } from '../decision.ts';
 import type { HostState } from './facts.ts';
@@ -81,6 +90,23 @@ test('the start of the first node does not wait for a quorum', () => {
     decideServices(now, { verb: 'start', all: HOSTS, selected: [N1], first: now }, ALONE),
     undefined,
   );
+});
+
+test('a start of some hosts beside a stopped one returns when they are linked, or after the token time', () => {
+  const decide = (hosts: HostState[], waitedMs = 0) => {
+    const now = observe({ hosts, status: undefined }, START);
+    return decideServices(
+      { ...now, waitedMs: new Map([['the other nodes', waitedMs]]) },
+      { verb: 'start', all: HOSTS, selected: hosts, first: now },
+      { ...ALONE, missing: { stopped: [N3], silent: [] } },
+    );
+  };
+  const apart = [createHost(1, [1]), createHost(2, [2])];
+  assert.partialDeepStrictEqual(decide(apart, 3600), waitFor('the other nodes'));
+  assert.equal(decide(apart, 3700), undefined);
+  assert.equal(decide([createHost(1, [1, 2]), createHost(2, [2])])?.kind, 'wait');
+  assert.equal(decide([createHost(1, [1, 2]), createHost(2, [1, 2])]), undefined);
+  assert.equal(decide([{ ...N1, votes: undefined }]), undefined);
 });
 
 test('the stop of Corosync can cost the others their quorum after pacemakerd has stopped', () => {

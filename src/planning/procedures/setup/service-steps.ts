@@ -7,6 +7,7 @@ import { waitAtMost } from '../decision.ts';
 import {
   describeSilence,
   type Facts,
+  type HostState,
   hasQuorum,
   isActive,
   isOnline,
@@ -90,7 +91,7 @@ function decideStart(now: Situation, goal: ServiceGoal, peers: Peers): Next {
   const broken = listUnvoted(hosts).filter(host => !isActive(host, 'corosync-qdevice'));
   const refusal = refuseIf(broken.length > 0 && describeUnvoted(broken));
   if (precedesOtherStarts(now, goal, peers))
-    return startNodes(now, hosts) ?? awaitLinks(now, peers) ?? refusal;
+    return startNodes(now, hosts) ?? awaitLinks(now, hosts, peers) ?? refusal;
   return (
     startNodes(now, hosts) ??
     (expectsQuorum ? awaitOnline(now, hosts) : awaitQuorum(now, goal, peers)) ??
@@ -115,12 +116,20 @@ export function precedesOtherStarts(
   return selected.length === 1 && missing.silent.length > 0 && votes?.members.size !== all.length;
 }
 
-/** If no peer answers, only the links of Corosync can show a running cluster. They come up within the token time. */
-function awaitLinks(now: Situation, { missing }: Peers): Next {
+/**
+ * The links of Corosync come up within the token time. If no peer answers, only they can show a running cluster. And until the
+ * started hosts are linked, the next command, such as the confirmation of a fencing, reaches only one of them.
+ */
+function awaitLinks(now: Situation, hosts: readonly HostState[], { missing }: Peers): Next {
   const { tokenMs, nodeCount } = readCorosyncTimes(parseDocument(now.hosts[0]?.configuration ?? '').document);
   const isAlone = missing?.silent.length === nodeCount - 1 && (now.votes?.members.size ?? 1) === 1;
-  return isAlone ? waitAtMost(now, 'the other nodes', tokenMs) : undefined;
+  return isAlone || !areLinked(hosts) ? waitAtMost(now, 'the other nodes', tokenMs) : undefined;
 }
+
+const areLinked = (hosts: readonly HostState[]): boolean =>
+  hosts.every(host =>
+    hosts.every(other => other === host || (other.votes && host.votes?.members.has(other.votes.ownId))),
+  );
 
 /** Corosync's links come up after a part of the token time. Until then, a started node is alone beside running ones. */
 function awaitQuorum(now: Situation, { all, selected }: ServiceGoal, { mayRun }: Peers): Next {
