@@ -36,6 +36,9 @@ const SERVER_PARTS = [
 /** These run real daemons, whose timeouts need free processors. */
 const REAL_CLUSTERS = /^test\/(?:browser|end-to-end)\//;
 
+/** These wait for real timers most of the time, so they run beside the others and take no processor's place. */
+const WAITING = /^src\/host\/(?:executor\/replacement|loop|watch\/verified-stop)\./;
+
 /** Their long tests only compute, so they can take the time that the daemons leave. */
 const SEARCHES = /^(?:src\/sim|test\/(?:corpus|models|procedures|twin))\//;
 
@@ -71,10 +74,17 @@ function shareProcesses(all: readonly string[]): Job[] {
 
 export function listShortPhases(): readonly Phase[] {
   const files = findFiles({ isLong: false });
-  const units = createJobs(files.filter(file => !REAL_CLUSTERS.test(file)));
+  const units = createJobs(files.filter(file => !REAL_CLUSTERS.test(file) && !WAITING.test(file)));
+  const waiting = createJobs(files.filter(file => WAITING.test(file)));
   const clusters = createJobs(files.filter(file => REAL_CLUSTERS.test(file)));
   return [
-    { title: 'Units', queues: [{ jobs: units, concurrency: availableParallelism() }] },
+    {
+      title: 'Units',
+      queues: [
+        { jobs: units, concurrency: availableParallelism() },
+        { jobs: waiting, concurrency: 1 },
+      ],
+    },
     { title: 'Real clusters', queues: [{ jobs: clusters, concurrency: 1 }] },
   ];
 }
