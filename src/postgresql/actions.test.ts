@@ -67,6 +67,29 @@ for (const sign of ['unusable', 'replace'])
     assert.deepEqual(db.events, []);
   });
 
+for (const limit of ['2', ''])
+  test(`with the limit "${limit}" of primaries, the standby is promoted only after the primary has ended`, async context => {
+    const db = await startStandby(context);
+    setPrimary(db);
+    db.record += ' standby=a';
+    db.meta = { promoted_max: limit };
+    await assert.rejects(promote(db.context), /b is the primary/);
+    assert.deepEqual(db.events, ['start as standby']);
+    setPrimary(db, { state: 'stopped' });
+    db.record += ' standby=a';
+    await promote(db.context);
+    assert.deepEqual(db.events, ['start as standby', 'record a', 'promote']);
+  });
+
+test('an outdated report of the demoted primary holds up no failover', async context => {
+  const db = await startStandby(context);
+  setPrimary(db);
+  db.record += ' standby=a';
+  db.meta = { promoted_max: '1' };
+  await promote(db.context);
+  assert.deepEqual(db.events, ['start as standby', 'record a', 'promote']);
+});
+
 test('a promotion writes the record first and stamps its timeline; a demotion restarts the server', async context => {
   const db = await startStandby(context);
   const command = readSetting(db, 'restore_command')?.replaceAll("''", "'") ?? '';

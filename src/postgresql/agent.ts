@@ -40,8 +40,10 @@ function connectLazily(environment: Environment): Connection['request'] {
 
 function validate({ programs }: Instance, action: string, environment: Environment): Problem | undefined {
   const read = (name: string): string => environment[`OCF_RESKEY_${name}`] ?? '';
+  // After a start with `notConfigured`, the cluster would also stop the copies on the other nodes.
+  const status = action === 'start' ? OCF.invalidParameter : OCF.notConfigured;
   if (parseBoolean(read('strict') || 'false') === undefined)
-    return [OCF.notConfigured, 'the parameter strict must be true or false'];
+    return [status, 'the parameter strict must be true or false'];
   if (programs === '')
     return [
       OCF.notInstalled,
@@ -55,10 +57,7 @@ function validate({ programs }: Instance, action: string, environment: Environme
     !parseBoolean(read('CRM_meta_globally_unique'));
   return isFit
     ? undefined
-    : [
-        OCF.notConfigured,
-        'the resource must be in a clone with promotable=true, notify=true and one primary',
-      ];
+    : [status, 'the resource must be in a clone with promotable=true, notify=true and one primary'];
 }
 
 async function findNodeName(request: Connection['request']): Promise<string> {

@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { assert } from '../core/base/assert.ts';
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { COMMITS_WAIT, formatState, SCORES } from '../core/postgresql/attributes.ts';
-import { planPromotion, planReplication, type Report, type Step } from '../core/postgresql/decision.ts';
+import {
+  findPrimary,
+  planPromotion,
+  planReplication,
+  type Report,
+  type Step,
+} from '../core/postgresql/decision.ts';
 import { formatRecord } from '../core/postgresql/record.ts';
 import { readProcess } from '../system/process-table.ts';
 import { reportBacklog } from './backlog.ts';
@@ -39,6 +45,9 @@ export async function promoteServer(context: Context): Promise<void> {
   if (cluster.isFile && hasSideFile(instance, 'pgpass'))
     throw new Error(`${instance.data} belongs to a cluster, and is not promoted outside of it`);
   const reading = await cluster.read();
+  // A scheduler that allows one primary has demoted or fenced the former one, whatever its last report says.
+  const rival = context.readMeta('promoted_max') === '1' ? undefined : findPrimary(reading);
+  if (rival !== undefined) throw new Error(`${rival.node} is the primary, and a database has only one`);
   const { local, facts } = observeStandby(context, reading);
   const steps = planPromotion({ ...reading, local: withReceivedWal(context, { ...reading, local }, facts) });
   if (isExpectedFailure(steps)) throw new Error(steps.message);

@@ -33,13 +33,13 @@ for (const change of [
   { CRM_meta_globally_unique: 'true' },
   { strict: 'ture' },
 ])
-  test(`no server starts with ${JSON.stringify(change)}`, async context => {
+  test(`a start with ${JSON.stringify(change)} fails, and bars only its own node`, async context => {
     const clone = { CRM_meta_on_node: 'a', CRM_meta_notify: 'true', CRM_meta_promoted_max: '1' };
     const db = new FakeDatabase(context);
     const pairs = Object.entries({ ...getParameters(db), ...clone, ...change });
     const environment = Object.fromEntries(pairs.map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
     const result = await runAction('start', { ...environment, HA_RSCTMP: db.folder }, () => assert.fail());
-    assert.match(String(result), /^6,.* must be/);
+    assert.match(String(result), /^2,.* must be/);
   });
 
 test('the survey refuses a folder that the server would not use', async context => {

@@ -13,7 +13,7 @@ import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import type { Finding } from './problems.ts';
 
-const isCopy = ({ agent }: ResourceStatus): boolean =>
+export const isCopy = ({ agent }: ResourceStatus): boolean =>
   agent?.type === AGENT.type && agent.provider === AGENT.provider;
 
 /** `id` is that of the clone, and `server` that of its primitive. */

@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { DB, start } from '../../../test/support/clusters/health-fixture.ts';
 import { listMissingMonitors, listUnsafeSettings } from './settings.ts';
 
+const POSTGRESQL = 'primitive pg ocf:pacemaker:PostgreSQL\nclone pgs pg meta';
+
 for (const [text, objects] of [
   [`${DB} op demote on-fail=ignore`, ['db']],
   [`${DB} op stop on-fail=block op monitor interval=5s on-fail=ignore`, []],
@@ -12,6 +14,14 @@ for (const [text, objects] of [
   [`${DB} meta requires=quorum\nproperty fencing-enabled=false`, ['fencing-enabled']],
   ['primitive far ocf:pacemaker:remote meta requires=quorum', []],
   [`${DB} op stop on-fail=ignore`, ['db']],
+  [`${POSTGRESQL} promotable=true notify=true`, []],
+  [`${POSTGRESQL} promotable=true notify=true promoted-max=2`, ['pg']],
+  [`${POSTGRESQL} promotable=true notify=true master-max=2`, ['pg']],
+  [`${POSTGRESQL} promotable=true notify=true globally-unique=true`, ['pg']],
+  [`${POSTGRESQL} promotable=true`, ['pg']],
+  [`${POSTGRESQL} notify=true`, ['pg']],
+  ['primitive pg ocf:pacemaker:PostgreSQL', ['pg']],
+  [`${DB}\nclone dbs db meta promotable=true promoted-max=2`, []],
   ['property startup-fencing=false', ['startup-fencing']],
   ['property no-quorum-policy=ignore', ['no-quorum-policy']],
   [

@@ -12,6 +12,7 @@ import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts'
 import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';
 import { needsNoMonitor } from './agent-designs.ts';
+import { isCopy } from './postgresql.ts';
 import { indexResources, listPrimitiveIds } from './ties.ts';
 
 export interface Flaw {
@@ -62,6 +63,7 @@ export const listUnsafeSettings = (status: ClusterStatus): readonly Flaw[] => [
   ...listUnsafeOptions(status),
   ...listIgnoredFailures(status),
   ...listEarlyStarts(status),
+  ...listUnfitDatabases(status),
   ...listSkippedProbes(status),
   ...listWeakPreferences(status),
   ...listOrdersAfterGuests(status),
@@ -110,6 +112,19 @@ const listEarlyStarts = (status: ClusterStatus): readonly Flaw[] =>
       ? {
           object,
           message: `with requires=${requires}, ${object} starts before its lost node is fenced, and can run twice`,
+        }
+      : [];
+  });
+
+/** Such a change restarts nothing, so the agent's refusal would only show after the next fault. */
+const listUnfitDatabases = (status: ClusterStatus): readonly Flaw[] =>
+  listServices(status).flatMap(([object, service]) => {
+    const { flags, clone } = getTopResource(service);
+    const isFit = flags.promotable && service.flags.notify && clone?.promotedMax === 1 && !flags.unique;
+    return isCopy(service) && !isFit
+      ? {
+          object,
+          message: `${object} starts only in a clone with promotable=true, notify=true and one primary`,
         }
       : [];
   });
