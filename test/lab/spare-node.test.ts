@@ -281,8 +281,7 @@ testOnHosts('the timer of the check', 3, async (hosts, context) => {
   const remote = built
     ? sharePackage(hosts, built)
     : buildPackage(hosts.sharedFolder, manifest.version, 'deb', 'remote');
-  const packages = [present, '/root/old.deb', remote];
-  await hosts.execute('node2', `cp ${buildReleasedPackage('0.5.0')} /root/old.deb`);
+  const packages = [present, sharePackage(hosts, buildReleasedPackage('0.5.0')), remote];
   await Promise.all(
     hosts.names.map((host, i) => hosts.execute(host, `dpkg -i ${packages[i]} && ${copyAgent('Shop')}`)),
   );
