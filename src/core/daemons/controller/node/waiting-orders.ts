@@ -18,7 +18,7 @@ import { nodeStateOf } from './history.ts';
 import { countFreeSlots } from './load.ts';
 import { isMetadataPending, isReloadImpossible, reloadRulesOf, requestMetadata } from './metadata.ts';
 import { isRecordedByTarget } from './migration-protocol.ts';
-import { createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
+import { createExecutorAction, executeOrder, isWrittenAhead, timeoutOf, withRunningName } from './orders.ts';
 import { hasRecord, recordOrder, repeatRecord, settleRecord, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */
@@ -39,7 +39,11 @@ export function startWaitingOrders(turn: Turn): void {
   const { executor, waitingOrders } = turn.state.local;
   if (executor !== 'ready' || waitingOrders.length === 0) return;
   updateLocal(turn, { waitingOrders: [] });
-  const remaining = waitingOrders.flatMap(waitingOrder => startOrder(turn, waitingOrder) ?? []);
+  const remaining = waitingOrders.flatMap(waiting => {
+    // An order keeps the name under which it is recorded.
+    const order = waiting.record === undefined ? withRunningName(turn, waiting.order) : waiting.order;
+    return startOrder(turn, order === waiting.order ? waiting : { ...waiting, order }) ?? [];
+  });
   updateLocal(turn, { waitingOrders: [...remaining, ...turn.state.local.waitingOrders] });
 }
 

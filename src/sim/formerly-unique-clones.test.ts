@@ -1,0 +1,40 @@
+/** A running clone loses `globally-unique`, so its instances run under names that the DC no longer uses. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
+
+const define = (meta: string) =>
+  `primitive web ocf:heartbeat:nginx op monitor interval=10s\nclone webs web meta clone-max=2 clone-node-max=1 ${meta}`;
+
+function startFormerlyUnique(): HealingCluster {
+  const cluster = new HealingCluster(define('globally-unique=true'));
+  cluster.change(define('globally-unique=false'));
+  assert.deepEqual(cluster.record(20_000), []);
+  return cluster;
+}
+
+/** The simulated agents ignore the number. But a stop without it leaves the history active, and is repeated. */
+const listActions = (cluster: HealingCluster) =>
+  cluster
+    .record(30_000)
+    .map(call => call.split(' ')[0])
+    .sort();
+
+test('the numbered instances stop once, and start again', () => {
+  const cluster = startFormerlyUnique();
+  cluster.change('stop webs');
+  assert.deepEqual(listActions(cluster), ['stop', 'stop']);
+  cluster.change('start webs');
+  assert.deepEqual(listActions(cluster), ['start', 'start']);
+  cluster.change('stop webs');
+  assert.deepEqual(listActions(cluster), ['stop', 'stop']);
+});
+
+test('a new monitor watches the numbered instances, and their failures are recovered', () => {
+  const cluster = startFormerlyUnique();
+  cluster.change(define('').replace('10s', '5s'));
+  assert.deepEqual(listActions(cluster), []);
+  for (const node of cluster.locate('web')) cluster.kill('web', node);
+  assert.deepEqual(listActions(cluster), ['start', 'start', 'stop', 'stop']);
+  assert.equal(cluster.locate('web').length, 2);
+});
