@@ -201,7 +201,7 @@ export function createExecutorAction(turn: Turn, order: ResourceOrder): Executor
     timeout: timeoutOf(order),
     startDelay: milliseconds(Number(parameters.CRM_meta_start_delay ?? 0)),
     parameters:
-      operation === 'stop' || isProbeOfInherited(turn, order)
+      operation === 'stop' || isBareDemotion(order) || isProbeOfInherited(turn, order)
         ? withStartParameters(turn, resource.id, parameters)
         : parameters,
     userData: order.transitionKey,
@@ -230,6 +230,11 @@ export function findStartParameters(local: LocalState, resource: string): Parame
   );
   return start?.parameters ?? local.runningParameters.get(resource);
 }
+
+/** The order for a deleted resource has no parameters. Without them, the demotion would fail or miss the service. */
+const isBareDemotion = ({ operation, attributes }: ResourceOrder): boolean =>
+  operation === 'demote' &&
+  Object.keys(attributes).every(name => /^(?:CRM_meta_|crm_feature_set$)/.test(name));
 
 /** With changed parameters, the probe of a new connection would miss the service, and a second copy would start. */
 function isProbeOfInherited({ state: { local }, holder }: Turn, order: ResourceOrder): boolean {

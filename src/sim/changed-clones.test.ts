@@ -1,4 +1,4 @@
-/** A running clone loses `globally-unique`, so its instances run under names that the DC no longer uses. */
+/** A running clone is deleted or loses `globally-unique`, so the orders of the DC no longer describe its instances. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
@@ -37,4 +37,32 @@ test('a new monitor watches the numbered instances, and their failures are recov
   for (const node of cluster.locate('web')) cluster.kill('web', node);
   assert.deepEqual(listActions(cluster), ['start', 'start', 'stop', 'stop']);
   assert.equal(cluster.locate('web').length, 2);
+});
+
+test('a deleted primary is demoted with the parameters of its start, and a changed one with the new ones', () => {
+  const demote = (change: (cluster: HealingCluster) => void) => {
+    const cluster = new HealingCluster(
+      'primitive db ocf:pacemaker:Stateful params folder=/old\nclone dbs db meta promotable=true\nlocation home dbs role=Promoted 100: n1',
+    );
+    const { world } = cluster;
+    const [behave, folders] = [world.agentBehaviour, new Set()];
+    world.agentBehaviour = run => {
+      if (run.action === 'demote') folders.add(run.parameters.folder);
+      return behave(run);
+    };
+    change(cluster);
+    cluster.run(30_000);
+    return [...folders];
+  };
+  assert.deepEqual(
+    demote(cluster => {
+      for (const xpath of ['//rsc_location', '//clone'])
+        cluster.send({ kind: 'cib', operation: 'delete', xpath });
+    }),
+    ['/old'],
+  );
+  assert.deepEqual(
+    demote(cluster => cluster.change('primitive db ocf:pacemaker:Stateful params folder=/new')),
+    ['/new'],
+  );
 });
