@@ -39,30 +39,50 @@ test('a new monitor watches the numbered instances, and their failures are recov
   assert.equal(cluster.locate('web').length, 2);
 });
 
-test('a deleted primary is demoted with the parameters of its start, and a changed one with the new ones', () => {
-  const demote = (change: (cluster: HealingCluster) => void) => {
-    const cluster = new HealingCluster(
-      'primitive db ocf:pacemaker:Stateful params folder=/old\nclone dbs db meta promotable=true\nlocation home dbs role=Promoted 100: n1',
-    );
-    const { world } = cluster;
-    const [behave, folders] = [world.agentBehaviour, new Set()];
-    world.agentBehaviour = run => {
-      if (run.action === 'demote') folders.add(run.parameters.folder);
-      return behave(run);
-    };
-    change(cluster);
-    cluster.run(30_000);
-    return [...folders];
+const crowd = (isUnique: boolean) =>
+  `${define(`globally-unique=${isUnique}`).replace('clone-node-max=1', `clone-node-max=${isUnique ? 2 : 1}`)}
+location home webs rule -inf: #uname ne n1`;
+
+function deleteClone(cluster: HealingCluster): void {
+  for (const xpath of ['//rsc_location', '//clone'])
+    cluster.send({ kind: 'cib', operation: 'delete', xpath });
+}
+
+/** Returns the parameters that the agents get for an action after the change. */
+function watchParameters(text: string, action: string, change: (cluster: HealingCluster) => void) {
+  const cluster = new HealingCluster(text);
+  const { world } = cluster;
+  const [behave, calls] = [world.agentBehaviour, []];
+  world.agentBehaviour = run => {
+    if (run.action === action) calls.push(run.parameters);
+    return behave(run);
   };
+  change(cluster);
+  cluster.run(30_000);
+  return calls;
+}
+
+for (const [title, change] of [
+  ['anonymous', cluster => [crowd(false), 'stop webs'].map(text => cluster.change(text))],
+  ['deleted', deleteClone],
+] as const)
+  test(`two instances on one node stop with their numbers when their clone is ${title}`, () =>
+    assert.deepEqual(
+      watchParameters(crowd(true), 'stop', change)
+        .map(({ CRM_meta_globally_unique: unique, CRM_meta_clone: number }) => `${unique} ${number}`)
+        .sort(),
+      ['true 0', 'true 1'],
+    ));
+
+test('a deleted primary is demoted with the parameters of its start, and a changed one with the new ones', () => {
+  const primitive = 'primitive db ocf:pacemaker:Stateful params folder=';
+  const text = `${primitive}/old\nclone dbs db meta promotable=true\nlocation home dbs role=Promoted 100: n1`;
+  const listFolders = change => [
+    ...new Set(watchParameters(text, 'demote', change).map(({ folder }) => folder)),
+  ];
+  assert.deepEqual(listFolders(deleteClone), ['/old']);
   assert.deepEqual(
-    demote(cluster => {
-      for (const xpath of ['//rsc_location', '//clone'])
-        cluster.send({ kind: 'cib', operation: 'delete', xpath });
-    }),
-    ['/old'],
-  );
-  assert.deepEqual(
-    demote(cluster => cluster.change('primitive db ocf:pacemaker:Stateful params folder=/new')),
+    listFolders(cluster => cluster.change(`${primitive}/new`)),
     ['/new'],
   );
 });

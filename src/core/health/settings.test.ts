@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { DB, start } from '../../../test/support/clusters/health-fixture.ts';
 import { listMissingMonitors, listUnsafeSettings } from './settings.ts';
 
+const ADDRESSES = 'primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.1 unique_clone_address=';
 const POSTGRESQL = 'primitive pg ocf:pacemaker:PostgreSQL\nclone pgs pg meta';
 
 for (const [text, objects] of [
@@ -22,6 +23,9 @@ for (const [text, objects] of [
   [`${POSTGRESQL} notify=true`, ['pg']],
   ['primitive pg ocf:pacemaker:PostgreSQL', ['pg']],
   [`${DB}\nclone dbs db meta promotable=true promoted-max=2`, []],
+  [`${ADDRESSES}true\nclone ips ip`, ['ip']],
+  [`${ADDRESSES}true\nclone ips ip meta globally-unique=true`, []],
+  [`${ADDRESSES}false\nclone ips ip`, []],
   ['property startup-fencing=false', ['startup-fencing']],
   ['property no-quorum-policy=ignore', ['no-quorum-policy']],
   [

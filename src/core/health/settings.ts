@@ -2,6 +2,7 @@
 
 import { memoize } from '../base/memoize.ts';
 import { sectionOf } from '../cib/sections.ts';
+import { parseBoolean } from '../model/boolean.ts';
 import { parseRole } from '../model/role.ts';
 import { MINUS_INFINITY, parseScore } from '../model/score.ts';
 import { formatDataRisk } from '../report/explanation/edit-text.ts';
@@ -64,6 +65,7 @@ export const listUnsafeSettings = (status: ClusterStatus): readonly Flaw[] => [
   ...listIgnoredFailures(status),
   ...listEarlyStarts(status),
   ...listUnfitDatabases(status),
+  ...listUnnumberedAddresses(status),
   ...listSkippedProbes(status),
   ...listWeakPreferences(status),
   ...listOrdersAfterGuests(status),
@@ -125,6 +127,19 @@ const listUnfitDatabases = (status: ClusterStatus): readonly Flaw[] =>
       ? {
           object,
           message: `${object} starts only in a clone with promotable=true, notify=true and one primary`,
+        }
+      : [];
+  });
+
+/** `IPaddr2` refuses each action with this combination, also a probe and a stop. */
+const listUnnumberedAddresses = (status: ClusterStatus): readonly Flaw[] =>
+  listServices(status).flatMap(([object, service]) => {
+    const { kind, flags } = getTopResource(service);
+    if (kind !== 'clone' || flags.unique || service.agent?.type !== 'IPaddr2') return [];
+    return parseBoolean(readParameters(status, service, undefined).get('unique_clone_address') ?? '')
+      ? {
+          object,
+          message: `with unique_clone_address and without globally-unique=true, ${object} fails its stops, which gets nodes fenced`,
         }
       : [];
   });

@@ -45,19 +45,6 @@ export function dropOperations(
   for (const { userData = '' } of dropped) acknowledgeOrder(turn, userData, outcome);
 }
 
-/**
- * An order for an anonymous clone has no instance number. An instance from the time when the clone was unique keeps its number until it
- * stops: an action without it would miss the service and its history, and the DC would repeat that action for ever.
- */
-export function withRunningName({ state }: Turn, order: ResourceOrder): ResourceOrder {
-  const { id, longId } = order.resource;
-  const isRunning = (name: string): boolean =>
-    state.local.history?.has(name) === true && mayBeActive(listRecords(state, name));
-  return longId?.startsWith(`${id}:`) && order.operation !== 'delete' && isRunning(longId) && !isRunning(id)
-    ? { ...order, resource: { ...order.resource, id: longId } }
-    : order;
-}
-
 export function executeOrder(turn: Turn, order: ResourceOrder): void {
   if (order.operation === 'cancel') cancelOperation(turn, order);
   else if (order.operation === 'delete') {

@@ -18,7 +18,8 @@ import { nodeStateOf } from './history.ts';
 import { countFreeSlots } from './load.ts';
 import { isMetadataPending, isReloadImpossible, reloadRulesOf, requestMetadata } from './metadata.ts';
 import { isRecordedByTarget } from './migration-protocol.ts';
-import { createExecutorAction, executeOrder, isWrittenAhead, timeoutOf, withRunningName } from './orders.ts';
+import { restoreInstanceNumber } from './numbered-instances.ts';
+import { createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
 import { hasRecord, recordOrder, repeatRecord, settleRecord, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */
@@ -41,7 +42,8 @@ export function startWaitingOrders(turn: Turn): void {
   updateLocal(turn, { waitingOrders: [] });
   const remaining = waitingOrders.flatMap(waiting => {
     // An order keeps the name under which it is recorded.
-    const order = waiting.record === undefined ? withRunningName(turn, waiting.order) : waiting.order;
+    const order =
+      waiting.record === undefined ? restoreInstanceNumber(turn.state, waiting.order) : waiting.order;
     return startOrder(turn, order === waiting.order ? waiting : { ...waiting, order }) ?? [];
   });
   updateLocal(turn, { waitingOrders: [...remaining, ...turn.state.local.waitingOrders] });
