@@ -45,7 +45,7 @@ export async function promoteServer(context: Context): Promise<void> {
   if (cluster.isFile && hasSideFile(instance, 'pgpass'))
     throw new Error(`${instance.data} belongs to a cluster, and is not promoted outside of it`);
   const reading = await cluster.read();
-  // A scheduler that allows one primary has demoted or fenced the former one, whatever its last report says.
+  // With promoted-max=1, the cluster demotes or fences the former primary first, and that node's report can be outdated.
   const rival = context.readMeta('promoted_max') === '1' ? undefined : findPrimary(reading);
   if (rival !== undefined) throw new Error(`${rival.node} is the primary, and a database has only one`);
   const { local, facts } = observeStandby(context, reading);

@@ -118,7 +118,7 @@ const listEarlyStarts = (status: ClusterStatus): readonly Flaw[] =>
       : [];
   });
 
-/** Such a change restarts nothing, so the agent's refusal would only show after the next fault. */
+/** A change of `notify` restarts no copy, so the agent's refusal would only show after the next fault. */
 const listUnfitDatabases = (status: ClusterStatus): readonly Flaw[] =>
   listServices(status).flatMap(([object, service]) => {
     const { flags, clone } = getTopResource(service);
