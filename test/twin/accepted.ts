@@ -266,6 +266,19 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     fact: /^call node2 \S+ stop=0 OCF_RESKEY_setting$/,
   },
   {
+    row: 'parameters of the demotion of a deleted primary',
+    step: /^(?:drawn-75\/4|promotable-is-renamed-and-deleted\/\d)$/,
+    fact: /^call \S+ \S+ demote=0 OCF_RESKEY_(?:live|password|setting)$/,
+    pacemaker: ABSENT,
+  },
+  {
+    row: 'number of a unique instance that is deleted, or above `clone-max`',
+    step: /^(?:drawn-75\/4|(?:clone-is-unique|meta-globally-unique)\/3)$/,
+    fact: /^call \S+ \w+:\d (?:demote|stop)=0 OCF_RESKEY_CRM_meta_(?:clone|globally_unique)$/,
+    pacemaker: ABSENT,
+    ours: /^(?:\d|true)$/,
+  },
+  {
     row: 'shutdown of a node with running probes',
     step: /^drawn-58\/4$/,
     fact: /\[node2\].*\[rsc2_monitor_10800000 monitor\]$/,
