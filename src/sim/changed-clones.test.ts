@@ -39,6 +39,24 @@ test('a new monitor watches the numbered instances, and their failures are recov
   assert.equal(cluster.locate('web').length, 2);
 });
 
+for (const command of ['refresh webs', 'refresh web'])
+  test(`after "${command}", the probes and the stops have the numbers of the running instances`, () => {
+    const cluster = startFormerlyUnique();
+    const { world } = cluster;
+    const [behave, nodes, calls] = [world.agentBehaviour, cluster.locate('web'), []];
+    world.agentBehaviour = run => {
+      const { CRM_meta_globally_unique: unique, CRM_meta_clone: number, CRM_meta_interval } = run.parameters;
+      if (run.service === 'web' && nodes.includes(run.node) && !Number(CRM_meta_interval))
+        calls.push(`${run.action} ${unique} ${number}`);
+      return behave(run);
+    };
+    for (const text of [command, 'stop webs']) {
+      cluster.change(text);
+      cluster.run(15_000);
+    }
+    assert.deepEqual(calls.sort(), ['monitor true 0', 'monitor true 1', 'stop true 0', 'stop true 1']);
+  });
+
 const crowd = (isUnique: boolean) =>
   `${define(`globally-unique=${isUnique}`).replace('clone-node-max=1', `clone-node-max=${isUnique ? 2 : 1}`)}
 location home webs rule -inf: #uname ne n1`;

@@ -5,6 +5,7 @@
  */
 
 import type { ResourceOrder } from '../../../messages/controller.ts';
+import { stripInstanceNumber } from '../../../model/names.ts';
 import { mayBeActive } from '../../../operation-history/operation-record.ts';
 import type { ControllerState } from '../state.ts';
 import { listRecords } from './history.ts';
@@ -12,15 +13,30 @@ import { listRecords } from './history.ts';
 const isRunning = (state: ControllerState, name: string): boolean =>
   state.local.history?.has(name) === true && mayBeActive(listRecords(state, name));
 
+/** A cleanup has deleted its history while it was active. A probe without its number would miss it, and a second copy would start. */
+function findUnrecordedInstance({ local }: ControllerState, id: string): string | undefined {
+  // The executor's report is exact, but can arrive after the order.
+  const names = [...local.unrecordedResources.keys(), ...local.runningParameters.keys()];
+  return names.find(name => stripInstanceNumber(name) === id && !local.history?.has(name));
+}
+
+function findActiveName(
+  state: ControllerState,
+  { id, longId }: ResourceOrder['resource'],
+): string | undefined {
+  // Of several instances on one node, all but the first count as deleted, and have their number in the id.
+  if (isRunning(state, id)) return id;
+  if (!longId?.startsWith(`${id}:`)) return undefined;
+  return isRunning(state, longId) ? longId : findUnrecordedInstance(state, id);
+}
+
 /** Returns the same order unless it is for such an instance. */
 export function restoreInstanceNumber(state: ControllerState, order: ResourceOrder): ResourceOrder {
   const { resource, attributes, operation } = order;
   if (attributes.CRM_meta_globally_unique === 'true' || operation === 'delete') return order;
-  // Of several instances on one node, all but the first count as deleted, and have their number in the id.
-  const id = resource.longId?.startsWith(`${resource.id}:`) ? resource.longId : resource.id;
+  const id = findActiveName(state, resource) ?? '';
   const [, number] = /:(\d+)$/.exec(id) ?? [];
-  if (number === undefined || !isRunning(state, id) || (id !== resource.id && isRunning(state, resource.id)))
-    return order;
+  if (number === undefined) return order;
   return {
     ...order,
     resource: { ...resource, id },
