@@ -6,11 +6,13 @@ import type { Job, Phase } from './jobs.ts';
 
 /**
  * Loading and compiling the source costs more than most tests. The tests in these folders leave the state of their process as it
- * was, so those of one entry share a process.
+ * was, so those of one entry share a process. The first entry that has a file gets it.
  */
 const SHARED_PROCESSES = [
-  ['src/core', 'src/sim', 'src/crmsh'],
-  ['src/planning', 'src/page', 'src/playground', 'src/tools', 'src/client'],
+  // These start hundreds of programs, and the cost of each fork grows with the memory of the process.
+  ['src/crmsh/agents', 'src/crmsh/hosts', 'src/crmsh/requirements', 'src/crmsh/setup'],
+  ['src/core', 'src/sim'],
+  ['src/crmsh', 'src/planning', 'src/page', 'src/playground', 'src/tools', 'src/client'],
   ['src/web'],
   ['src/system'],
   ['src/postgresql'],
@@ -35,9 +37,6 @@ const SERVER_PARTS = [
 
 /** These run real daemons, whose timeouts need free processors. */
 const REAL_CLUSTERS = /^test\/(?:browser|end-to-end)\//;
-
-/** These wait for real timers most of the time, so they run beside the others and take no processor's place. */
-const WAITING = /^src\/host\/(?:executor\/replacement|loop|watch\/verified-stop)\./;
 
 /** Their long tests only compute, so they can take the time that the daemons leave. */
 const SEARCHES = /^(?:src\/sim|test\/(?:corpus|models|procedures|twin))\//;
@@ -74,17 +73,11 @@ function shareProcesses(all: readonly string[]): Job[] {
 
 export function listShortPhases(): readonly Phase[] {
   const files = findFiles({ isLong: false });
-  const units = createJobs(files.filter(file => !REAL_CLUSTERS.test(file) && !WAITING.test(file)));
-  const waiting = createJobs(files.filter(file => WAITING.test(file)));
+  const units = createJobs(files.filter(file => !REAL_CLUSTERS.test(file)));
   const clusters = createJobs(files.filter(file => REAL_CLUSTERS.test(file)));
   return [
-    {
-      title: 'Units',
-      queues: [
-        { jobs: units, concurrency: availableParallelism() },
-        { jobs: waiting, concurrency: 1 },
-      ],
-    },
+    // Many files wait for timers or programs. One more process uses that time.
+    { title: 'Units', queues: [{ jobs: units, concurrency: availableParallelism() + 1 }] },
     { title: 'Real clusters', queues: [{ jobs: clusters, concurrency: 1 }] },
   ];
 }
