@@ -57,7 +57,10 @@ function validate({ programs }: Instance, action: string, environment: Environme
     !parseBoolean(read('CRM_meta_globally_unique'));
   return isFit
     ? undefined
-    : [status, 'the resource must be in a clone with promotable=true, notify=true and one primary'];
+    : [
+        status,
+        'the resource must be in a clone with promotable=true, notify=true and one primary, and without globally-unique',
+      ];
 }
 
 async function findNodeName(request: Connection['request']): Promise<string> {

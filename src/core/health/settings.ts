@@ -126,7 +126,7 @@ const listUnfitDatabases = (status: ClusterStatus): readonly Flaw[] =>
     return isCopy(service) && !isFit
       ? {
           object,
-          message: `${object} starts only in a clone with promotable=true, notify=true and one primary`,
+          message: `${object} starts only in a clone with promotable=true, notify=true and one primary, and without globally-unique`,
         }
       : [];
   });
