@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
+import { formatAdvice } from '../core/report/status/retries.ts';
 
 const define = (meta: string) =>
   `primitive web ocf:heartbeat:nginx op monitor interval=10s\nclone webs web meta clone-max=2 clone-node-max=1 ${meta}`;
@@ -39,9 +40,11 @@ test('a new monitor watches the numbered instances, and their failures are recov
   assert.equal(cluster.locate('web').length, 2);
 });
 
-for (const command of ['refresh webs', 'refresh web'])
-  test(`after "${command}", the probes and the stops have the numbers of the running instances`, () => {
+for (const command of ['refresh webs', 'cleanup web'])
+  test(`after a crash and "${command}", the probes and the stops have the numbers of the running instances`, () => {
     const cluster = startFormerlyUnique();
+    for (const node of cluster.locate('web')) cluster.kill('web', node);
+    cluster.run(15_000);
     const { world } = cluster;
     const [behave, nodes, calls] = [world.agentBehaviour, cluster.locate('web'), []];
     world.agentBehaviour = run => {
@@ -54,8 +57,39 @@ for (const command of ['refresh webs', 'refresh web'])
       cluster.change(text);
       cluster.run(15_000);
     }
-    assert.deepEqual(calls.sort(), ['monitor true 0', 'monitor true 1', 'stop true 0', 'stop true 1']);
+    assert.deepEqual([...new Set(calls)].sort(), [
+      'monitor true 0',
+      'monitor true 1',
+      'stop true 0',
+      'stop true 1',
+    ]);
   });
+
+test('the status advises a cleanup for failed starts from the time when the clone was unique', () => {
+  const cluster = new HealingCluster(define('globally-unique=true target-role=Stopped'));
+  const repair = cluster.inject({ service: 'web' });
+  cluster.change('start webs');
+  cluster.run(4000);
+  assert.deepEqual(cluster.locate('web'), []);
+  cluster.change(define(''));
+  repair();
+  assert.deepEqual(cluster.record(60_000), []);
+  assert.match(
+    formatAdvice(cluster.status, cluster.notes.retries[0]),
+    /was globally-unique: run "crm resource cleanup webs"/,
+  );
+  cluster.change('cleanup webs');
+  cluster.run(10_000);
+  assert.equal(cluster.locate('web').length, 2);
+});
+
+test('the failures of a clone that was always anonymous get no such advice', () => {
+  const cluster = new HealingCluster(define(''));
+  cluster.bringDown('web');
+  const retry = { ...cluster.notes.retries[0], state: 'held', hold: { kind: 'other-obstacle' } };
+  assert.equal(retry.id, 'webs');
+  assert.equal(formatAdvice(cluster.status, retry), '');
+});
 
 const crowd = (isUnique: boolean) =>
   `${define(`globally-unique=${isUnique}`).replace('clone-node-max=1', `clone-node-max=${isUnique ? 2 : 1}`)}

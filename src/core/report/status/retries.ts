@@ -122,6 +122,13 @@ const mustStayUnset = ({ resourceById }: ClusterStatus, id: string): boolean =>
       [getPlaceId(part), getServiceId(part)].includes(id),
   );
 
+/** An attempt probes and clears the anonymous name only, so it leaves the failures of numbered instances. */
+const hasFormerlyUniqueFailures = (status: ClusterStatus, id: string): boolean =>
+  status.failures.some(({ resource, record }) => {
+    const part = findPlacedResource(status, resource);
+    return part !== undefined && getServiceId(part) === id && record.id?.startsWith(`${getPlaceId(part)}:`);
+  });
+
 /** Sentences, or empty. */
 export function formatAdvice(status: ClusterStatus, retry: OpenRetry): string {
   const { id, objection } = retry;
@@ -142,6 +149,8 @@ export function formatAdvice(status: ClusterStatus, retry: OpenRetry): string {
     if (hold.resources.some(other => mustStayUnset(status, other))) return `After the repair, run ${remedy}.`;
     return `After the repair, run ${remedy}. If a start during a repair does no harm, run ${commands}.`;
   }
+  if (hold.kind === 'other-obstacle' && hasFormerlyUniqueFailures(status, id))
+    return `That does not include the failures from the time when it was globally-unique: run ${cleanup}.`;
   if (isRepeatedStop(hold)) return REPEATED_STOP;
   if (hold.kind === 'braked') return `Correct its definition, or repair the cause and run ${cleanup}.`;
   if (hold.kind === 'interruption') return `${cleanup} accepts that.`;

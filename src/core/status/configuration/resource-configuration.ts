@@ -1,4 +1,3 @@
-import { parseInteger } from '../../base/integer.ts';
 import { memoize } from '../../base/memoize.ts';
 import { equalsIgnoringCase } from '../../base/text.ts';
 import { type Duration, milliseconds } from '../../base/time.ts';
@@ -8,6 +7,7 @@ import { isTrue, parseBoolean } from '../../model/boolean.ts';
 import { parseIntervalOrZero } from '../../model/interval.ts';
 import { compareRoles, parseRole, type Role } from '../../model/role.ts';
 import { INFINITY, parseScore } from '../../model/score.ts';
+import { isUnique } from '../../model/unique-clone.ts';
 import { formatAgentKey } from '../../operation-history/node-history.ts';
 import { attribute, child, type XmlElement } from '../../xml/element.ts';
 import type { AgentName, ConfiguredOperation } from '../cluster-status.ts';
@@ -167,11 +167,6 @@ function readTypeFlags(
     draft.options.haveFencing = true;
     flags.fenceDevice = true;
   }
-}
-
-function isUnique(meta: Meta): boolean {
-  const value = meta.get('globally-unique');
-  return value === undefined ? (parseInteger(meta.get('clone-node-max')) ?? 1) > 1 : isTrue(value);
 }
 
 /** Reads the condition for a start (`requires`): quorum, the fencing of lost nodes, or also the unfencing of its node. */

@@ -11,6 +11,7 @@ import { formatOperationKey } from '../../../model/operation-key.ts';
 import { OCF } from '../../../model/operation-status.ts';
 import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
 import { type Turn, updateLocal } from '../turn.ts';
+import { isFormerlyUnique } from './numbered-instances.ts';
 import { acceptOrder } from './waiting-orders.ts';
 
 /** Handles the executor's report that a resource without a history may be active. */
@@ -19,13 +20,13 @@ export function addUnrecordedResource(turn: Turn, action: ExecutorAction): void 
   updateLocal(turn, { unrecordedResources });
 }
 
-/** Probes the unrecorded resources that are not configured. While one is configured, it waits for the DC's probe. */
+/** Probes the unrecorded resources that are not configured under their name. While one is configured, it waits for the DC's probe. */
 export function probeUnrecordedResources(turn: Turn): void {
   const { cib, local } = turn.state;
   if (local.executor !== 'ready') return;
   for (const [resource, action] of local.unrecordedResources) {
     const hasHistory = local.history?.has(resource);
-    if (!hasHistory && isConfigured(cib, resource)) continue;
+    if (!hasHistory && isConfigured(cib, resource) && !isFormerlyUnique(cib, resource)) continue;
     updateLocal(turn, { unrecordedResources: withoutEntry(turn.state.local.unrecordedResources, resource) });
     if (!hasHistory) runLocally(turn, 'monitor', action);
   }

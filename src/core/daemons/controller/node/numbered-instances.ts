@@ -4,20 +4,33 @@
  * derive an address or the name of a container from the number.
  */
 
+import { findResourcePart } from '../../../cib/resource-index.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { stripInstanceNumber } from '../../../model/names.ts';
+import { isUnique } from '../../../model/unique-clone.ts';
 import { mayBeActive } from '../../../operation-history/operation-record.ts';
+import { attribute, childrenNamed, type XmlElement } from '../../../xml/element.ts';
 import type { ControllerState } from '../state.ts';
 import { listRecords } from './history.ts';
 
 const isRunning = (state: ControllerState, name: string): boolean =>
   state.local.history?.has(name) === true && mayBeActive(listRecords(state, name));
 
-/** A cleanup has deleted its history while it was active. A probe without its number would miss it, and a second copy would start. */
-function findUnrecordedInstance({ local }: ControllerState, id: string): string | undefined {
+/** The DC no longer probes such an instance by its name. A setting from `rsc_defaults` is not read, which only costs one more probe. */
+export function isFormerlyUnique(cib: XmlElement | undefined, name: string): boolean {
+  const id = stripInstanceNumber(name);
+  const top = id === name ? undefined : findResourcePart(cib, id)?.top;
+  if (top === undefined || top.name === 'bundle') return false;
+  const pairs = childrenNamed(top, 'meta_attributes').flatMap(({ children }) => children);
+  return !isUnique(new Map(pairs.map(pair => [attribute(pair, 'name'), attribute(pair, 'value')])));
+}
+
+/** After a cleanup, the DC has no history of the active instance. An order without its number would start a second copy. */
+function findCleanedInstance(state: ControllerState, id: string): string | undefined {
+  const { local } = state;
   // The executor's report is exact, but can arrive after the order.
   const names = [...local.unrecordedResources.keys(), ...local.runningParameters.keys()];
-  return names.find(name => stripInstanceNumber(name) === id && !local.history?.has(name));
+  return names.find(name => stripInstanceNumber(name) === id && mayBeActive(listRecords(state, name)));
 }
 
 function findActiveName(
@@ -27,7 +40,7 @@ function findActiveName(
   // Of several instances on one node, all but the first count as deleted, and have their number in the id.
   if (isRunning(state, id)) return id;
   if (!longId?.startsWith(`${id}:`)) return undefined;
-  return isRunning(state, longId) ? longId : findUnrecordedInstance(state, id);
+  return isRunning(state, longId) ? longId : findCleanedInstance(state, id);
 }
 
 /** Returns the same order unless it is for such an instance. */
