@@ -99,7 +99,7 @@ function listLabJobs(): readonly ReleaseJob[] {
       minutes: 45,
     }),
     createLabJob('figures/patroni', judge, {
-      variables: 'MANAGER=patroni SERVERS=3',
+      variables: 'MANAGER=patroni SERVERS=3 FAULTS=crash,power,standby,isolation,disk',
       needs: [PATRONI],
       minutes: 15,
     }),

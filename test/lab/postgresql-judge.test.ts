@@ -94,7 +94,8 @@ for (const count of SERVERS.split(',').map(Number)) {
       } finally {
         servers.removeDisks();
       }
-      assert.deepEqual(holes, [], 'these faults have left a hole in the archive');
+      // Patroni only gives the figures to compare with. Its holes are printed with them.
+      if (MANAGER === 'agent') assert.deepEqual(holes, [], 'these faults have left a hole in the archive');
     },
     [...manager.files, '/usr/bin/pgbackrest'],
   );
