@@ -5,7 +5,7 @@ import { readOutput } from './read-output.ts';
 const read = (path, ...words) => readOutput(path, words, AbortSignal.timeout(60_000));
 
 test('the output of a program counts with any exit status', async () =>
-  assert.equal(await read('sh', '-c', 'echo text; exit 1'), 'text\n'));
+  assert.equal((await read('sh', '-c', 'echo text; exit 1')).stdout, 'text\n'));
 
 test('a program that is missing or killed has no output', async () => {
   await assert.rejects(read('no-such-program'), { code: 'ENOENT' });

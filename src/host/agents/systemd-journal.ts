@@ -47,6 +47,6 @@ export async function readJournal(
     '--quiet',
     '--no-pager',
   ];
-  const text = await readOutput('journalctl', words, AbortSignal.timeout(timeoutMs)).catch(() => undefined);
-  return text?.split('\n').flatMap(parseEntry);
+  const output = await readOutput('journalctl', words, AbortSignal.timeout(timeoutMs)).catch(() => undefined);
+  return output?.stdout.split('\n').flatMap(parseEntry);
 }

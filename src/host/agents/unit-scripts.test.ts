@@ -60,3 +60,15 @@ test('a script with too many calls is incomplete', async () => {
   writeFileSync(`${folder}/run`, `#!/bin/sh\n${calls.join('\n')}`);
   assert.equal((await readAll(`${folder}/run`)).isComplete, false);
 });
+
+for (const [title, path, isComplete] of [
+  // The kernel refuses these reads to root, too.
+  ['is refused', '/proc/sys/vm/drop_caches', false],
+  ['has a read error', '/proc/self/mem', false],
+  ['is missing', './missing', true],
+  ['is a folder', folder, true],
+])
+  test(`the scripts are ${isComplete ? '' : 'in'}complete if a called file ${title}`, async () => {
+    writeFileSync(`${folder}/run`, `#!/bin/sh\n${path}\n`);
+    assert.equal((await readAll(`${folder}/run`)).isComplete, isComplete);
+  });

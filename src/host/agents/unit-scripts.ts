@@ -8,6 +8,9 @@ const MAX_FILES = 40;
 const SHELL = /(?:^|\/)(?:ba|da|k|z)?sh$/;
 /** The programs of the site, which a script can call without a folder. */
 const LOCAL_FOLDERS = ['/usr/local/sbin', '/usr/local/bin'];
+/** SELinux or a file server can refuse root a file that the unit runs. Unlike a missing file, that one may mount a disk. */
+const READ_FAILURE =
+  /: (?:Permission denied|Operation not permitted|Input\/output error|Stale file handle)$/m;
 
 interface Call {
   readonly path: string;
@@ -18,7 +21,7 @@ interface Call {
 export interface UnitScripts {
   /** Without their comments. */
   readonly texts: readonly string[];
-  /** False if a limit has left a part unread. */
+  /** False if a limit or an error has left a part unread. */
   readonly isComplete: boolean;
 }
 
@@ -62,14 +65,9 @@ function locate(
     : local;
 }
 
-/** Nothing for another kind of program, or one that is missing. */
-async function readScript({ path, isRunByShell }: Call, signal: AbortSignal): Promise<string | undefined> {
-  const text = await readOutput('head', ['-c', String(MAX_SCRIPT_BYTES), path], signal);
-  const isScript = text.startsWith('#!')
-    ? /^#!.*sh\b/.test(text)
-    : isRunByShell && text !== '' && !text.startsWith('\x7fELF');
-  return isScript ? text : undefined;
-}
+/** False for another kind of program, or one that is missing. */
+const isScript = ({ isRunByShell }: Call, text: string): boolean =>
+  text.startsWith('#!') ? /^#!.*sh\b/.test(text) : isRunByShell && text !== '' && !text.startsWith('\x7fELF');
 
 export async function readUnitScripts(
   commands: readonly Pick<UnitCommand, 'program' | 'line'>[],
@@ -81,7 +79,7 @@ export async function readUnitScripts(
     ['-H', ...localFolders, '-mindepth', '1', '-maxdepth', '1'],
     signal,
   );
-  const localPrograms = listing.split('\n');
+  const localPrograms = listing.stdout.split('\n');
   const calls = new Map<string, Call>();
   const addCalls = (text: string, folder?: string): void => {
     for (const { path, isRunByShell } of listCalls(text))
@@ -96,13 +94,16 @@ export async function readUnitScripts(
       calls.set(program, { path: program, isRunByShell: false });
   }
   const texts: string[] = [];
+  let isComplete = !READ_FAILURE.test(listing.stderr);
   // The loop also visits the files that it adds.
   for (const call of calls.values()) {
     if (calls.size > MAX_FILES) return { texts, isComplete: false };
-    const text = (await readScript(call, signal))?.replace(/^[ \t]*#.*/gm, '');
-    if (text === undefined) continue;
+    const { stdout, stderr } = await readOutput('head', ['-c', String(MAX_SCRIPT_BYTES), call.path], signal);
+    if (READ_FAILURE.test(stderr)) isComplete = false;
+    if (!isScript(call, stdout)) continue;
+    const text = stdout.replace(/^[ \t]*#.*/gm, '');
     texts.push(text);
     addCalls(text, dirname(call.path));
   }
-  return { texts, isComplete: true };
+  return { texts, isComplete };
 }
