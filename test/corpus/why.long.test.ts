@@ -7,7 +7,10 @@ import type { Schedule } from '../../src/core/scheduler/schedule.ts';
 import { readCases, readInput, scheduleCase, skipWithoutCases } from './cases.ts';
 import { explainAll, undoCauses } from './why.ts';
 
-/** How many causes can be undone without effect, by kind and case. The numbers only fall. */
+/**
+ * How many causes can be undone without effect, by kind and case. A number may rise only if an answer names a further true cause.
+ * For example, `remote-stale-node-entry` bans a clone. Without that ban, it would still have no primary until its agent sets a score.
+ */
 const WITHOUT_EFFECT: Readonly<Record<string, Readonly<Record<string, number>>>> = JSON.parse(
   readFileSync(new URL('./causes-without-effect.json', import.meta.url), 'utf8'),
 );
