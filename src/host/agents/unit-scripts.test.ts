@@ -65,7 +65,10 @@ for (const [title, path, isComplete] of [
   // The kernel refuses these reads to root, too.
   ['is refused', '/proc/sys/vm/drop_caches', false],
   ['has a read error', '/proc/self/mem', false],
+  ['has a rare error', '/proc/self/ns/pid', false],
   ['is missing', './missing', true],
+  ['is below a file', './run/missing', true],
+  ['has too long a name', `./${'x'.repeat(300)}`, true],
   ['is a folder', folder, true],
 ])
   test(`the scripts are ${isComplete ? '' : 'in'}complete if a called file ${title}`, async () => {

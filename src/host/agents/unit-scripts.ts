@@ -8,9 +8,12 @@ const MAX_FILES = 40;
 const SHELL = /(?:^|\/)(?:ba|da|k|z)?sh$/;
 /** The programs of the site, which a script can call without a folder. */
 const LOCAL_FOLDERS = ['/usr/local/sbin', '/usr/local/bin'];
-/** SELinux or a file server can refuse root a file that the unit runs. Unlike a missing file, that one may mount a disk. */
-const READ_FAILURE =
-  /: (?:Permission denied|Operation not permitted|Input\/output error|Stale file handle)$/m;
+/** These errors prove that a path has no script. After any other, such as a refusal by SELinux or a file server, it may have one that mounts a disk. */
+const NO_SCRIPT =
+  /: (?:No such file or directory|No such device or address|Not a directory|Is a directory|File name too long|Too many levels of symbolic links)$/;
+
+const hasReadFailure = (stderr: string): boolean =>
+  stderr.split('\n').some(line => line !== '' && !NO_SCRIPT.test(line));
 
 interface Call {
   readonly path: string;
@@ -94,12 +97,12 @@ export async function readUnitScripts(
       calls.set(program, { path: program, isRunByShell: false });
   }
   const texts: string[] = [];
-  let isComplete = !READ_FAILURE.test(listing.stderr);
+  let isComplete = !hasReadFailure(listing.stderr);
   // The loop also visits the files that it adds.
   for (const call of calls.values()) {
     if (calls.size > MAX_FILES) return { texts, isComplete: false };
     const { stdout, stderr } = await readOutput('head', ['-c', String(MAX_SCRIPT_BYTES), call.path], signal);
-    if (READ_FAILURE.test(stderr)) isComplete = false;
+    if (hasReadFailure(stderr)) isComplete = false;
     if (!isScript(call, stdout)) continue;
     const text = stdout.replace(/^[ \t]*#.*/gm, '');
     texts.push(text);
