@@ -21,6 +21,17 @@ const SHARED_PROCESSES = [
   ['test/manual'],
 ];
 
+/** The long tests in these folders run daemons or wait for minutes, so only the short ones share a process. */
+const SHARED_BY_SHORT_TESTS = [
+  ['src/host/agents', 'src/host/executor'],
+  ['src/host/watch'],
+  ['src/host', 'src/demo', 'src/programs', 'test/fuzz'],
+  ['packaging', 'scripts', 'test/clients', 'test/mutants'],
+];
+
+/** These change their process for good, or need one that has not loaded a native library. */
+const OWN_PROCESS = /\/(?:ipc-service|native-md5|pacemaker-login|posix-spawn|sbd-link)\.test\.ts$/;
+
 /** The parts that only servers run. Elsewhere their test files are not even loaded, and each counts as one skipped test. */
 const SERVER_PARTS = [
   /^packaging\/(?!launch\.)/,
@@ -44,9 +55,11 @@ const SEARCHES = /^(?:src\/sim|test\/(?:corpus|models|procedures|twin))\//;
 /** With a low priority on a busy host. */
 const SEARCH_MINUTES = process.env.FULL_SWEEP === '1' ? 600 : 60;
 
+const isLongTest = (file: string): boolean => file.endsWith('.long.test.ts');
+
 const findFiles = ({ isLong }: { readonly isLong: boolean }): string[] =>
   globSync('{src,packaging,scripts,test}/**/*.test.ts')
-    .filter(file => !/^test\/(?:guests|lab|tidy)\//.test(file) && file.endsWith('.long.test.ts') === isLong)
+    .filter(file => !/^test\/(?:guests|lab|tidy)\//.test(file) && isLongTest(file) === isLong)
     .sort();
 
 function createJobs(files: readonly string[]): Job[] {
@@ -62,10 +75,12 @@ function createJobs(files: readonly string[]): Job[] {
 function shareProcesses(all: readonly string[]): Job[] {
   const has = (folder: string, files: readonly string[]): boolean =>
     files.some(file => file.startsWith(`${folder}/`));
-  const findName = (file: string): string =>
-    SHARED_PROCESSES.find(folders => folders.some(folder => has(folder, [file])))
-      ?.filter(folder => has(folder, all))
-      .join(', ') ?? file;
+  const findName = (file: string): string => {
+    if (OWN_PROCESS.test(file)) return file;
+    const entries = [...SHARED_PROCESSES, ...(isLongTest(file) ? [] : SHARED_BY_SHORT_TESTS)];
+    const entry = entries.find(folders => folders.some(folder => has(folder, [file])));
+    return entry?.filter(folder => has(folder, all)).join(', ') ?? file;
+  };
   return [...Map.groupBy(all, findName)]
     .map(([name, files]) => ({ name, files }))
     .sort((a, b) => b.files.length - a.files.length);
