@@ -21,8 +21,9 @@ const SHARED_PROCESSES = [
   ['test/manual'],
 ];
 
-/** The long tests in these folders run daemons or wait for minutes, so only the short ones share a process. */
+/** These entries come first, but only for the short tests: the long ones of such an entry would take too long one after the other. */
 const SHARED_BY_SHORT_TESTS = [
+  ['src/web', 'test/manual', 'test/procedures', 'test/twin'],
   ['src/host/agents', 'src/host/executor'],
   ['src/host/watch'],
   ['src/host', 'src/demo', 'src/programs', 'test/fuzz'],
@@ -77,7 +78,7 @@ function shareProcesses(all: readonly string[]): Job[] {
     files.some(file => file.startsWith(`${folder}/`));
   const findName = (file: string): string => {
     if (OWN_PROCESS.test(file)) return file;
-    const entries = [...SHARED_PROCESSES, ...(isLongTest(file) ? [] : SHARED_BY_SHORT_TESTS)];
+    const entries = [...(isLongTest(file) ? [] : SHARED_BY_SHORT_TESTS), ...SHARED_PROCESSES];
     const entry = entries.find(folders => folders.some(folder => has(folder, [file])));
     return entry?.filter(folder => has(folder, all)).join(', ') ?? file;
   };
@@ -91,8 +92,8 @@ export function listShortPhases(): readonly Phase[] {
   const units = createJobs(files.filter(file => !REAL_CLUSTERS.test(file)));
   const clusters = createJobs(files.filter(file => REAL_CLUSTERS.test(file)));
   return [
-    // Many files wait for timers or programs. One more process uses that time.
-    { title: 'Units', queues: [{ jobs: units, concurrency: availableParallelism() + 1 }] },
+    // Many files wait for timers or programs. Two more processes use that time.
+    { title: 'Units', queues: [{ jobs: units, concurrency: availableParallelism() + 2 }] },
     { title: 'Real clusters', queues: [{ jobs: clusters, concurrency: 1 }] },
   ];
 }
