@@ -175,8 +175,9 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
       minutes: 5,
     },
     createFigure('outages', 'beside-pacemaker.ts --outages', 36),
-    createFigure('commands', 'beside-pacemaker.ts --small --rest 35', 10),
-    createFigure('costs', 'beside-pacemaker.ts --costs --hosts 4 --resources 400 --rounds 3', 20),
-    createFigure('eight-hosts', 'beside-pacemaker.ts --hosts 8 --resources 100', 10),
+    createFigure('commands', 'beside-pacemaker.ts --small --rest 35', 4),
+    createFigure('costs', 'beside-pacemaker.ts --costs --hosts 4 --resources 400 --rounds 3', 4),
+    // With 100 resources on two slow cores, Pacemaker kills its own busy CIB manager, and the node is fenced.
+    createFigure('eight-hosts', 'beside-pacemaker.ts --hosts 8 --resources 50', 10),
   ];
 }
