@@ -9,20 +9,31 @@ const SECONDS = Number(process.env.IDLE_SECONDS ?? 120);
 /** In milliseconds, with the time of the children that have ended. */
 const READ_TIME = `cat /proc/[0-9]*/stat | sed 's/.*) //' | awk '{ sum += $12 + $13 + $14 + $15 } END { print 10 * sum }'`;
 
-/** Milliseconds for each second and host. */
-async function measure(servers: Servers, manager: keyof typeof MANAGERS): Promise<number> {
-  const { hosts, nodes } = servers;
+/** Milliseconds for each host. */
+async function measureDuring({ hosts, nodes }: Servers, work: () => Promise<unknown>): Promise<number> {
   const readTotal = async (): Promise<number> =>
     (await hosts.selectFirst(nodes.length).executeOnAll(READ_TIME)).reduce(
       (sum, text) => sum + Number(text),
       0,
     );
+  const before = await readTotal();
+  await work();
+  return ((await readTotal()) - before) / nodes.length;
+}
+
+/** Its timer would run the first check within the measured minutes, where it would count 30 times too much. */
+async function measureHourlyCheck(servers: Servers): Promise<number> {
+  const command = 'systemctl stop pacemaker-check.timer && systemctl start pacemaker-check';
+  return (await measureDuring(servers, () => servers.executeOnNodes(() => command))) / 3600;
+}
+
+/** Milliseconds for each second and host. */
+async function measure(servers: Servers, manager: keyof typeof MANAGERS): Promise<number> {
   await MANAGERS[manager].start(servers, {});
   const { primary } = await servers.waitForRoles();
+  const checkCost = manager === 'agent' ? await measureHourlyCheck(servers) : 0;
   await wait(45_000);
-  const before = await readTotal();
-  await wait(1000 * SECONDS);
-  const cost = ((await readTotal()) - before) / SECONDS / nodes.length;
+  const cost = checkCost + (await measureDuring(servers, () => wait(1000 * SECONDS))) / SECONDS;
   assert.equal((await servers.waitForRoles()).primary, primary);
   console.log(`${manager}: ${cost.toFixed(1)} ms of processor time per second`);
   return cost;
