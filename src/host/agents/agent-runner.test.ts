@@ -4,6 +4,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
 import { waitForDisks } from '../../system/blocking-queue.ts';
 import { readProcess, sendSignal } from '../../system/process-table.ts';
@@ -194,13 +195,15 @@ test('a signal ends the whole process group, including processes that ignore TER
   const runner = new RunnerUnderTest();
   const ended = runner.run(1, 'ocf', 'Stubborn', 'start');
   while (!existsSync(join(root, 'stubborn')) || readFileSync(join(root, 'stubborn'), 'utf8') === '') {
-    await new Promise(resolve => setTimeout(resolve, 5));
+    await wait(5);
   }
   runner.agents.signal(1, 'TERM');
   const end = await ended;
   assert.ok(end.kind === 'exited');
   assert.equal(end.signal, 'SIGTERM');
   const pid = Number(readFileSync(join(root, 'stubborn'), 'utf8'));
+  // Without /proc, a killed orphan counts as alive until the first process has collected it.
+  for (let waitedMs = 0; waitedMs < 5000 && isAlive(pid); waitedMs += 5) await wait(5);
   assert.equal(isAlive(pid), false);
 });
 
@@ -209,8 +212,7 @@ test('with on-fail=block, a signal ends the agent and leaves the service that it
   script('ocf/resource.d/test/Blocked', `sleep 30 >/dev/null 2>&1 & echo $! >${file}; wait`);
   const runner = new RunnerUnderTest();
   const ended = runner.run(1, 'ocf', 'Blocked', 'start', { CRM_meta_on_fail: 'block' });
-  while (!existsSync(file) || readFileSync(file, 'utf8') === '')
-    await new Promise(resolve => setTimeout(resolve, 5));
+  while (!existsSync(file) || readFileSync(file, 'utf8') === '') await wait(5);
   const pid = Number(readFileSync(file, 'utf8'));
   context.after(() => process.kill(pid));
   runner.agents.signal(1, 'TERM');
