@@ -179,6 +179,9 @@ export class Hosts {
       }
       const journal = ['--directory', join(target, host, 'log', 'journal'), '--output=short-precise'];
       writeFileSync(join(target, host, 'journal.txt'), execFileSync('journalctl', journal, LARGE_OUTPUT));
+      // A boot that fails before systemd has started leaves nothing in the journal.
+      const bootLog = join(this.#folder, `${host}.log`);
+      if (existsSync(bootLog)) cpSync(bootLog, join(target, host, 'boot.log'));
     }
     return target;
   }

@@ -209,3 +209,15 @@ describe('the end of a lab', { skip, timeout: 300_000 }, () => {
     assert.equal(existsSync(folder), false);
   });
 });
+
+test('a host of a large lab boots while a peer sends packets to it', { skip }, async context => {
+  // From 17 hosts on, each boot enters all peers into the table of neighbours.
+  const hosts = await Hosts.start(17);
+  context.after(() => hosts.stop());
+  await hosts.execute('node17', `systemd-run bash -c 'while :; do echo >/dev/udp/10.77.0.2/5405; done'`);
+  for (let round = 0; round < 5; round += 1) {
+    await hosts.control('kill', 'node2');
+    await hosts.control('boot', 'node2');
+    assert.match(await hosts.execute('node2', 'ip neighbour show 10.77.0.17'), /PERMANENT/);
+  }
+});
