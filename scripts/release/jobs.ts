@@ -143,7 +143,7 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
       name: 'tests',
       command: 'bash .ci/run --without-labs',
       needs: [...LAB, CONFORMANCE, PACEMAKER_SOURCE],
-      minutes: 50,
+      minutes: 40,
       runsAlone: true,
     },
     { name: 'full-sweeps', command: runTests(FULL_SWEEPS, 'FULL_SWEEP=1'), needs: [], minutes: 120 },

@@ -18,7 +18,6 @@ const SHARED_PROCESSES = [
   ['src/postgresql'],
   ['test/twin', 'test/corpus'],
   ['test/procedures'],
-  ['test/manual'],
 ];
 
 /** These entries come first, but only for the short tests: the long ones of such an entry would take too long one after the other. */
