@@ -38,10 +38,13 @@ interface RecordFormat<T> {
   readonly convert?: (value: unknown) => unknown;
 }
 
+/** A result of `encodeVersioned`, or its bytes in pieces. */
+export type RecordText = string | Buffer[];
+
 export class RecordFolder<T extends object> {
   readonly #options: RecordFolderOptions & RecordFormat<T>;
   /** Changes that are not saved, by file name: the new text, or `undefined` to delete the file. */
-  readonly #unsaved = new Map<string, string | undefined>();
+  readonly #unsaved = new Map<string, RecordText | undefined>();
   #problem: string | undefined;
   #retryTimer: NodeJS.Timeout | undefined;
 
@@ -83,7 +86,11 @@ export class RecordFolder<T extends object> {
 
   /** Replaces a record, or deletes it if `value` is undefined. */
   save(name: string, value: T | undefined): void {
-    this.#unsaved.set(name, value === undefined ? undefined : encodeVersioned(this.#options.format, value));
+    this.saveText(name, value && encodeVersioned(this.#options.format, value));
+  }
+
+  saveText(name: string, text: RecordText | undefined): void {
+    this.#unsaved.set(name, text);
     this.#saveRecords([name]);
     // After a failure, the other changes would fail again, too.
     if (!this.#unsaved.has(name)) this.#saveRecords([...this.#unsaved.keys()]);
@@ -123,7 +130,7 @@ export class RecordFolder<T extends object> {
     if (hasChanged) this.#options.reportProblem(problem);
   }
 
-  #perform(name: string, text: string | undefined): void {
+  #perform(name: string, text: RecordText | undefined): void {
     const file = join(this.#options.path, name);
     if (text === undefined) {
       rmSync(file, { force: true });
@@ -133,13 +140,13 @@ export class RecordFolder<T extends object> {
     try {
       replaceFileSync(file, text, { flush: false });
     } catch (error) {
-      if (!reuseSpace(file, text)) throw error;
+      if (!reuseSpace(file, Array.isArray(text) ? Buffer.concat(text) : text)) throw error;
     }
   }
 }
 
 /** On a full file system, the blocks of the old record often suffice for the new one. Otherwise the record is deleted. */
-function reuseSpace(file: string, text: string): boolean {
+function reuseSpace(file: string, text: string | Buffer): boolean {
   const temporary = `${file}${TEMPORARY_SUFFIX}`;
   try {
     renameSync(file, temporary);

@@ -2,7 +2,7 @@
  * Replaces a file, so that readers, also after a power failure, find all of the old content or all of the new one. It never
  * follows a link at either name, so root can use it in a folder that others can write. The folder must exist.
  */
-import fs, { renameSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 
 /** A resource id can end with `.new`, but has no `+`. */
 export const TEMPORARY_SUFFIX = '+new';
@@ -32,11 +32,29 @@ export async function replaceFile(
   }
 }
 
+/** Pieces save the copy that joining them would need. */
+type Content = string | Uint8Array | Uint8Array[];
+
+function createFileSync(path: string, content: Content, options?: ReplaceOptions): void {
+  const settings = { ...DEFAULTS, ...options };
+  if (!Array.isArray(content)) {
+    writeFileSync(path, content, settings);
+    return;
+  }
+  const file = openSync(path, settings.flag, settings.mode);
+  try {
+    for (const piece of content) writeFileSync(file, piece);
+    if (settings.flush) fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
 /** For tools, and for the files of a daemon under `/run`. Two tools can replace one file at the same time. */
-export function replaceFileSync(path: string, content: string | Uint8Array, options?: ReplaceOptions): void {
+export function replaceFileSync(path: string, content: Content, options?: ReplaceOptions): void {
   const temporary = `${path}+${Math.random().toString(36).slice(2, 8)}${TEMPORARY_SUFFIX}`;
   try {
-    writeFileSync(temporary, content, { ...DEFAULTS, ...options });
+    createFileSync(temporary, content, options);
     renameSync(temporary, path);
   } catch (error) {
     rmSync(temporary, { force: true });
