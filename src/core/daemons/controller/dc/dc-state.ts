@@ -34,6 +34,8 @@ export interface DcState {
   readonly awaitedClearings: { readonly places: readonly Place[]; readonly until: Instant } | undefined;
   /** When to retry a write that was refused. */
   readonly retryWriteAt: Instant | undefined;
+  /** The end of the one wait for restarting members: see `awaitMajority`. */
+  readonly majorityAwaitedUntil: Instant | undefined;
   /** Number of the last transition. */
   readonly lastTransition: number;
   /** Scheduler runs in a row that only the end of the previous transition requested. */
@@ -137,6 +139,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   awaitedFailCount: undefined,
   awaitedClearings: undefined,
   retryWriteAt: undefined,
+  majorityAwaitedUntil: undefined,
   computing: undefined,
   recheckAt: undefined,
   deletionDeadlines: undefined,

@@ -396,6 +396,56 @@ test('after a restart, a stopped node stays known as stopped from the agreement 
     assert.equal(losePeerAfter(history), name === 'agreed' ? 'down' : undefined, name);
 });
 
+test('after a restart, the DC waits once for members that can complete a majority, before a stopped node counts as never seen', () => {
+  const losePeer = ({ votes = 2, quorate = true } = {}) => {
+    const node = new LoneController()
+      .setNodeState('b', { join: 'down' })
+      .setNodeState('c', { in_ccm: 'false', crmd: 'offline', join: 'down', expected: 'down' });
+    node.peers = ['a'];
+    const all = ['a', 'b', 'c', 'd'].map((name, i) => ({
+      id: `${i + 1}`,
+      name,
+      votes: name === 'd' ? votes : 1,
+    }));
+    const report = (names: string, peers: string) =>
+      node.feed({
+        kind: 'membership',
+        members: all.filter(({ name }) => names.includes(name)),
+        peers: [...peers],
+        quorate,
+        configuredNodes: all,
+      });
+    const agree = () => node.feed({ kind: 'cib-agreed', agreed: true, hasTerm: true });
+    node.start('none');
+    report('abd', 'ab');
+    node.feed({ kind: 'cib-agreed', agreed: false }).advance(20_000);
+    report('a', 'a');
+    report('ad', 'a');
+    agree();
+    const readAfter = (ms: number) => [
+      node.advance(ms).readFields('b', 'crmd'),
+      node.readFields('c', 'expected'),
+    ];
+    return { node, report, agree, readAfter };
+  };
+  const joined = losePeer();
+  assert.deepEqual(joined.readAfter(9000), ['online', 'down']);
+  joined.node.feed({ kind: 'cib-agreed', agreed: false });
+  joined.report('ad', 'ad');
+  joined.agree();
+  assert.deepEqual(joined.readAfter(0), ['offline', 'down']);
+
+  const crashing = losePeer();
+  crashing.node.advance(5000).feed({ kind: 'cib-agreed', agreed: false });
+  for (const peers of ['ad', 'a']) crashing.report('ad', peers);
+  crashing.agree();
+  assert.deepEqual(crashing.readAfter(4999), ['online', 'down']);
+  assert.deepEqual(crashing.readAfter(1), ['offline', undefined]);
+
+  for (const hopeless of [{ votes: 1 }, { quorate: false }])
+    assert.deepEqual(losePeer(hopeless).readAfter(0), ['offline', undefined]);
+});
+
 test('a remote node with an entry gets none of the fields of a cluster node', () => {
   const dc = startDc({ resources: CONNECTION }).setNodeState('far', { incarnation: 'boot/1' });
   dc.merge('nodes', '<node id="far" uname="far"/>');

@@ -12,6 +12,7 @@
  *    have quorum, too.
  */
 
+import { instant } from '../../../base/time.ts';
 import { listClusterNodes, listNodeStates, type NodeEntry } from '../../../cib/cluster-nodes.ts';
 import {
   FENCING_ORIGIN,
@@ -36,6 +37,7 @@ import {
   hasJoined,
   log,
   type Turn,
+  updateDcState,
   writeClusterState,
 } from '../turn.ts';
 import type { DcState } from './dc-state.ts';
@@ -199,9 +201,21 @@ function mayHaveMissedJoin(turn: Turn, cib: XmlElement): boolean {
 }
 
 /**
+ * Members whose `pacemakerd` is starting can complete a majority, which spares the stopped nodes a fencing. Further restarts do
+ * not prolong the wait: it holds up the fencing of a lost node. Returns whether the wait lasts.
+ */
+function awaitMajority(turn: Turn): boolean {
+  const { view, configuredNodes } = turn.state;
+  if (!view.quorate || !hasMajority([...view.peers, ...view.graceEnds.keys()], configuredNodes)) return false;
+  const until = getDcState(turn).majorityAwaitedUntil ?? instant(Math.max(...view.graceEnds.values()));
+  updateDcState(turn, { majorityAwaitedUntil: until });
+  return turn.env.now < until;
+}
+
+/**
  * In these two cases a node that this CIB has as stopped may run services. So it counts as never seen, unless an administrator
  * has confirmed that it is off, or this DC has fenced it since the missed join. Must run before the CIB has the new quorum and the new
- * node states.
+ * node states. Returns whether those must wait.
  */
 export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
   const { view } = turn.state;
@@ -212,8 +226,9 @@ export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
     if (!hasMissedQuorum && getDcState(turn).fencedNodes.has(name)) return false;
     return attribute(nodeState, 'expected') === 'down';
   });
-  for (const { id } of stoppedNodes) deleteClusterState(turn, xpathOfNodeState(id));
-  return stoppedNodes.length > 0;
+  if (stoppedNodes.length === 0) return false;
+  if (!awaitMajority(turn)) for (const { id } of stoppedNodes) deleteClusterState(turn, xpathOfNodeState(id));
+  return true;
 }
 
 /** The transient attributes of a node that has left are deleted in the CIB and in the attribute managers. */

@@ -326,6 +326,7 @@ export function dcDeadlines(state: ControllerState): readonly (Instant | undefin
     dcState.stallDeadline,
     ...joinDeadlines(state),
     dcState.retryWriteAt,
+    dcState.majorityAwaitedUntil,
     mayRun ? findEarliestRun(dcState) : undefined,
     findLongAt(dcState),
     computing === undefined ? dcState.recheckAt : undefined,
