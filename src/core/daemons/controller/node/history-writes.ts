@@ -6,6 +6,7 @@
 import { hasValue } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, type Instant, milliseconds, seconds } from '../../../base/time.ts';
+import { SAVED_HISTORY } from '../../../cib/remote-states.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
@@ -54,9 +55,21 @@ export function writeResourceHistory(
   } else if (isInCib(turn.state, id, resource)) {
     const input = formatResource(resource, history);
     writeCib(turn, { operation: 'replace', xpath, input }, purpose, sendBy);
+  } else if (orders.order === undefined && !orders.erasedOrders?.length && awaitsWholeHistory(turn)) {
+    updateLocal(turn, { unsavedResults: [...turn.state.local.unsavedResults, ...results] });
   } else {
     addToCib(turn, formatHistory(new Map([[resource, history]]), id), purpose, sendBy);
   }
+}
+
+/**
+ * The first `lrm` of a remote node replaces its saved history on all nodes. With only one resource in it, the other services
+ * and their parameters would be lost with the holder. So a result waits for `rewriteHistory`.
+ */
+function awaitsWholeHistory({ state, env }: Turn): boolean {
+  const nodeState = state.local.rewriteAt === undefined ? undefined : nodeStateOf(state.cib, env.node.id);
+  if (nodeState === undefined) return false;
+  return child(nodeState, SAVED_HISTORY) !== undefined && child(nodeState, 'lrm') === undefined;
 }
 
 /** Ends the wait of all writes for further ones. */

@@ -11,7 +11,7 @@ import {
   startDc,
   startMember,
 } from '../../../../../test/support/machines/lone-controller.ts';
-import { attribute } from '../../../xml/element.ts';
+import { attribute, element } from '../../../xml/element.ts';
 import { formatXml } from '../../../xml/format.ts';
 
 const CONNECTION = '<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>';
@@ -59,6 +59,22 @@ test('a joining holder confirms only when the history of its remote node is writ
   node.holds = /^write.*far/;
   assert.deepEqual(node.receive('b', { kind: 'join_offer', join: 2 }).take(/confirm/), []);
   assert.deepEqual(node.release().take(/confirm/), ['to b: join_confirm']);
+});
+
+test('a result before the join does not replace the saved history of the other services', () => {
+  const node = serve()
+    .order('start s far')
+    .receive('c', { kind: 'vote', round: 1, featureSet: '3.0.0', uptime: 1 });
+  const saved = element('saved_history', { id: 'far' }, node.select('far', 'lrm'));
+  node.delete('//node_state[@id="far"]/lrm').setNodeState('far', {}, [saved]);
+  node.feed({ kind: 'cib-agreed', agreed: true, hasTerm: true }).clear().finish('start s far');
+  assert.deepEqual(node.take(/^(write|acknowledge)/), []);
+  node.receive('c', { kind: 'join_offer', join: 1 }).delete('//saved_history');
+  assert.deepEqual(
+    node.readHistory('far').filter(line => line.includes('_last_')),
+    ['r_last_0 start 0', 's_last_0 start 0'],
+  );
+  assert.deepEqual(node.take(/^acknowledge/), ['acknowledge 3']);
 });
 
 test('an action on the remote node is recorded, saved and acknowledged in its name', () => {
