@@ -1,7 +1,7 @@
 /** `--wait`: reads the CIB repeatedly until the cluster has no pending actions. */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { isAwaited, listBackgroundFamilies } from '../../core/healing/yielding.ts';
+import { hasOpenRequest, isAwaited, listBackgroundFamilies } from '../../core/healing/yielding.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { type Schedule, schedule } from '../../core/scheduler/schedule.ts';
@@ -81,6 +81,7 @@ export async function queryActivity(session: Session, cib: XmlElement): Promise<
   const plan = schedule({ cib, ...hostTime() });
   const pendingActions = listActions(plan).filter(({ resource }) => isAwaited(plan, resource?.id));
   if (session.target === 'file') return { pendingActions, isIdle: pendingActions.length === 0 };
+  if (hasOpenRequest(plan)) return { pendingActions, isIdle: false };
   if (pendingActions.length > 0 && (await readsWholeCib(session))) return { pendingActions, isIdle: false };
   const local = await session.requestOutput({ kind: 'controller', operation: 'ping' });
   const [state, dc] = ['state', 'dc'].map(name => local && attribute(local, name));
