@@ -52,7 +52,7 @@ testOnHosts('a stop by hand ends the attempts for a unit, until it has started a
     assert.equal(await hosts.succeeds(host, `systemctl is-active ${HALTED.join(' ')}`), false);
 
   const member = (await run('crmadmin -qD 2>&1')).trim() === 'node1' ? 'node2' : 'node1';
-  const retry = '/usr/bin/crm resource retry failed && crm_resource --wait && crm_resource -W -r failed';
+  const retry = '/usr/bin/crm -w resource retry failed && crm_resource -W -r failed';
   assert.match(await hosts.execute(member, retry), /is running on/);
   await untilRunning('failed');
   await hosts.executeOnAll('rm /run/repaired');

@@ -157,7 +157,7 @@ export function isAwaited(plan: Schedule, resource: string | undefined): boolean
 }
 
 /** Between a person's request, its probes and the clearing of the failures, the CIB alone gives no action. */
-export const hasOpenRequest = ({ status: { cib, now } }: Schedule): boolean =>
-  readHealingNotes(cib).retries.some(
-    retry => isOpenRetry(retry) && retry.isRequested && (isAttempting(retry) || retry.due <= now),
+export const listOpenRequests = ({ status: { cib, now } }: Schedule): readonly string[] =>
+  readHealingNotes(cib).retries.flatMap(retry =>
+    isOpenRetry(retry) && retry.isRequested && (isAttempting(retry) || retry.due <= now) ? retry.id : [],
   );

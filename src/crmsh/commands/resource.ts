@@ -227,7 +227,7 @@ async function requestRetry(session: Session, [subject, ...rest]: readonly strin
   const result = applyStep(cib, { verb: 'retry', subject }, hostTime().now);
   if (isExpectedFailure(result)) return session.error(result.message);
   const reply = await session.request({ kind: 'cib', ...createRetryRequest(subject) });
-  return reply.ok || session.error(reply.message);
+  return reply.ok ? waitIfRequested(session) : session.error(reply.message);
 }
 
 const LIFETIME_HELP = `LIFETIME is a duration such as 90s, 30m, 2h, 1d, or PT5M (ISO 8601). Without it, the constraint does not expire.`;

@@ -10,7 +10,7 @@ import {
 } from '../../../test/support/clusters/paper-healing.ts';
 import { readHealingNotes, withHealingNotes } from '../../core/cib/healing-notes.ts';
 import { element } from '../../core/xml/element.ts';
-import { queryActivity } from './wait.ts';
+import { queryActivity, waitUntilIdle } from './wait.ts';
 
 const BUSY_DC = {
   request: async () => ({ ok: true }),
@@ -51,3 +51,17 @@ test('--wait ends in the pause before the next instance of a requested retry', a
     await isIdleWith({ ...readRetry(WAITING), isRequested: true, due: Date.now() + 60_000 }),
     true,
   ));
+
+test('at its timeout, --wait lists a queued request and the attempt before it', async () => {
+  const queued = { ...readRetry(WAITING), id: 'shop', isRequested: true };
+  const cib = withHealingNotes(TRYING, { retries: [readRetry(TRYING), queued] });
+  const lines = [];
+  const context = {
+    invocation: {},
+    values: {},
+    session: { ...MEMBER, queryCib: async () => cib },
+    report: { line: text => lines.push(text) },
+  };
+  await assert.rejects(waitUntilIdle(context, 0));
+  assert.match(lines.join('\n'), /web_start_0\ton a\n.*\tThe requested retry of shop$/s);
+});

@@ -1,7 +1,7 @@
 /** `--wait`: reads the CIB repeatedly until the cluster has no pending actions. */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { hasOpenRequest, isAwaited, listBackgroundFamilies } from '../../core/healing/yielding.ts';
+import { isAwaited, listBackgroundFamilies, listOpenRequests } from '../../core/healing/yielding.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { type Schedule, schedule } from '../../core/scheduler/schedule.ts';
@@ -37,34 +37,36 @@ export async function waitUntilIdle(context: CommandContext, deadline: number): 
   const { invocation, values } = context;
   const columns = values.quiet ? undefined : invocation.findErrorColumns?.();
   const progress = createProgressLine(invocation.writeError, columns);
-  let pendingActions: readonly GraphAction[] | undefined;
+  let activity: Activity | undefined;
   try {
-    pendingActions = await pollUntilIdle(context.session, deadline, progress.show);
+    activity = await pollUntilIdle(context.session, deadline, progress.show);
   } finally {
     progress.clear();
   }
-  if (pendingActions === undefined) return 'ok';
+  if (activity === undefined) return 'ok';
   context.report.line('Pending actions:');
-  for (const { id, operationKey, node } of pendingActions) {
+  for (const { id, operationKey, node } of activity.pendingActions) {
     context.report.line(`\tAction ${id}: ${operationKey}${node === undefined ? '' : `\ton ${node.name}`}`);
   }
+  for (const id of activity.requests ?? []) context.report.line(`\tThe requested retry of ${id}`);
   throw operationError('timeout');
 }
 
-/** Returns the actions that are pending at the deadline, or `undefined` if the cluster has become idle. */
+/** Returns the activity at the deadline, or `undefined` if the cluster has become idle. */
 async function pollUntilIdle(
   session: Session,
   deadline: number,
   show: (actions: readonly GraphAction[]) => void,
-): Promise<readonly GraphAction[] | undefined> {
+): Promise<Activity | undefined> {
   const requiredChecks = session.target === 'file' ? 1 : IDLE_CHECKS;
   let idleChecks = 0;
   for (;;) {
     const start = performance.now();
-    const { pendingActions, isIdle } = await queryActivity(session, await session.queryCib());
+    const activity = await queryActivity(session, await session.queryCib());
+    const { pendingActions, isIdle } = activity;
     idleChecks = isIdle ? idleChecks + 1 : 0;
     if (idleChecks === requiredChecks) return undefined;
-    if (performance.now() > deadline) return pendingActions;
+    if (performance.now() > deadline) return activity;
     show(pendingActions);
     // The check of a large cluster takes a second, which its recovery needs more.
     const checkTime = isIdle ? 0 : Math.min(performance.now() - start, deadline - performance.now());
@@ -74,6 +76,8 @@ async function pollUntilIdle(
 
 interface Activity {
   readonly pendingActions: readonly GraphAction[];
+  /** The resources with an open `crm resource retry`. */
+  readonly requests?: readonly string[];
   readonly isIdle: boolean;
 }
 
@@ -81,7 +85,9 @@ export async function queryActivity(session: Session, cib: XmlElement): Promise<
   const plan = schedule({ cib, ...hostTime() });
   const pendingActions = listActions(plan).filter(({ resource }) => isAwaited(plan, resource?.id));
   if (session.target === 'file') return { pendingActions, isIdle: pendingActions.length === 0 };
-  if (hasOpenRequest(plan)) return { pendingActions, isIdle: false };
+  const requests = listOpenRequests(plan);
+  // A request can be queued behind an attempt that nobody has requested.
+  if (requests.length > 0) return { pendingActions: listActions(plan), requests, isIdle: false };
   if (pendingActions.length > 0 && (await readsWholeCib(session))) return { pendingActions, isIdle: false };
   const local = await session.requestOutput({ kind: 'controller', operation: 'ping' });
   const [state, dc] = ['state', 'dc'].map(name => local && attribute(local, name));
