@@ -60,11 +60,25 @@ interface Outage {
   readonly scope: Scope;
 }
 
+/** A request that has led to no start. */
+export interface UnmetRequest {
+  /** A clause, such as `node2 must be fenced first`. */
+  readonly reason: string;
+  /** The request still waits. */
+  readonly isKept: boolean;
+  /** When it ends, or has ended. */
+  readonly until: number;
+  /** The time of the newest failure. A newer one proves that the service was tried. */
+  readonly failedAt: number;
+}
+
 interface OpenOutage extends Outage {
   /** The nodes with old failures, which need no pause. */
   readonly spares: readonly string[];
   /** A person has requested the running or the next attempt. */
   readonly isRequested: boolean;
+  /** It stays while a kept request counts again, because that gets no further time. */
+  readonly unmet?: UnmetRequest | undefined;
   /** Why a rehearsal has ruled out another scope. The status names the command for that. */
   readonly objection: Objection | undefined;
 }
@@ -127,9 +141,12 @@ export const isOpenRetry = (retry: Retry): retry is OpenRetry => retry.state !==
 export const getHoldKind = (retry: Retry): HoldKind | undefined =>
   retry.state === 'held' ? retry.hold.kind : undefined;
 
-/** `crm resource retry` ends a pause, and stands in for a missing setting. */
+export const getUnmetRequest = (retry: Retry): UnmetRequest | undefined =>
+  isOpenRetry(retry) && !retry.isRequested ? retry.unmet : undefined;
+
+/** `crm resource retry` ends a pause, stands in for a missing setting, and prolongs a request that waits. */
 export const acceptsRequest = (retry: Retry): boolean =>
-  retry.state === 'waiting' || getHoldKind(retry) === 'no-setting';
+  retry.state === 'waiting' || getHoldKind(retry) === 'no-setting' || getUnmetRequest(retry)?.isKept === true;
 
 /** The attempt has the usual rehearsal and probes. */
 export const createRetryRequest = (id: string): CibCall => ({
@@ -187,6 +204,17 @@ function readObjection(xml: XmlElement): Objection | undefined {
   return victimList ? { kind: 'interruption', victimList } : undefined;
 }
 
+function readUnmetRequest(xml: XmlElement): UnmetRequest | undefined {
+  const reason = attribute(xml, 'unmet');
+  if (reason === undefined) return undefined;
+  return {
+    reason,
+    isKept: readFlag(xml, 'unmet-kept'),
+    until: readNumber(xml, 'unmet-until'),
+    failedAt: readNumber(xml, 'unmet-failed-at'),
+  };
+}
+
 function formatHoldDetails(hold: Hold): AttributeValues {
   switch (hold.kind) {
     case 'failed-stop':
@@ -219,10 +247,12 @@ export function readRetry(xml: XmlElement): Retry {
     scope: parseScope(readText(xml, 'node')),
   };
   if (state === 'recovered') return { ...outage, state, due, failedAt };
+  const hasNewRequest = attribute(xml, 'due') === '0';
   const open = {
     ...outage,
     spares: readNames(xml, 'spares'),
-    isRequested: readFlag(xml, 'requested') || attribute(xml, 'due') === '0',
+    isRequested: readFlag(xml, 'requested') || hasNewRequest,
+    unmet: hasNewRequest ? undefined : readUnmetRequest(xml),
     objection: readObjection(xml),
   };
   const places = xml.children.map(place => ({ ...readPlace(place), call: readNumber(place, 'call') }));
@@ -257,9 +287,13 @@ export function formatRetry(retry: Retry): XmlElement {
   );
 }
 
-const formatOpenFields = ({ spares, isRequested, objection }: OpenOutage): AttributeValues => ({
+const formatOpenFields = ({ spares, isRequested, unmet, objection }: OpenOutage): AttributeValues => ({
   spares: spares.join(' '),
   requested: isRequested || undefined,
+  unmet: unmet?.reason,
+  'unmet-kept': unmet?.isKept,
+  'unmet-until': unmet?.until,
+  'unmet-failed-at': unmet?.failedAt,
   uncovered: objection?.kind === 'no-setting' ? objection.resources.join(' ') : undefined,
   'uncovered-halt': objection?.kind === 'no-setting' ? objection.halt : undefined,
   victims: objection?.kind === 'interruption' ? objection.victimList : undefined,

@@ -18,7 +18,7 @@ import {
   withHealingNotes,
 } from '../cib/healing-notes.ts';
 import { formatPlace, isSamePlace } from '../cib/note-fields.ts';
-import { getHoldKind, isAttempting, type Retry } from '../cib/retry-note.ts';
+import { getHoldKind, getUnmetRequest, isAttempting, type Retry } from '../cib/retry-note.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
 import type { GraphAction } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
@@ -37,6 +37,7 @@ import {
   startsBesideStandIn,
 } from './probes.ts';
 import { clearFencedCounts, clearOnPaper } from './rehearse.ts';
+import { noteUnmetRequest, reviewRequest } from './requests.ts';
 import { MAX_PAUSE_MS } from './retry-states.ts';
 import { findFamily, listExecutedActions } from './services.ts';
 import { clearNeededSpares } from './spare-nodes.ts';
@@ -89,13 +90,16 @@ const digestEffects = ({ confined, loops }: Pick<HealingNotes, 'confined' | 'loo
 
 function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | 'cib'> {
   const { now } = plan.status;
-  const followed = followOutages(plan, notes.retries);
+  const reviewed = new Map(notes.retries.map(retry => [retry.id, reviewRequest(plan, retry)]));
+  const followed = followOutages(plan, [...reviewed.values()]);
   const candidates = listCandidates(plan, followed);
   const waitingSince = Math.min(notes.deferredAt || now, now);
   const isDeferred =
     candidates.length > 0 && now < waitingSince + MAX_DEFERRAL_MS && hasOtherWork(plan, followed);
   const { changed, clearings } = advanceAttempts(plan, isDeferred ? [] : candidates);
-  const retries = followed.map(retry => changed.find(({ id }) => id === retry.id) ?? retry);
+  const retries = followed
+    .map(retry => changed.find(({ id }) => id === retry.id) ?? retry)
+    .map(retry => noteUnmetRequest(plan, reviewed.get(retry.id), retry));
   const mayRehearse =
     candidates.length === 0 && plan.graph.synapses.every(({ actions }) => actions.every(isIdleAction));
   const old = clearOldFailures(plan, notes, { mayRehearse });
@@ -104,6 +108,7 @@ function takeStep(plan: Schedule, notes: HealingNotes): Omit<Healing, 'plan' | '
   );
   const times = [
     ...retries.flatMap(retry => listTimes(retry, now)),
+    ...retries.map(retry => getUnmetRequest(retry)?.until ?? 0),
     ...notes.confined.flatMap(listStopTimes),
     old.due ?? 0,
     findShutdownHold(plan.status) ?? 0,

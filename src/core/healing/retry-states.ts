@@ -4,6 +4,7 @@
  * 1. Failures are cleared only on the way from `probing` to `trying`, and `probing` follows only a pause or a refusal.
  * 2. Each attempt counts once, at the begin of its probes.
  * 3. The request of a person covers one attempt. A failure, a refusal or a hold ends it, so it never starts a service hours later.
+ *    `requests.ts` renews it after a short hold.
  */
 
 import { assert } from '../base/assert.ts';
@@ -71,9 +72,12 @@ export const findPause = (attempts: number): number => Math.min(FIRST_PAUSE_MS *
 /** Only another rehearsal ends such a hold. */
 export const isRefused = (retry: Retry): boolean => retry.state === 'held' && retry.situation !== undefined;
 
-type Core = Pick<OpenRetry, 'id' | 'since' | 'attempts' | 'at' | 'scope' | 'spares' | 'isRequested'>;
+type Core = Pick<
+  OpenRetry,
+  'id' | 'since' | 'attempts' | 'at' | 'scope' | 'spares' | 'isRequested' | 'unmet'
+>;
 
-const copyCore = ({ id, since, attempts, at, scope, spares, isRequested }: Core): Core => ({
+const copyCore = ({ id, since, attempts, at, scope, spares, isRequested, unmet }: Core): Core => ({
   id,
   since,
   attempts,
@@ -81,6 +85,7 @@ const copyCore = ({ id, since, attempts, at, scope, spares, isRequested }: Core)
   scope,
   spares,
   isRequested,
+  unmet,
 });
 
 const createPause = (core: Core, due: number, objection?: Objection): Waiting => ({
@@ -157,6 +162,7 @@ export const beginTrial = (
     state: 'trying',
     due: now + findPause(retry.attempts),
     yieldsOn: [],
+    unmet: undefined,
   });
 
 export const failAttempt = (retry: Attempt, now: number): Waiting =>
@@ -183,6 +189,13 @@ export function holdAttempts(retry: OpenRetry, hold: Hold): Held {
 
 export const resumeAttempts = (retry: Held | Trying): Waiting =>
   checkTransition('resume', retry, createPause(retry, retry.due));
+
+export const endRequest = (retry: OpenRetry, now: number): OpenRetry =>
+  retry.state === 'probing' ? failAttempt(retry, now) : { ...retry, isRequested: false };
+
+/** Like a new request, this ends the pause. */
+export const renewRequest = (retry: OpenRetry, now: number): OpenRetry =>
+  retry.state === 'probing' ? { ...retry, isRequested: true } : { ...retry, isRequested: true, due: now };
 
 export function beginProbation(retry: Trying, now: number): Recovered {
   const { id, since, attempts, scope, failedAt } = retry;

@@ -3,7 +3,7 @@
 import { memoize } from '../base/memoize.ts';
 import { findAttempt, readHealingNotes } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
-import { type Attempt, isAttempting, isOpenRetry, type Trying } from '../cib/retry-note.ts';
+import { type Attempt, isAttempting, type Trying } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { executeWithFailures } from '../rehearsal/paper-transition.ts';
 import { type FoundCopy, listFoundCopies } from '../report/status/found-copies.ts';
@@ -155,9 +155,3 @@ export function isAwaited(plan: Schedule, resource: string | undefined): boolean
   const families = listBackgroundFamilies(plan);
   return !resource || families.size === 0 || !families.has(findFamily(plan.status, resource));
 }
-
-/** Between a person's request, its probes and the clearing of the failures, the CIB alone gives no action. */
-export const listOpenRequests = ({ status: { cib, now } }: Schedule): readonly string[] =>
-  readHealingNotes(cib).retries.flatMap(retry =>
-    isOpenRetry(retry) && retry.isRequested && (isAttempting(retry) || retry.due <= now) ? retry.id : [],
-  );

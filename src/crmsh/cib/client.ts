@@ -50,6 +50,8 @@ export const requireLiveCluster = (session: Session): boolean =>
 
 const REAL_CLOCK = { sleep: (time: number) => sleep(time), elapsedMs: () => performance.now(), hostTime };
 
+export const getClock = ({ io }: Session): typeof REAL_CLOCK => io.clock ?? REAL_CLOCK;
+
 /** An upgrade of the package restarts `pacemakerd`. */
 const RECONNECT_MS = 60_000;
 const RECONNECT_PAUSE_MS = 500;
@@ -60,7 +62,7 @@ export const withRunContext = <Result>(
   run: (context: RunContext) => Promise<Result>,
 ): Promise<Result> =>
   withInterruption(isInterrupted =>
-    run({ ...(session.io.clock ?? REAL_CLOCK), report: text => session.writeLine(text), isInterrupted }),
+    run({ ...getClock(session), report: text => session.writeLine(text), isInterrupted }),
   );
 
 /** Shows the procedure in the health while `run` runs. `command` must have no secret. */
@@ -77,7 +79,7 @@ export function markProcedure<Context extends RunContext, Result>(
     await session.close();
     return session.request(message);
   };
-  const now = (): number => (session.io.clock ?? REAL_CLOCK).hostTime().now;
+  const now = (): number => getClock(session).hostTime().now;
   return withMark(context, { command, request, now }, run);
 }
 
@@ -94,7 +96,7 @@ export const withClient = (
   run: (client: ProcedureClient) => Promise<boolean>,
 ): Promise<boolean> =>
   withRunContext(session, async context => {
-    const clock = session.io.clock ?? REAL_CLOCK;
+    const clock = getClock(session);
     let hasConnected = false;
     const request = async (message: ClientRequest): Promise<ClientReply> => {
       for (const end = clock.elapsedMs() + RECONNECT_MS; ; await clock.sleep(RECONNECT_PAUSE_MS)) {

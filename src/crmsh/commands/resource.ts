@@ -1,5 +1,4 @@
 import { failWith, isExpectedFailure } from '../../core/base/failure.ts';
-import { createRetryRequest } from '../../core/cib/retry-note.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import {
@@ -13,8 +12,6 @@ import {
 import { isTrue } from '../../core/model/boolean.ts';
 import { isEqualTree } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { applyStep } from '../../planning/apply-step.ts';
-import { hostTime } from '../../system/clock.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes, listResources } from '../cib/list-ids.ts';
 import { confirmCommand } from '../cib/side-effects.ts';
@@ -24,6 +21,7 @@ import type { Session } from '../session/session.ts';
 import { createAttributeCommand } from './attribute-command.ts';
 import { FAIL_COUNT_USAGE, runFailCount } from './fail-count.ts';
 import { parseLifetime, reportMoveConstraints } from './move-constraints.ts';
+import { requestRetry } from './retry.ts';
 import { TRACE_COMMANDS } from './trace.ts';
 
 interface MetaAttribute {
@@ -218,16 +216,6 @@ function createSelectionArgs(resource: string | undefined, node: string | undefi
     ...(resource === undefined ? [] : ['--resource', resource]),
     ...(node === undefined ? [] : ['--node', node]),
   ];
-}
-
-async function requestRetry(session: Session, [subject, ...rest]: readonly string[]): Promise<boolean> {
-  if (subject === undefined || rest.length > 0) return session.error('usage: retry RSC');
-  const cib = await session.queryCib();
-  if (cib === undefined) return false;
-  const result = applyStep(cib, { verb: 'retry', subject }, hostTime().now);
-  if (isExpectedFailure(result)) return session.error(result.message);
-  const reply = await session.request({ kind: 'cib', ...createRetryRequest(subject) });
-  return reply.ok ? waitIfRequested(session) : session.error(reply.message);
 }
 
 const LIFETIME_HELP = `LIFETIME is a duration such as 90s, 30m, 2h, 1d, or PT5M (ISO 8601). Without it, the constraint does not expire.`;

@@ -1,7 +1,8 @@
 /** `--wait`: reads the CIB repeatedly until the cluster has no pending actions. */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { isAwaited, listBackgroundFamilies, listOpenRequests } from '../../core/healing/yielding.ts';
+import { listOpenRequests } from '../../core/healing/requests.ts';
+import { isAwaited, listBackgroundFamilies } from '../../core/healing/yielding.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { type Schedule, schedule } from '../../core/scheduler/schedule.ts';

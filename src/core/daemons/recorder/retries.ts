@@ -4,7 +4,7 @@
  */
 
 import { findAttempt, hasOpenStopAt, isStopRepeated, readHealingNotes } from '../../cib/healing-notes.ts';
-import { getHoldKind, type Retry } from '../../cib/retry-note.ts';
+import { getHoldKind, getUnmetRequest, type Retry } from '../../cib/retry-note.ts';
 import type { ClusterEvent, Decision, EventOfKind, FactOfKind } from '../../events/event.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { listKnownEvents, observeFact, type Turn } from './state.ts';
@@ -22,6 +22,9 @@ export function observeRetries(turn: Turn, before: XmlElement, after: XmlElement
         level: 'notice',
         text: `${resource} is tried again (attempt ${attempts})`,
       });
+    const text = describeRequest(retry);
+    if (old !== undefined && text !== undefined && text !== describeRequest(old))
+      turn.effects.push({ kind: 'log', level: 'warning', text });
     const state = summarize(retry);
     if (state !== (old && summarize(old)))
       observeFact(turn, `${outage} ${attempts} ${state}`, {
@@ -33,6 +36,11 @@ export function observeRetries(turn: Turn, before: XmlElement, after: XmlElement
         ...(state === 'recovered' && old?.state === 'trying' && old.isRequested && { isRequested: true }),
       });
   }
+}
+
+function describeRequest(retry: Retry): string | undefined {
+  const unmet = getUnmetRequest(retry);
+  return unmet && `the request to retry ${retry.id} ${unmet.isKept ? 'waits' : 'has ended'}: ${unmet.reason}`;
 }
 
 function summarize(retry: Retry): EventOfKind<'healing'>['state'] {

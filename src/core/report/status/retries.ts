@@ -5,12 +5,14 @@ import { instant } from '../../base/time.ts';
 import { type FencedFailure, readHealingNotes } from '../../cib/healing-notes.ts';
 import type { Place } from '../../cib/note-fields.ts';
 import {
+  getUnmetRequest,
   type Hold,
   type HoldKind,
   isAttempting,
   isOpenRetry,
   type OpenRetry,
   type Retry,
+  type UnmetRequest,
 } from '../../cib/retry-note.ts';
 import { formatTimestamp } from '../../model/iso8601.ts';
 import { blocksDonor, overwritesReplicas } from '../../model/known-agents.ts';
@@ -42,7 +44,7 @@ const HOLD_TEXTS = {
   'other-obstacle': 'it could not start without its failures either',
 };
 
-function formatHold(hold: Hold): string {
+export function formatHold(hold: Hold): string {
   switch (hold.kind) {
     case 'failed-stop':
       return `its stop has failed on ${hold.node}`;
@@ -85,19 +87,32 @@ export const needsCleanup = (retry: Retry): boolean =>
 export const listOutages = ({ cib }: ClusterStatus): readonly OpenRetry[] =>
   readHealingNotes(cib).retries.filter(isOpenRetry);
 
+const formatTime = (time: number, zoneOffset: number): string =>
+  formatTimestamp(instant(time), zoneOffset).slice(11, 19);
+
+const formatWait = ({ until, reason }: UnmetRequest, zoneOffset: number): string =>
+  `waits for its requested retry until ${formatTime(until, zoneOffset)}, because ${reason}`;
+
+/** Sentences, or empty. */
+export function formatUnmetRequest(retry: Retry, zoneOffset: number): string {
+  const unmet = getUnmetRequest(retry);
+  if (unmet === undefined) return '';
+  if (unmet.isKept) return `${retry.id} ${formatWait(unmet, zoneOffset)}.`;
+  return `The request to retry ${retry.id} ended at ${formatTime(unmet.until, zoneOffset)}. The reason then: ${unmet.reason}.`;
+}
+
 /** Follows the id of the service: `is tried again at 03:12:40 (2 attempts so far), if that is safe`. `zoneOffset` is in minutes. */
 export function formatOutlook(
   retry: OpenRetry,
   { now, zoneOffset }: { readonly now: number; readonly zoneOffset: number },
 ): string {
   const { attempts } = retry;
+  const unmet = getUnmetRequest(retry);
+  if (unmet?.isKept) return formatWait(unmet, zoneOffset);
   if (isAttempting(retry)) return `is being tried again (attempt ${attempts})`;
   const count = attempts === 0 ? '' : ` (${attempts} ${attempts === 1 ? 'attempt' : 'attempts'} so far)`;
   if (retry.state === 'held') return `is not tried again, because ${formatHold(retry.hold)}${count}`;
-  const time =
-    retry.due <= now
-      ? 'as soon as possible'
-      : `at ${formatTimestamp(instant(retry.due), zoneOffset).slice(11, 19)}`;
+  const time = retry.due <= now ? 'as soon as possible' : `at ${formatTime(retry.due, zoneOffset)}`;
   // The DC rehearses an attempt only when it is due, and the probes of the last one can have found a reason against it.
   return `is tried again ${time}${count}, if that is safe`;
 }
@@ -131,6 +146,12 @@ const hasFormerlyUniqueFailures = (status: ClusterStatus, id: string): boolean =
 
 /** Sentences, or empty. */
 export function formatAdvice(status: ClusterStatus, retry: OpenRetry): string {
+  if (getUnmetRequest(retry)?.isKept)
+    return `To withdraw the request, run "crm resource maintenance ${retry.id} on".`;
+  return `${formatUnmetRequest(retry, status.timeZone(status.now))} ${formatRemedy(status, retry)}`.trim();
+}
+
+function formatRemedy(status: ClusterStatus, retry: OpenRetry): string {
   const { id, objection } = retry;
   const cleanup = `"crm resource cleanup ${id}"`;
   if (retry.state !== 'held') {

@@ -11,7 +11,8 @@ import { attribute, child, idOf, type XmlElement } from '../../../xml/element.ts
 export type CibChange =
   | { readonly kind: 'configuration' }
   | { readonly kind: 'tickets' }
-  | { readonly kind: 'healing'; readonly hasReleasedBrake: boolean }
+  /** `requested` has the resources with a new request of `crm resource retry`. */
+  | { readonly kind: 'healing'; readonly hasReleasedBrake: boolean; readonly requested: readonly string[] }
   | { readonly kind: 'attributes'; readonly node: string }
   /** A new or changed `lrm_rsc_op`. */
   | { readonly kind: 'result'; readonly node: string; readonly record: OperationRecord }
@@ -36,6 +37,7 @@ export function findCibChanges(before: XmlElement | undefined, after: XmlElement
     changes.push({
       kind: 'healing',
       hasReleasedBrake: readHealingNotes(after).fenced.length < readHealingNotes(before).fenced.length,
+      requested: listRequests(after).filter(id => !listRequests(before).includes(id)),
     });
   for (const [oldState, newState] of changedChildren(oldStatus, newStatus, 'node_state')) {
     const state = newState ?? oldState;
@@ -47,6 +49,11 @@ export function findCibChanges(before: XmlElement | undefined, after: XmlElement
 }
 
 type MaybeElement = XmlElement | undefined;
+
+const listRequests = (cib: MaybeElement): readonly string[] =>
+  readHealingNotes(cib).retries.flatMap(retry =>
+    (retry.state === 'waiting' || retry.state === 'held') && retry.due === 0 ? retry.id : [],
+  );
 
 type Pair = readonly [old: MaybeElement, new: MaybeElement];
 

@@ -17,13 +17,22 @@ import {
 } from '../../../cib/healing-notes.ts';
 import { findNodeState } from '../../../cib/node-state.ts';
 import type { Place } from '../../../cib/note-fields.ts';
-import { getHoldKind } from '../../../cib/retry-note.ts';
+import { createRetryRequest, getHoldKind } from '../../../cib/retry-note.ts';
 import { peerCan } from '../../../cluster/protocol.ts';
 import { nodeName, resourceId } from '../../../model/names.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
 import { attribute, child, element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
-import { deleteClusterState, getDcState, log, type Turn, updateDcState, writeClusterState } from '../turn.ts';
+import {
+  deleteClusterState,
+  getDcState,
+  isWriting,
+  log,
+  type Turn,
+  updateDcState,
+  writeClusterState,
+} from '../turn.ts';
+import type { CibChange } from './cib-changes.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestTransition } from './transition-requests.ts';
 
@@ -81,8 +90,11 @@ export function confirmClearings(turn: Turn): void {
 /** The running transition continues. A change during a scheduler run is that of an administrator. */
 export function handleChangedNotes(
   turn: Turn,
-  { hasReleasedBrake }: { readonly hasReleasedBrake: boolean },
+  { hasReleasedBrake, requested }: Extract<CibChange, { readonly kind: 'healing' }>,
 ): void {
+  // Notes that are on their way to the CIB lack these requests, and will replace them.
+  if (isWriting(turn.state, 'cluster-state'))
+    for (const id of requested) writeClusterState(turn, createRetryRequest(id));
   const { computing, activeTransition } = getDcState(turn);
   // After `multiple-active=stop_only`, a further run would start the resource.
   if (activeTransition?.graph.isFinal) return;

@@ -1,0 +1,123 @@
+/**
+ * The requests of `crm resource retry` that have led to no start. Invariants:
+ *
+ * 1. No request ends in silence: the note keeps the reason until the next start, failure or request.
+ * 2. A request outlasts a fencing, a lost quorum, a procedure and the join of a node, but for five minutes at most.
+ *    Later, another repair may have begun.
+ * 3. Any other hold ends it, so a maintenance withdraws it. So does a stop of its unit while it waits.
+ */
+
+import { formatList } from '../base/text.ts';
+import { readHealingNotes } from '../cib/healing-notes.ts';
+import {
+  getHoldKind,
+  type HoldKind,
+  isAttempting,
+  isOpenRetry,
+  type OpenRetry,
+  type Retry,
+  type UnmetRequest,
+} from '../cib/retry-note.ts';
+import { formatHold } from '../report/status/retries.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import { findLastRecord } from '../status/place-records.ts';
+import { findAttemptHold } from './holds.ts';
+import { listOutstanding } from './probes.ts';
+import { endRequest, renewRequest } from './retry-states.ts';
+import { findLastFailure, listFailedServices, listObstacles, type Service } from './services.ts';
+
+const MAX_WAIT_MS = 300_000;
+const PASSING_HOLDS: readonly HoldKind[] = ['fencing', 'no-quorum', 'procedure'];
+
+type Obstacle = Pick<UnmetRequest, 'reason' | 'isKept'>;
+
+const findDownService = (plan: Schedule, { id }: Retry): Service | undefined =>
+  listFailedServices(plan).find(service => service.id === id && listObstacles(service).length > 0);
+
+function findHoldingObstacle(plan: Schedule, service: Service): Obstacle | undefined {
+  const hold = findAttemptHold(plan, service, { isRequested: true });
+  return hold && { reason: formatHold(hold), isKept: PASSING_HOLDS.includes(hold.kind) };
+}
+
+/** A start waits for the probe of such a node. */
+function findJoin({ status }: Schedule): Obstacle | undefined {
+  const names = status.nodes.flatMap(({ name, pending }) => (pending ? name : []));
+  if (names.length === 0) return undefined;
+  return { reason: `${formatList(names)} must join the cluster first`, isKept: true };
+}
+
+/** The probes of the renewed request report such a stop. */
+function findLaterHalt(
+  { status }: Schedule,
+  service: Service,
+  { until }: UnmetRequest,
+): Obstacle | undefined {
+  const place = service.failures.find(
+    failure => (findLastRecord(status, failure)?.haltedAt ?? 0) * 1000 > until - MAX_WAIT_MS,
+  );
+  if (place === undefined) return undefined;
+  const halt = `${place.resource} on ${place.node}`;
+  return { reason: formatHold({ kind: 'no-setting', resources: [], halt }), isKept: false };
+}
+
+/** The second limit is for a clock that was set back. */
+const isInTime = ({ until }: UnmetRequest, now: number): boolean =>
+  now < until && until - now <= 2 * MAX_WAIT_MS;
+
+const withObstacle = (unmet: UnmetRequest, { reason, isKept }: Obstacle, now: number): UnmetRequest =>
+  isKept && isInTime(unmet, now)
+    ? { ...unmet, reason }
+    : { ...unmet, reason, isKept: false, until: Math.min(unmet.until, now) };
+
+/** Before a step of healing: a kept request counts again when its obstacle is gone. */
+export function reviewRequest(plan: Schedule, retry: Retry): Retry {
+  if (!isOpenRetry(retry) || retry.unmet === undefined) return retry;
+  const { now } = plan.status;
+  const { unmet } = retry;
+  const service = findDownService(plan, retry);
+  if (service === undefined || findLastFailure(service) > unmet.failedAt)
+    return { ...retry, unmet: undefined };
+  if (!unmet.isKept) return retry;
+  const halt = findLaterHalt(plan, service, unmet);
+  if (halt !== undefined) return { ...endRequest(retry, now), unmet: withObstacle(unmet, halt, now) };
+  if (retry.isRequested) return retry;
+  const isUnchanged = !isInTime(unmet, now) || findJoin(plan)?.reason === unmet.reason;
+  const obstacle = findHoldingObstacle(plan, service) ?? (isUnchanged ? unmet : undefined);
+  return obstacle === undefined
+    ? renewRequest(retry, now)
+    : { ...retry, unmet: withObstacle(unmet, obstacle, now) };
+}
+
+/** A host can run only Corosync for hours. */
+const awaitsJoin = ({ status }: Schedule, retry: OpenRetry): boolean =>
+  retry.state === 'probing' &&
+  listOutstanding(status.cib, retry).some(({ node }) => status.nodeByName.get(node)?.pending);
+
+function findObstacle(plan: Schedule, service: Service, retry: OpenRetry): Obstacle {
+  const join = getHoldKind(retry) === 'interruption' ? undefined : findJoin(plan);
+  const reason = retry.state === 'held' ? formatHold(retry.hold) : 'no start was safe after its probes';
+  return findHoldingObstacle(plan, service) ?? join ?? { reason, isKept: false };
+}
+
+/** After a step of healing, which has led from `before` to `after`. */
+export function noteUnmetRequest(plan: Schedule, before: Retry | undefined, after: Retry): Retry {
+  if (before === undefined || !isOpenRetry(before) || !isOpenRetry(after) || !before.isRequested)
+    return after;
+  const service = findDownService(plan, after);
+  if (service === undefined) return after;
+  const { now } = plan.status;
+  const retry = awaitsJoin(plan, after) ? endRequest(after, now) : after;
+  const failedAt = findLastFailure(service);
+  const hasFailedStart = before.state === 'trying' && failedAt > before.failedAt;
+  if (retry.isRequested || hasFailedStart) return retry;
+  const unmet = { reason: '', isKept: true, until: before.unmet?.until ?? now + MAX_WAIT_MS, failedAt };
+  return { ...retry, unmet: withObstacle(unmet, findObstacle(plan, service, retry), now) };
+}
+
+/** Between a person's request, its probes and the clearing of the failures, the CIB alone gives no action. */
+export const listOpenRequests = (plan: Schedule): readonly string[] =>
+  readHealingNotes(plan.status.cib)
+    .retries.map(retry => reviewRequest(plan, retry))
+    .filter(isOpenRetry)
+    .filter(retry => retry.isRequested && (isAttempting(retry) || retry.due <= plan.status.now))
+    .map(({ id }) => id);

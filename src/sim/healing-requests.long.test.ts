@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
+import { createRetryRequest } from '../core/cib/retry-note.ts';
+
+const define = id => `primitive ${id} ocf:heartbeat:mysql op monitor interval=10s\n`;
+const listMembers = cluster => cluster.world.nodes.filter(node => node !== cluster.dc);
+const request = (cluster, node, id) => cluster.request(node, { kind: 'cib', ...createRetryRequest(id) });
+
+function createOutage(...ids) {
+  const cluster = new HealingCluster(ids.map(define).join(''));
+  const repairs = ids.map(id => cluster.bringDown(id));
+  cluster.run(30_000);
+  return { cluster, repair: () => repairs.map(repair => repair()) };
+}
+
+/** From the request to the start: the probes take 200 ms. */
+const DELAYS_MS = Array.from({ length: 40 }, (_, i) => i * 10);
+
+for (const victim of ['the DC', 'a member'])
+  for (const isRepaired of [true, false])
+    test(`a request for a ${isRepaired ? 'repaired' : 'broken'} service gets one attempt, whenever ${victim} is lost`, () => {
+      for (const delayMs of DELAYS_MS) {
+        const { cluster, repair } = createOutage('db');
+        if (isRepaired) repair();
+        const [client, other] = listMembers(cluster);
+        const lost = (victim === 'the DC' ? cluster.dc : other).member.name;
+        assert.ok(request(cluster, client, 'db').ok);
+        const early = cluster.record(delayMs, /^start db/);
+        cluster.destroy(lost);
+        const starts = [...early, ...cluster.record(60_000, /^start db/)].filter(
+          text => !text.endsWith(lost),
+        );
+        assert.equal(starts.length, isRepaired ? 1 : 2, `after ${delayMs} ms`);
+        assert.equal(cluster.locate('db').length, isRepaired ? 1 : 0);
+      }
+    });
+
+test('no write of the DC overwrites the request for another service', () => {
+  for (const delayMs of DELAYS_MS) {
+    const { cluster, repair } = createOutage('db', 'mail');
+    repair();
+    const [client] = listMembers(cluster);
+    request(cluster, client, 'db');
+    cluster.run(delayMs);
+    request(cluster, client, 'mail');
+    assert.equal(cluster.record(20_000, /^start mail/).length, 1, `after ${delayMs} ms`);
+  }
+});
+
+test('a request waits for a node that runs only Corosync, and starts the service when that ends', () => {
+  const { cluster, repair } = createOutage('db');
+  repair();
+  const [client, other] = listMembers(cluster);
+  other.supervisor.handle({ kind: 'shut-down' });
+  cluster.run(20_000);
+  request(cluster, client, 'db');
+  assert.deepEqual(cluster.record(60_000, /^start db/), []);
+  cluster.destroy(other.member.name);
+  assert.equal(cluster.record(10_000, /^start db/).length, 1);
+});
+
+test('the log has the wait of a request, and its end', () => {
+  const { cluster, repair } = createOutage('db');
+  repair();
+  const [client, other] = listMembers(cluster);
+  cluster.breakFencing();
+  request(cluster, client, 'db');
+  cluster.destroy(other.member.name);
+  assert.deepEqual(cluster.record(320_000, /^start db/), []);
+  assert.deepEqual(
+    cluster.readLog(cluster.dc.member.name).match(/the request to retry .*/g),
+    ['waits', 'has ended'].map(
+      verb => `the request to retry db ${verb}: ${other.member.name} must be fenced first`,
+    ),
+  );
+});
