@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
-import { createRetryRequest } from '../core/cib/retry-note.ts';
+import { createRetryRequest, hasDelayedStart } from '../core/cib/retry-note.ts';
 
 const define = id => `primitive ${id} ocf:heartbeat:mysql op monitor interval=10s\n`;
 const listMembers = cluster => cluster.world.nodes.filter(node => node !== cluster.dc);
@@ -75,3 +75,36 @@ test('the log has the wait of a request, and its end', () => {
     ),
   );
 });
+
+for (const victim of ['the DC', 'a member'])
+  for (const [title, agent] of [
+    ['a requested', 'mysql'],
+    ['an automatic', 'nginx'],
+  ])
+    test(`${title} attempt finds a copy that was started during the fencing of ${victim}`, () => {
+      let delayed = 0;
+      for (const delayMs of DELAYS_MS.map(time => 2 * time)) {
+        const cluster = new HealingCluster(`primitive ip ocf:heartbeat:IPaddr2 op monitor interval=10s
+primitive app ocf:heartbeat:${agent} op monitor interval=10s\ngroup site ip app`);
+        cluster.bringDown('ip')();
+        const [client, other] = listMembers(cluster);
+        const [lost, home] = victim === 'the DC' ? [cluster.dc, other] : [other, cluster.dc];
+        cluster.change(`location home site 100: ${home.member.name}`);
+        if (agent === 'mysql') request(cluster, client, 'site');
+        cluster.run(20_000, () => cluster.notes.retries[0].state === 'probing');
+        cluster.run(delayMs);
+        const { world } = cluster;
+        const { fencingBehaviour } = world;
+        world.fencingBehaviour = () => ({ ...world.settings.fencing, duration: 15_000 });
+        cluster.destroy(lost.member.name);
+        cluster.run(8000);
+        if (cluster.locate('app').length > 0) continue;
+        delayed += cluster.notes.retries.filter(hasDelayedStart).length;
+        world.truth.set('app', client.member.name, 'started');
+        cluster.observers.add(() => assert.ok(cluster.locate('app').length < 2, `after ${delayMs} ms`));
+        world.fencingBehaviour = fencingBehaviour;
+        cluster.run(60_000);
+        assert.equal(cluster.locate('app').length, 1, `after ${delayMs} ms`);
+      }
+      assert.ok(delayed > 0);
+    });

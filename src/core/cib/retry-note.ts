@@ -103,6 +103,8 @@ export interface Probing extends OpenOutage {
   readonly places: readonly AttemptPlace[];
 }
 
+const PROBE_PHASES = ['outdated', 'repeated'] as const;
+
 export interface Trying extends OpenOutage {
   readonly state: 'trying';
   readonly places: readonly AttemptPlace[];
@@ -113,6 +115,8 @@ export interface Trying extends OpenOutage {
   readonly copies: number;
   /** Other work waits for the attempt, so these nodes cancel its starts. */
   readonly yieldsOn: readonly string[];
+  /** They are outdated while the start waits for another node, and are then repeated. */
+  readonly probes?: (typeof PROBE_PHASES)[number] | undefined;
 }
 
 /** A hold has a `situation` if rehearsals have found it. They are repeated at `due`. */
@@ -135,6 +139,9 @@ export type Retry = OpenRetry | Recovered;
 
 export const isAttempting = (retry: Retry): retry is Attempt =>
   retry.state === 'probing' || retry.state === 'trying';
+
+export const hasDelayedStart = (retry: Retry): retry is Trying & { readonly probes: 'outdated' } =>
+  retry.state === 'trying' && retry.probes === 'outdated';
 
 export const isOpenRetry = (retry: Retry): retry is OpenRetry => retry.state !== 'recovered';
 
@@ -259,7 +266,8 @@ export function readRetry(xml: XmlElement): Retry {
   if (state === 'probing') return { ...open, state, places };
   if (state === 'trying') {
     const copies = readNumber(xml, 'copies');
-    return { ...open, state, places, due, failedAt, copies, yieldsOn: readNames(xml, 'yields-on') };
+    const probes = PROBE_PHASES.find(phase => phase === attribute(xml, 'probes'));
+    return { ...open, state, places, due, failedAt, copies, probes, yieldsOn: readNames(xml, 'yields-on') };
   }
   const refused = readNames(xml, 'refused').map(parseScope);
   const pause = { ...open, due, refused, situation: attribute(xml, 'situation') || undefined };
@@ -317,6 +325,7 @@ function formatStateFields(retry: Retry): AttributeValues {
         due: retry.due,
         'failed-at': retry.failedAt,
         copies: retry.copies,
+        probes: retry.probes,
         'yields-on': retry.yieldsOn.join(' ') || undefined,
       };
     case 'held':

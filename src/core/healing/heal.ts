@@ -25,6 +25,7 @@ import type { XmlElement } from '../xml/element.ts';
 import { advanceAttempts, awaitsAttempt, listCandidates, WAVE_MS } from './attempts.ts';
 import { followFencedFailures } from './brake.ts';
 import { followCrashLoops } from './crash-loops.ts';
+import { repeatOutdatedProbes } from './delayed-starts.ts';
 import { followConfinedFailures, listStopTimes } from './failed-stops.ts';
 import { findShutdownHold, hideShutdowns } from './held-shutdowns.ts';
 import { clearOldFailures } from './old-failures.ts';
@@ -68,6 +69,7 @@ export function heal(input: ScheduleInput): Healing {
   if (digestEffects(followed) !== digestEffects(readHealingNotes(cib))) edit(withHealingNotes(cib, followed));
   edit(withFencedFailures(cib, followFencedFailures(plan)));
   if (findShutdownHold(plan.status) !== undefined) edit(hideShutdowns(cib, plan.status));
+  edit(repeatOutdatedProbes(cib, plan));
   const found = keepFoundCopies(plan);
   edit(clearOnPaper(cib, found));
   const visible = { cib, plan };

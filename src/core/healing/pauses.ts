@@ -3,6 +3,7 @@
 import { memoize } from '../base/memoize.ts';
 import { md5Of } from '../cib/digest.ts';
 import {
+  hasDelayedStart,
   isOpenRetry,
   type OpenRetry,
   type Recovered,
@@ -14,6 +15,7 @@ import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
 import { attribute } from '../xml/element.ts';
+import { followDelay } from './delayed-starts.ts';
 import { findAttemptHold } from './holds.ts';
 import { dropImpossibleProbes, listOutstanding } from './probes.ts';
 import {
@@ -46,6 +48,7 @@ export function followOutages(plan: Schedule, retries: readonly Retry[]): readon
   const services = new Map(down.map(service => [service.id, service]));
   const current = retries
     .map(retry => correctClock(retry, now))
+    .map(retry => (retry.state === 'trying' ? followDelay(plan, retry) : retry))
     .filter(retry => isOpenRetry(retry) || retry.due > now);
   const known = new Map(current.map(retry => [retry.id, retry]));
   return [...new Set([...known.keys(), ...services.keys()])].flatMap(
@@ -78,6 +81,7 @@ function followOutage(
   // The ordinary recovery, or the attempt, has not ended.
   if (isBusy(plan, id))
     return retry?.state === 'trying' ? { ...retry, yieldsOn: listYieldingNodes(plan, retry) } : retry;
+  if (retry !== undefined && isStillToStart(service, retry)) return retry;
   if (service === undefined) return retry && endOutage(status, retry);
   const next =
     retry !== undefined && isOpenRetry(retry)
@@ -87,6 +91,10 @@ function followOutage(
   if (hold !== undefined) return holdAttempts(next, hold);
   return next.state === 'held' && (!isRefused(next) || next.isRequested) ? resumeAttempts(next) : next;
 }
+
+/** The old failures on the other nodes do not end the attempt. */
+const isStillToStart = (service: Service | undefined, retry: Retry): boolean =>
+  hasDelayedStart(retry) && (service === undefined || findLastFailure(service) <= retry.failedAt);
 
 function endOutage(status: ClusterStatus, retry: Retry): Recovered | undefined {
   if (retry.state === 'recovered') return retry;

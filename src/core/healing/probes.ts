@@ -7,6 +7,7 @@ import { type Clearing, type LateProbe, listResources, readHealingNotes } from '
 import { findNodeState } from '../cib/node-state.ts';
 import { formatPlace, type Place } from '../cib/note-fields.ts';
 import {
+  type Attempt,
   type AttemptPlace,
   getHoldKind,
   isAttempting,
@@ -75,7 +76,19 @@ function readLastRecord(cib: XmlElement, { resource, node }: Place): OperationRe
 
 const markForProbe = (history: XmlElement): XmlElement => withAttribute(history, 'needs-probe', 'true');
 
-export const listOutstanding = (cib: XmlElement, { places }: Probing): readonly AttemptPlace[] =>
+const listProbingAttempts = (cib: XmlElement): readonly Attempt[] =>
+  readHealingNotes(cib)
+    .retries.filter(isAttempting)
+    .filter(retry => retry.state === 'probing' || retry.probes === 'repeated');
+
+/** Makes the probe at this place outstanding again. */
+export function renewPlace(status: ClusterStatus, place: AttemptPlace): AttemptPlace {
+  const node = status.nodeByName.get(place.node);
+  if (!node?.online || node.pending || isProbeHarmful(status, place)) return place;
+  return { ...place, call: findLastRecord(status, place)?.call ?? NO_CALL };
+}
+
+export const listOutstanding = (cib: XmlElement, { places }: Attempt): readonly AttemptPlace[] =>
   places.filter(place => readLastRecord(cib, place)?.call === place.call);
 
 /**
@@ -89,7 +102,7 @@ export function requestProbes(cib: XmlElement): XmlElement {
       history: history => (idOf(history) === resource ? change(history) : history),
     });
   };
-  for (const retry of readHealingNotes(cib).retries.filter(note => note.state === 'probing')) {
+  for (const retry of listProbingAttempts(cib)) {
     const outstanding = listOutstanding(cib, retry);
     for (const place of outstanding.length === 0 ? [] : retry.places) {
       const last = readLastRecord(cib, place);
@@ -107,7 +120,7 @@ export function requestProbes(cib: XmlElement): XmlElement {
  */
 export function deferRepeatedProbes({ graph, status: { cib } }: Schedule): TransitionGraph {
   let { synapses } = graph;
-  for (const retry of readHealingNotes(cib).retries.filter(note => note.state === 'probing')) {
+  for (const retry of listProbingAttempts(cib)) {
     const outstanding = listOutstanding(cib, retry);
     const probed = retry.places.filter(place => place.call !== NO_CALL && !outstanding.includes(place));
     const first = synapses.flatMap(({ inputs, actions }) =>
@@ -129,7 +142,7 @@ const isProbeAt = (places: readonly Place[], action: GraphAction): boolean =>
   places.some(({ resource, node }) => resource === action.resource?.id && node === action.node?.name);
 
 /** There is none on a node that is offline or has `resource-discovery=never`, or of the connection to a stopped container. */
-export function dropImpossibleProbes(plan: Schedule, retry: Probing): Probing {
+export function dropImpossibleProbes<Own extends Attempt>(plan: Schedule, retry: Own): Own {
   const { cib, nodeByName } = plan.status;
   const planned = new Set(listExecutedActions(plan).filter(isProbe).map(toPlace).map(formatPlace));
   const isJoining = ({ node }: Place): boolean => nodeByName.get(node)?.pending === true;
@@ -146,8 +159,7 @@ export function dropImpossibleProbes(plan: Schedule, retry: Probing): Probing {
 export function followLateProbes(cib: XmlElement, retries: readonly Retry[]): readonly LateProbe[] {
   const known = readHealingNotes(cib);
   const running = new Set(retries.filter(isAttempting).map(({ id }) => id));
-  const ended = known.retries
-    .filter(retry => retry.state === 'probing')
+  const ended = listProbingAttempts(cib)
     .filter(({ id }) => !running.has(id))
     .flatMap(({ places }) => {
       const attempted = listResources(places);

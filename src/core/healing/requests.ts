@@ -12,6 +12,7 @@ import { readHealingNotes } from '../cib/healing-notes.ts';
 import {
   getHoldKind,
   type HoldKind,
+  hasDelayedStart,
   isAttempting,
   isOpenRetry,
   type OpenRetry,
@@ -119,5 +120,6 @@ export const listOpenRequests = (plan: Schedule): readonly string[] =>
   readHealingNotes(plan.status.cib)
     .retries.map(retry => reviewRequest(plan, retry))
     .filter(isOpenRetry)
+    .filter(retry => !hasDelayedStart(retry))
     .filter(retry => retry.isRequested && (isAttempting(retry) || retry.due <= plan.status.now))
     .map(({ id }) => id);

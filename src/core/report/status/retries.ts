@@ -8,6 +8,7 @@ import {
   getUnmetRequest,
   type Hold,
   type HoldKind,
+  hasDelayedStart,
   isAttempting,
   isOpenRetry,
   type OpenRetry,
@@ -109,6 +110,8 @@ export function formatOutlook(
   const { attempts } = retry;
   const unmet = getUnmetRequest(retry);
   if (unmet?.isKept) return formatWait(unmet, zoneOffset);
+  if (hasDelayedStart(retry))
+    return `is being tried again (attempt ${attempts}), but its start waits for a fencing, a join or the quorum`;
   if (isAttempting(retry)) return `is being tried again (attempt ${attempts})`;
   const count = attempts === 0 ? '' : ` (${attempts} ${attempts === 1 ? 'attempt' : 'attempts'} so far)`;
   if (retry.state === 'held') return `is not tried again, because ${formatHold(retry.hold)}${count}`;

@@ -17,7 +17,7 @@ import {
 } from '../../../cib/healing-notes.ts';
 import { findNodeState } from '../../../cib/node-state.ts';
 import type { Place } from '../../../cib/note-fields.ts';
-import { createRetryRequest, getHoldKind } from '../../../cib/retry-note.ts';
+import { createRetryRequest, getHoldKind, hasDelayedStart } from '../../../cib/retry-note.ts';
 import { peerCan } from '../../../cluster/protocol.ts';
 import { nodeName, resourceId } from '../../../model/names.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
@@ -105,7 +105,9 @@ export function handleChangedNotes(
 
 /** A requested fencing continues its transition. Without another run, the attempts would wait for it until a long start has ended. */
 export function recheckAfterFencing(turn: Turn): void {
-  if (!readHealingNotes(turn.state.cib).retries.some(retry => getHoldKind(retry) === 'fencing')) return;
+  const { retries } = readHealingNotes(turn.state.cib);
+  if (retries.some(hasDelayedStart)) requestTransition(turn, 'an attempt needs new probes before its start');
+  if (!retries.some(retry => getHoldKind(retry) === 'fencing')) return;
   const due = addDuration(turn.env.now, RECHECK_AFTER_FENCING);
   updateDcState(turn, { recheckAt: earliest(getDcState(turn).recheckAt, due) });
 }
