@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { element } from '../xml/element.ts';
+import { attribute, element } from '../xml/element.ts';
 import { formatRetry, readRetry } from './retry-note.ts';
 
 /** Release 0.5.0 writes all attributes in each state. */
@@ -55,3 +55,11 @@ for (const [stored, expected] of [
     });
     assert.deepEqual(readRetry(formatRetry(retry)), retry);
   });
+
+test('a note that waits for a request has the state in which the tools of 0.5.0 send one', () => {
+  const hold = { kind: 'no-setting', resources: ['db'] };
+  const held = { ...readRetry(element('retry', { resource: 'db', due: 5 })), state: 'held', hold };
+  const xml = formatRetry(held);
+  assert.deepEqual([attribute(xml, 'state'), attribute(xml, 'subject')], ['waiting', undefined]);
+  assert.deepEqual(readRetry(xml), held);
+});

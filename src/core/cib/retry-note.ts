@@ -194,7 +194,7 @@ function readHold(xml: XmlElement): Hold | undefined {
     case 'procedure':
       return { kind, command: subject };
     case 'no-setting':
-      return { kind, resources: readNames(xml, 'subject'), ...readHalt(xml, 'halt') };
+      return { kind, resources: readNames(xml, 'unset'), ...readHalt(xml, 'halt') };
     case 'interruption':
       return { kind, victimList: subject };
     default:
@@ -234,7 +234,8 @@ function formatHoldDetails(hold: Hold): AttributeValues {
     case 'procedure':
       return { subject: hold.command };
     case 'no-setting':
-      return { subject: hold.resources.join(' '), halt: hold.halt };
+      // The tools of 0.5.0 send a request only in this state, in which they read a subject as an interruption.
+      return { state: 'waiting', unset: hold.resources.join(' '), halt: hold.halt };
     case 'interruption':
       return { subject: hold.victimList };
     default:
@@ -271,7 +272,7 @@ export function readRetry(xml: XmlElement): Retry {
   }
   const refused = readNames(xml, 'refused').map(parseScope);
   const pause = { ...open, due, refused, situation: attribute(xml, 'situation') || undefined };
-  const hold = state === 'held' ? readHold(xml) : undefined;
+  const hold = state === 'held' || attribute(xml, 'hold') === 'no-setting' ? readHold(xml) : undefined;
   return hold === undefined ? { ...pause, state: 'waiting' } : { ...pause, state: 'held', hold };
 }
 
