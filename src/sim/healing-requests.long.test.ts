@@ -108,3 +108,35 @@ primitive app ocf:heartbeat:${agent} op monitor interval=10s\ngroup site ip app`
       }
       assert.ok(delayed > 0);
     });
+
+test('an attempt for a further instance finds a copy that was started during a fencing', () => {
+  let delayed = 0;
+  for (let delayMs = 0; delayMs < 800; delayMs += 70) {
+    const cluster = new HealingCluster(
+      `primitive r1 ocf:pacemaker:remote op monitor interval=10s\n${define('base')}${define('app')}
+group site base app\nclone sites site meta clone-max=2\nlocation first sites 100: r1`,
+      {},
+    );
+    const [client, lost] = listMembers(cluster);
+    const home = cluster.dc.member.name;
+    cluster.change(`location second sites 50: ${home}\nlocation link r1 100: ${home}`);
+    cluster.run(20_000);
+    cluster.bringDown('base', { nodes: ['n1', 'n2', 'n3'] })();
+    request(cluster, client, 'sites');
+    cluster.run(20_000, () => cluster.notes.retries[0].state === 'probing');
+    cluster.run(delayMs);
+    const { world } = cluster;
+    world.fencingBehaviour = () => ({ ...world.settings.fencing, duration: 15_000 });
+    cluster.destroy(lost.member.name);
+    cluster.run(8000);
+    if (cluster.locate('app').length > 1) continue;
+    delayed += cluster.notes.retries.filter(hasDelayedStart).length;
+    world.truth.set('app', client.member.name, 'started');
+    cluster.observers.add(() => assert.ok(cluster.locate('app').length < 3, `after ${delayMs} ms`));
+    // With parts on three nodes, the scheduler stops the instance on the last one as an orphan.
+    const hasOrphan = cluster.locate('base').length > 1;
+    assert.equal(cluster.record(60_000, /^stop app r1/).length, hasOrphan ? 1 : 0);
+    assert.equal(cluster.locate('app').length, 2, `after ${delayMs} ms`);
+  }
+  assert.ok(delayed > 0);
+});

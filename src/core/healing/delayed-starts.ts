@@ -7,25 +7,35 @@
 import { listResources, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
 import { hasDelayedStart, type Retry, type Trying } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
+import { getTopResource } from '../report/status/resource-properties.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { findPlacedResource, getPlaceId } from '../status/healing-settings.ts';
 import type { XmlElement } from '../xml/element.ts';
+import { listUnfencedNodes } from './holds.ts';
 import { dropImpossibleProbes, listOutstanding, renewPlace, requestProbes } from './probes.ts';
 import { listExecutedActions } from './services.ts';
+
+const runsOn = (node: NodeStatus | undefined, id: string): boolean =>
+  node !== undefined && !node.unclean && node.activeResources.some(part => getPlaceId(part) === id);
+
+/** With an instance for each node, no further start can exceed `clone-max`. So only the first one counts then. */
+function countGuardedCopies({ nodes }: ClusterStatus, resource: ResourceStatus): number {
+  const { clone } = getTopResource(resource);
+  return clone !== undefined && !resource.flags.unique && clone.max < nodes.length ? clone.max : 1;
+}
 
 /** The resources that the attempt has yet to start. */
 const listUnstarted = ({ status }: Schedule, { places }: Trying): readonly string[] =>
   listResources(places).filter(id => {
     const resource = findPlacedResource(status, id);
     if (resource === undefined || !resource.flags.managed || isStoppedOnPurpose(resource)) return false;
-    return status.nodes.every(
-      ({ unclean, activeResources }) => unclean || !activeResources.some(part => getPlaceId(part) === id),
-    );
+    return status.nodes.filter(node => runsOn(node, id)).length < countGuardedCopies(status, resource);
   });
 
 function isDelayed(plan: Schedule, retry: Trying): boolean {
-  const { nodes, quorate, options } = plan.status;
-  const isFencing = options.fencingEnabled && nodes.some(({ unclean, kind }) => unclean && kind !== 'guest');
+  const { nodes, quorate } = plan.status;
+  const isFencing = listUnfencedNodes(plan.status).length > 0;
   if (!isFencing && quorate && !nodes.some(({ pending }) => pending)) return false;
   const unstarted = listUnstarted(plan, retry);
   const hasStart = listExecutedActions(plan).some(
@@ -49,7 +59,9 @@ export function repeatOutdatedProbes(cib: XmlElement, plan: Schedule): XmlElemen
   const repeat = (retry: Trying): Trying => {
     const unstarted = listUnstarted(plan, retry);
     const places = retry.places.map(place =>
-      unstarted.includes(place.resource) ? renewPlace(plan.status, place) : place,
+      unstarted.includes(place.resource) && !runsOn(plan.status.nodeByName.get(place.node), place.resource)
+        ? renewPlace(plan.status, place)
+        : place,
     );
     return { ...retry, probes: 'repeated', places };
   };

@@ -6,7 +6,7 @@ import { concernsResource, listProcedures } from '../cib/procedure-records.ts';
 import type { Hold } from '../cib/retry-note.ts';
 import { isFailedProbe } from '../report/status/failed-probes.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
-import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { isBraked, listFencedFailures } from '../status/fenced-failures.ts';
 import { findOnFail } from '../status/history/apply-record.ts';
 import type { OnFail } from '../status/operations.ts';
@@ -86,13 +86,14 @@ function judgeSettings({ primitives }: Service, failures: readonly Failure[]): H
   return failures.every(expiresByItself) ? { kind: 'failure-timeout' } : undefined;
 }
 
+/** No probe reaches these nodes. */
+export const listUnfencedNodes = ({ nodes, options }: ClusterStatus): readonly NodeStatus[] =>
+  nodes.filter(node => node.unclean && node.kind !== 'guest' && options.fencingEnabled);
+
 export function findClusterHold(status: ClusterStatus, id: string): Hold | undefined {
-  const { cib, quorate, nodes, now } = status;
+  const { cib, quorate, now } = status;
   if (!quorate) return { kind: 'no-quorum' };
-  // No probe reaches that node.
-  const unclean = nodes.filter(
-    node => node.unclean && node.kind !== 'guest' && status.options.fencingEnabled,
-  );
+  const unclean = listUnfencedNodes(status);
   if (unclean.length > 0) return { kind: 'fencing', nodeList: formatList(unclean.map(({ name }) => name)) };
   const outdated = attribute(cib, OUTDATED_PEERS);
   if (outdated !== undefined) return { kind: 'outdated-peer', nodeList: outdated };

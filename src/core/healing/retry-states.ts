@@ -3,8 +3,8 @@
  *
  * 1. Failures are cleared only on the way from `probing` to `trying`, and `probing` follows only a pause or a refusal.
  * 2. Each attempt counts once, at the begin of its probes.
- * 3. The request of a person covers one attempt. A failure, a refusal or a hold ends it, so it never starts a service hours later.
- *    `requests.ts` renews it after a short hold.
+ * 3. The request of a person covers one attempt. A failure, a refusal or a hold ends it, so it never clears failures hours later.
+ *    `requests.ts` renews it after a short hold. After the clearing, the start can wait without a limit: `delayed-starts.ts`.
  */
 
 import { assert } from '../base/assert.ts';
