@@ -13,7 +13,9 @@ import {
   RUNNING,
   reportCrash,
   reportProbes,
+  request,
   run,
+  setAll,
   step,
 } from '../../../test/support/clusters/paper-healing.ts';
 import { readHealingNotes } from '../cib/healing-notes.ts';
@@ -27,9 +29,6 @@ import { listFailedServices } from './services.ts';
 const FILES = 'primitive files ocf:heartbeat:Filesystem\n';
 const DATABASE = 'primitive app ocf:heartbeat:mysql';
 const bringDown = (text, id = 'app', cib = RUNNING) => step(failStarts(run(load(cib, text)), id));
-const setAll = (cib, name, key, value) =>
-  rewrite(cib, xml => (xml.name === name ? withAttribute(xml, key, value) : xml));
-const request = cib => setAll(cib, 'retry', 'due', '0');
 
 /** After the rehearsals of all scopes. */
 function decide(cib) {

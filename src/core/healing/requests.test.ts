@@ -10,7 +10,9 @@ import {
   RUNNING,
   replaceInStatus,
   reportProbes,
+  request,
   run,
+  setAll,
   step,
 } from '../../../test/support/clusters/paper-healing.ts';
 import { readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
@@ -19,14 +21,10 @@ import { acceptsRequest } from '../cib/retry-note.ts';
 import { findRetries } from '../health/retries.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { formatUnmetRequest } from '../report/status/retries.ts';
-import { rewrite } from '../scheduler/explain/edit-parts.ts';
 import { withAttribute } from '../xml/element.ts';
 import { listOpenRequests } from './requests.ts';
 
 const HELD = step(failStarts(run(load(RUNNING, 'primitive db ocf:heartbeat:mysql')), 'db'));
-const setAll = (cib, name, key, value) =>
-  rewrite(cib, xml => (xml.name === name ? withAttribute(xml, key, String(value)) : xml));
-const request = cib => setAll(cib, 'retry', 'due', 0);
 const readRetry = cib => readHealingNotes(cib).retries[0];
 const describe = cib => formatUnmetRequest(readRetry(cib), 0);
 /** The cluster without any obstacle, but with these notes. */

@@ -12,7 +12,8 @@ import { listExecutedActions } from '../../../src/core/healing/services.ts';
 import { CibDraft } from '../../../src/core/injection/cib-draft.ts';
 import { recordResult, type SimulatedResult } from '../../../src/core/injection/result-record.ts';
 import { settle } from '../../../src/core/rehearsal/settle.ts';
-import { withChildren, type XmlElement } from '../../../src/core/xml/element.ts';
+import { rewrite } from '../../../src/core/scheduler/explain/edit-parts.ts';
+import { withAttribute, withChildren, type XmlElement } from '../../../src/core/xml/element.ts';
 import { inject, load, startOnPaper } from './paper-cluster.ts';
 
 export const now = instant(Date.UTC(2026, 0, 1));
@@ -35,6 +36,11 @@ export const report = (cib: XmlElement, ...operations: string[]): XmlElement =>
   inject(cib, { operations }, now);
 export const run = (cib: XmlElement): XmlElement => settle({ cib, now }).status.cib;
 export const healAfter = (cib: XmlElement, delayMs = 0) => heal({ cib, now: instant(now + delayMs) });
+
+export const setAll = (cib: XmlElement, name: string, key: string, value: string | number) =>
+  rewrite(cib, xml => (xml.name === name ? withAttribute(xml, key, String(value)) : xml));
+/** As `crm resource retry` does, for each outage. */
+export const request = (cib: XmlElement) => setAll(cib, 'retry', 'due', 0);
 
 export function replaceInStatus(cib: XmlElement, parts: readonly XmlElement[]): XmlElement {
   const replace = (status: XmlElement) =>
