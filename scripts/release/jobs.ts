@@ -56,7 +56,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/healthy-guides': { minutes: 15 },
   'lab/installation': { needs: [RPM], minutes: 8 },
   'lab/interrupted-upgrade': { minutes: 20 },
-  'lab/matrix': { minutes: 60 },
+  'lab/matrix': { minutes: 60, runsAlone: true },
   'lab/newer-clients': { needs: [DEBIAN_13], minutes: 8 },
   'lab/night': { minutes: 20 },
   'lab/outside-tools': { needs: [MONITORING_SCRIPTS], minutes: 10 },
@@ -67,7 +67,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/recipes': { minutes: 12 },
   'lab/repository': { needs: [RPM, BUSYBOX], minutes: 12 },
   'lab/rpm-managers': { needs: [RPM] },
-  'lab/spare-node': { minutes: 12 },
+  'lab/spare-node': { minutes: 12, runsAlone: true },
   'lab/stalls': { minutes: 15 },
   'lab/two-sites': { needs: [DEBIAN_13], minutes: 15 },
 };
