@@ -12,9 +12,9 @@ const QUESTIONS_PER_SECOND = 10;
 const SEPARATOR = '\n-- crm: answer --\n';
 const TIMEOUT = '-- crm: timeout --';
 
-/** `timeout` kills its whole process group, and itself. So it also returns if a process cannot be killed, and the pipe then ends with `cat`. */
+/** `timeout` kills its whole process group, and itself. So it also returns if a process cannot be killed, which then holds only the pipe of `$(…)` open. */
 const ASK = `ask() {
-  timeout -s KILL ${QUESTION_SECONDS} sh -c "$library"'; "$@" | cat' sh "$@" </dev/null
+  timeout -s KILL ${QUESTION_SECONDS} sh -c "$library"'; printf %s "$("$@")"' sh "$@" </dev/null
   [ $? != 137 ] || echo '${TIMEOUT}'
   printf '%s' '${SEPARATOR}'
 }`;

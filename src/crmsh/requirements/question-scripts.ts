@@ -93,8 +93,8 @@ case ,$(findmnt -n -o OPTIONS -T "$path" | tail -n 1), in *,ro,*) answer yes ;; 
 as_account "$2" "$3" '[ -x "$0" ] || echo "$1"' "$1" "the account $2 may not enter $1"`,
   /** UNIT-FILE …. The arguments of a command can be passwords. */
   settings: `for file; do resolve "$file"; done
-grep -hE '^ *((Condition|Assert)((Path|File|Directory)[A-Za-z]*|[A-Za-z]* *= *$)|Standard(Output|Error))' "$@"
-grep -hoE '^ *ExecStart *= *[^ ]*' "$@"`,
+exec grep -hoE -e '^ *((Condition|Assert)(Path|File|Directory)|Standard(Output|Error)).*' \\
+  -e '^ *(Condition|Assert)[A-Za-z]* *= *$' -e '^ *ExecStart *= *[^ ]*' "$@"`,
   /** PATH ACCOUNT GROUP */
   readable: `resolve "$1"; [ -f "$path" ] || exit
 as_account "$2" "$3" '[ -r "$0" ] && echo passed || echo failed' "$1"`,
@@ -114,7 +114,7 @@ answer missing`,
 [ -f "$path" ] || exit
 set -- "$1" $(stat -c '%Z %s' "$path")
 [ -n "$KEY" ] || answer file $2
-sum=$({ printf '%s\\n' "$KEY" "$1" $3; [ $3 -gt ${MAX_DIGESTED_BYTES} ] || cat "$path"; } | sha256sum)
+sum=$({ printf '%s\\n' "$KEY" "$1" $3; [ $3 -gt ${MAX_DIGESTED_BYTES} ] || exec cat "$path"; } | sha256sum)
 printf 'file %s %.16s\\n' $2 "$sum"`,
   /** PATH: `BLOCK-SIZE BLOCKS FREE INODES FREE`, if its folder is writable */
   room: `resolve "$1"
