@@ -320,6 +320,15 @@ testOnHosts('the timer of the check', 3, async (hosts, context) => {
       /^[1-9]/,
     );
   });
+  await context.test('waits for the connection of a remote node', async () => {
+    const setRole = (role: string) => `crm_resource -r node3 --meta -p target-role -v ${role} && ${WAIT}`;
+    await hosts.execute('node1', setRole('Stopped'));
+    const [output] = await Promise.all([
+      run(hosts, 'crm cluster health --local', 'node3'),
+      hosts.execute('node1', `sleep 5; ${setRole('Started')}`),
+    ]);
+    assert.equal(output, 'node3: no findings\n');
+  });
   await context.test('costs less than 10 s of processor time with 100 resources', async () => {
     const seconds = await measureCheck(hosts);
     context.diagnostic(`100 units: ${seconds} s`);

@@ -12,9 +12,10 @@ import {
 import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { element } from '../../core/xml/element.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { checkNode, pause, storeCheck } from '../requirements/check-node.ts';
+import { checkNode, pause, requestAcrossRestart, storeCheck } from '../requirements/check-node.ts';
 import { printFindings } from '../requirements/node-hosts.ts';
 import type { Session } from '../session/session.ts';
 
@@ -63,9 +64,9 @@ function listLines(status: ClusterStatus, fresh: ReadonlyMap<NodeStatus, NodeChe
 export async function checkLocalNode(session: Session): Promise<boolean> {
   if (session.usesCibFile) return session.error('the check of this host needs the running cluster');
   for (let poll = 0; poll < JOIN_POLLS; poll += 1) {
-    const cib = await session.queryCib();
-    if (cib === undefined) return false;
-    const status = readClusterStatus({ cib, ...hostTime() });
+    const reply = await requestAcrossRestart(session, { kind: 'cib', operation: 'query' });
+    if (!reply.ok) return session.error(reply.message);
+    const status = readClusterStatus({ cib: reply.output ?? element('cib'), ...hostTime() });
     const node = findNodeByName(status.nodes, (await session.findLocalNode()) ?? '');
     if (node?.online && status.dc !== undefined) return checkJoinedNode(session, status, node);
     await pause(session, POLL_MS);

@@ -20,6 +20,7 @@ import {
   type ServiceCheck,
 } from '../../core/cib/node-checks.ts';
 import { digestService, hasPeerLeft, readIncarnation } from '../../core/health/node-checks.ts';
+import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { isPending } from '../../core/operation-history/operation-record.ts';
 import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
@@ -40,6 +41,7 @@ import { findStray } from './strays.ts';
 
 const PAUSE_MS = 3000;
 const MAX_PAUSES = 60;
+const MAX_RECONNECTIONS = 20;
 const MAX_TEXT_LENGTH = 500;
 
 const ACCESS_PROBES = {
@@ -254,11 +256,22 @@ function listMovingServices(before: ClusterStatus, after: ClusterStatus): Readon
   );
 }
 
-/** An upgrade can replace `pacemakerd` during a check, so a second attempt has a new connection. */
+/**
+ * An upgrade can replace `pacemakerd` during a check. A remote node is then without its cluster for some seconds, as during a move of its
+ * connection, and the next check would come only in an hour. There is no wait on a host without a daemon.
+ */
+export async function requestAcrossRestart(session: Session, request: ClientRequest): Promise<ClientReply> {
+  for (let count = 0; ; count += 1) {
+    const reply = await session.request(request, { mayBeLost: true });
+    if (reply.ok || reply.refusal !== 'not-connected' || reply.cannotConnect || count === MAX_RECONNECTIONS)
+      return reply;
+    await session.close();
+    await pause(session, PAUSE_MS);
+  }
+}
+
 export async function queryStatus(session: Session): Promise<ClusterStatus | undefined> {
-  const query = () => session.request({ kind: 'cib', operation: 'query' });
-  let reply = await query();
-  if (!reply.ok) reply = await session.close().then(query);
+  const reply = await requestAcrossRestart(session, { kind: 'cib', operation: 'query' });
   return reply.ok && reply.output !== undefined
     ? readClusterStatus({ cib: reply.output, ...hostTime() })
     : undefined;
@@ -271,9 +284,11 @@ export async function storeCheck(
   check: NodeCheck,
 ): Promise<string | undefined> {
   const input = element('status', {}, [formatNodeCheck(name, check)]);
-  const reply = await session.request(
-    { kind: 'cib', operation: 'modify', section: 'status', input },
-    { mayBeLost: true },
-  );
+  const reply = await requestAcrossRestart(session, {
+    kind: 'cib',
+    operation: 'modify',
+    section: 'status',
+    input,
+  });
   return reply.ok ? undefined : reply.message;
 }

@@ -65,6 +65,9 @@ export const DEFAULT_OPTIONS: ShellOptions = {
   pager: '',
 };
 
+/** With `cannotConnect`, no daemon on this host has got the request. */
+type SessionReply = ClientReply & { readonly cannotConnect?: true };
+
 /** State that all levels of the shell share: the connection, the options and the uncommitted changes. */
 export class Session {
   readonly io: ShellIo;
@@ -148,7 +151,7 @@ export class Session {
   }
 
   /** Sends a request and connects first if necessary. A failed connection does not throw: the reply is a refusal. */
-  async request(request: ClientRequest, { mayBeLost = false } = {}): Promise<ClientReply> {
+  async request(request: ClientRequest, { mayBeLost = false } = {}): Promise<SessionReply> {
     try {
       this.#connection ??= this.io.connect(this.environment);
       const reply = await (await this.#connection).request(request);
@@ -157,7 +160,7 @@ export class Session {
     } catch (error) {
       this.#connection = undefined;
       const message = describeError(error);
-      return { ok: false, refusal: 'not-connected', message };
+      return { ok: false, refusal: 'not-connected', message, cannotConnect: true };
     }
   }
 
