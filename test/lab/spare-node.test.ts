@@ -165,6 +165,15 @@ async function checkMistakes(hosts: Hosts): Promise<void> {
   assert.doesNotMatch(await run(hosts, 'cibadmin -Q'), /hunter/);
 }
 
+async function checkActiveNode(hosts: Hosts): Promise<void> {
+  const output = await run(
+    hosts,
+    `mv /srv/output /srv/aside; crm cluster health --local; mv /srv/aside /srv/output; ${CHECK}`,
+  );
+  assertIncludes(output, ['node1: output cannot start there, because /srv/output is missing']);
+  assert.match(await readLine(hosts), /^CLUSTER OK/);
+}
+
 async function moveDuringChecks(hosts: Hosts): Promise<void> {
   const move = (node: string) =>
     `crm_resource -M -r store -N ${node}; crm_resource -M -r front -N ${node}; crm_resource -M -r slow -N ${node}; ${WAIT}`;
@@ -235,6 +244,7 @@ testOnHosts(
       checkSoundHosts(hosts),
     );
     await context.test('finds each mistake of the node, until its repair', () => checkMistakes(hosts));
+    await context.test('finds what a running unit lacks for its next start', () => checkActiveNode(hosts));
     await context.test('finds nothing while services move', () => moveDuringChecks(hosts));
     await context.test('reports an agent that hangs, and holds up no restart', () =>
       recoverDuringHang(hosts),

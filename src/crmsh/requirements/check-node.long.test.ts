@@ -96,6 +96,12 @@ testFindings([
     /@\/unit forbids its start/,
   ],
   [
+    'a condition of a unit that has a drop-in in /run',
+    UNIT,
+    `${written('ConditionPathExists=@/on')}; unit DropInPaths=/run/systemd/system/shop.service.d/50-pacemaker.conf`,
+    /@\/on is missing/,
+  ],
+  [
     'a program that systemd has not loaded',
     UNIT,
     `starts /bin/sh; ${written('"ExecStart=@/new -x"')}`,

@@ -9,13 +9,14 @@
 /** Of a larger file, only the size is compared. */
 const MAX_DIGESTED_BYTES = 16 * 1024 * 1024;
 
-/** `resolve` follows the links of a path to `$path`, and ends the question at the cluster's storage, or at files that a start creates. */
-const HELPERS = `resolve() {
+/** `resolve` follows the links of a path to `$path`, and ends the question at the cluster's storage, or in `$runtime`, whose files a start creates. */
+const HELPERS = `runtime='/run|/proc|/sys'
+resolve() {
   rest=$1/ path= hops=0
   while [ -n "$rest" ]; do
     part=\${rest%%/*}; rest=\${rest#*/}
     case $part in '' | .) continue ;; ..) path=\${path%/*}; continue ;; esac
-    case "$STORAGE|/run|/proc|/sys|" in *"|$path/$part|"*) exit ;; esac
+    case "$STORAGE|$runtime|" in *"|$path/$part|"*) exit ;; esac
     if [ -L "$path/$part" ] && [ $((hops += 1)) -le 40 ]; then
       target=$(readlink "$path/$part"); rest=$target/$rest
       case $target in /*) path= ;; esac
@@ -91,8 +92,8 @@ case ,$(findmnt -n -o OPTIONS -T "$path" | tail -n 1), in *,ro,*) answer yes ;; 
   /** FOLDER ACCOUNT GROUP */
   enter: `resolve "$1"; [ -d "$path" ] || exit
 as_account "$2" "$3" '[ -x "$0" ] || echo "$1"' "$1" "the account $2 may not enter $1"`,
-  /** UNIT-FILE …. The arguments of a command can be passwords. */
-  settings: `for file; do resolve "$file"; done
+  /** UNIT-FILE …. The arguments of a command can be passwords. Each unit that the cluster has started has a drop-in in /run. */
+  settings: `runtime=; for file; do resolve "$file"; done
 exec grep -hoE -e '^ *((Condition|Assert)(Path|File|Directory)|Standard(Output|Error)).*' \\
   -e '^ *(Condition|Assert)[A-Za-z]* *= *$' -e '^ *ExecStart *= *[^ ]*' "$@"`,
   /** PATH ACCOUNT GROUP */
