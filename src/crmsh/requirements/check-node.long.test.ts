@@ -101,6 +101,14 @@ testFindings([
     `${written('ConditionPathExists=@/on')}; unit DropInPaths=/run/systemd/system/shop.service.d/50-pacemaker.conf`,
     /@\/on is missing/,
   ],
+  ['a masked unit', UNIT, 'unit Id=shop.service LoadState=masked', /shop.service is masked/],
+  [
+    'a unit that is enabled by another name',
+    UNIT,
+    'unit Id=store.service LoadState=loaded',
+    /store.service is enabled/,
+    { outputs: { serviceUnits: 'link /etc/systemd/system/multi-user.target.wants/store.service' } },
+  ],
   [
     'a program that systemd has not loaded',
     UNIT,

@@ -38,6 +38,7 @@ import { judgeNode, NODE_PROBES } from './node-findings.ts';
 import { examineReadiness, type Readiness } from './readiness.ts';
 import { listServices, listStorageFolders, type Service } from './services.ts';
 import { findStray } from './strays.ts';
+import { readUnits } from './units.ts';
 
 const PAUSE_MS = 3000;
 const MAX_PAUSES = 60;
@@ -137,7 +138,8 @@ async function lookAtHost(
   const inquiry = new Inquiry(session, host, { storage: listStorageFolders(status, node), key });
   const isMember = node.kind === 'cluster';
   const ofNode = isMember ? await observeHost(session, host, NODE_PROBES) : undefined;
-  const ofServices = await observeServices(session, host, services);
+  const units = isFull ? await readUnits(inquiry, services) : undefined;
+  const ofServices = await observeServices(session, host, services, units);
   const neighbours = listServices(status, node);
   const previous = readNodeChecks(status.cib).get(node.name)?.services ?? [];
   const examineStart = async (service: Service): Promise<Readiness | undefined> => {

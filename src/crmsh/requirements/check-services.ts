@@ -10,6 +10,7 @@ import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
 import type { Readiness } from './readiness.ts';
 import type { Service } from './services.ts';
+import type { Unit } from './unit-needs.ts';
 import { checkUnits } from './units.ts';
 
 /** Each returns nothing if no service needs it. */
@@ -37,9 +38,10 @@ export async function observeServices(
   session: Session,
   host: ClusterHost,
   services: readonly Service[],
+  knownUnits?: readonly Unit[],
 ): Promise<ServiceObservation> {
   const checks = Object.entries(CHECKS).flatMap(([key, create]) => {
-    const check = create(services);
+    const check = create(services, knownUnits);
     return check === undefined ? [] : [[key, check] as const];
   });
   const { facts = {}, failure } =

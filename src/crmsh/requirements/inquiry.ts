@@ -19,6 +19,24 @@ const ASK = `ask() {
   printf '%s' '${SEPARATOR}'
 }`;
 
+/** Each unit needs these, and `ask` would cost as much as they do. They run no agent and no server, so they can be killed and repeated. */
+const BRIEF_QUESTIONS: ReadonlySet<Question> = new Set(['unit', 'settings', 'program', 'form', 'file']);
+const BATCH_SIZE = 10;
+const BATCH_SECONDS = 2;
+
+const ASK_IN_BATCH = `ask() { printf %s "$("$@")" '${SEPARATOR}'; }`;
+
+/** Runs several lines with `ask` under one `timeout`. If that ends them, each is repeated with its own, which shows the one that hangs. */
+const ASK_BATCH = `ask_batch() {
+  if answers=$(timeout -s KILL ${BATCH_SECONDS} sh -c "$library; "${quoteForShell(ASK_IN_BATCH)}"; $1" </dev/null)
+  then printf '%s\\n' "$answers"; else eval "$1"; fi
+}`;
+
+const formatBatches = (lines: readonly string[]): readonly string[] =>
+  lines.flatMap((_, i) =>
+    i % BATCH_SIZE === 0 ? `ask_batch ${quoteForShell(lines.slice(i, i + BATCH_SIZE).join('\n'))}` : [],
+  );
+
 interface InquiryOptions {
   /** The folders that the cluster mounts. */
   readonly storage: readonly string[];
@@ -28,6 +46,7 @@ interface InquiryOptions {
 }
 
 interface Pending {
+  readonly question: Question;
   readonly line: string;
   readonly subject: string;
   readonly resolve: (answer: string) => void;
@@ -59,7 +78,7 @@ export class Inquiry {
       this.#answers.get(line) ??
       new Promise<string>(resolve => {
         const subject = words.find(word => word.startsWith('/')) ?? words[0] ?? question;
-        if (this.#pending.push({ line, subject, resolve }) === 1) setImmediate(() => this.#send());
+        if (this.#pending.push({ question, line, subject, resolve }) === 1) setImmediate(() => this.#send());
       });
     this.#answers.set(line, answer);
     return answer;
@@ -67,7 +86,10 @@ export class Inquiry {
 
   /** The script is the standard input: a list of processes would show the key, and arguments have a limit. */
   async #send(): Promise<void> {
-    const questions = this.#pending.splice(0);
+    const { brief = [], others = [] } = Object.groupBy(this.#pending.splice(0), ({ question }) =>
+      BRIEF_QUESTIONS.has(question) ? 'brief' : 'others',
+    );
+    const questions = [...brief, ...others];
     const { storage, key = '', ...limits } = this.#options;
     const input = [
       `exec 2>/dev/null; KEY=${quoteForShell(key)} library=${quoteForShell(LIBRARY)} STORAGE=`,
@@ -78,7 +100,9 @@ export class Inquiry {
       ),
       PREPARATION,
       ASK,
-      ...questions.map(({ line }) => line),
+      ASK_BATCH,
+      ...formatBatches(brief.map(({ line }) => line)),
+      ...others.map(({ line }) => line),
     ].join('\n');
     const result = await runOnHost(this.#session, this.#host, {
       script: `exec sh -c 'eval "$(cat)"'`,

@@ -1,6 +1,7 @@
 /** The systemd units of services: each host needs them, and none may start them at boot. */
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { listValues } from '../hosts/observe.ts';
+import type { Inquiry } from './inquiry.ts';
 import {
   type Check,
   hasAgent,
@@ -9,6 +10,7 @@ import {
   warnOf,
   warnOfObstacle,
 } from './services.ts';
+import { readUnit, type Unit } from './unit-needs.ts';
 
 interface PackagedServer {
   readonly agents: RegExp;
@@ -66,13 +68,29 @@ export function listUnits(service: Service): readonly string[] {
   return path && !configuration?.[1].test(path) ? [] : units.map(unit => `${unit}.service`);
 }
 
-export function checkUnits(services: readonly Service[]): Check | undefined {
-  const names = [...new Set(services.flatMap(listUnits))];
+const listUnitNames = (services: readonly Service[]): readonly string[] => [
+  ...new Set(services.flatMap(listUnits)),
+];
+
+/** systemd loads a stopped unit anew for each query, so the check of a node shares one answer. Nothing if an answer is missing. */
+export async function readUnits(
+  inquiry: Inquiry,
+  services: readonly Service[],
+): Promise<readonly Unit[] | undefined> {
+  const units = await Promise.all(listUnitNames(services).map(name => readUnit(inquiry, name)));
+  return units.every(unit => unit('Id').length === 1) ? units : undefined;
+}
+
+/** `known` is from `readUnits`, for the same services. */
+export function checkUnits(services: readonly Service[], known?: readonly Unit[]): Check | undefined {
+  const names = listUnitNames(services);
   if (names.length === 0) return undefined;
   const read = (output: string): readonly ServiceResult[] => {
     const links = new Map(listValues(output, 'link').map(path => [path.replace(/.*\//, ''), path]));
     const linked = listValues(output, 'linked');
-    const [ids, states] = [/(?<=^Id=).*/gm, /(?<=^LoadState=).*/gm].map(pattern => output.match(pattern));
+    const [ids, states] = ['Id', 'LoadState'].map(
+      key => known?.map(unit => unit(key).join()) ?? output.match(new RegExp(`(?<=^${key}=).*`, 'gm')),
+    );
     if (ids?.length !== names.length) return [];
     const units = new Map(names.map((name, i) => [name, { unit: ids[i] ?? name, state: states?.[i] }]));
     return services.flatMap(service =>
@@ -88,10 +106,8 @@ export function checkUnits(services: readonly Service[]): Check | undefined {
         ),
     );
   };
-  return {
-    script: `systemctl show -p Id -p LoadState -- ${names.map(quoteForShell).join(' ')}\n${LIST_BOOT_LINKS}\n${LIST_LINKED_UNITS}`,
-    read,
-  };
+  const query = known ? [] : [`systemctl show -p Id -p LoadState -- ${names.map(quoteForShell).join(' ')}`];
+  return { script: [...query, LIST_BOOT_LINKS, LIST_LINKED_UNITS].join('\n'), read };
 }
 
 /** The name of a mount unit can have a backslash, which a shell would drop. */
