@@ -244,7 +244,7 @@ testOnHosts(
       checkSoundHosts(hosts),
     );
     await context.test('finds each mistake of the node, until its repair', () => checkMistakes(hosts));
-    await context.test('finds what a running unit lacks for its next start', () => checkActiveNode(hosts));
+    await context.test('finds the missing output folder of a running unit', () => checkActiveNode(hosts));
     await context.test('finds nothing while services move', () => moveDuringChecks(hosts));
     await context.test('reports an agent that hangs, and holds up no restart', () =>
       recoverDuringHang(hosts),

@@ -19,14 +19,14 @@ const ASK = `ask() {
   printf '%s' '${SEPARATOR}'
 }`;
 
-/** Each unit needs these, and `ask` would cost as much as they do. They run no agent and no server, so they can be killed and repeated. */
+/** A `timeout` process costs as much as one of these questions. They run no agent and no server, so they can be killed and repeated. */
 const BRIEF_QUESTIONS: ReadonlySet<Question> = new Set(['unit', 'settings', 'program', 'form', 'file']);
 const BATCH_SIZE = 10;
 const BATCH_SECONDS = 2;
 
 const ASK_IN_BATCH = `ask() { printf %s "$("$@")" '${SEPARATOR}'; }`;
 
-/** Runs several lines with `ask` under one `timeout`. If that ends them, each is repeated with its own, which shows the one that hangs. */
+/** Runs a batch of questions under one time limit. After a timeout, each question runs again alone, so the failure names the hanging question. */
 const ASK_BATCH = `ask_batch() {
   if answers=$(timeout -s KILL ${BATCH_SECONDS} sh -c "$library; "${quoteForShell(ASK_IN_BATCH)}"; $1" </dev/null)
   then printf '%s\\n' "$answers"; else eval "$1"; fi

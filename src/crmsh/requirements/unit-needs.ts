@@ -37,9 +37,12 @@ const PROPERTIES = [
 /** The lines of `systemctl show`. A property can have several. */
 export type Unit = (property: string) => readonly string[];
 
+export const listPropertyValues = (output: string, property: string): readonly string[] =>
+  output.match(new RegExp(`(?<=^${property}=).+`, 'gm')) ?? [];
+
 export async function readUnit(inquiry: Inquiry, name: string): Promise<Unit> {
   const output = await inquiry.ask('unit', name, PROPERTIES);
-  return property => output.match(new RegExp(`(?<=^${property}=).+`, 'gm')) ?? [];
+  return property => listPropertyValues(output, property);
 }
 
 interface UnitCommand {

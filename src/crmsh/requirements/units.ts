@@ -10,7 +10,7 @@ import {
   warnOf,
   warnOfObstacle,
 } from './services.ts';
-import { readUnit, type Unit } from './unit-needs.ts';
+import { listPropertyValues, readUnit, type Unit } from './unit-needs.ts';
 
 interface PackagedServer {
   readonly agents: RegExp;
@@ -89,7 +89,7 @@ export function checkUnits(services: readonly Service[], known?: readonly Unit[]
     const links = new Map(listValues(output, 'link').map(path => [path.replace(/.*\//, ''), path]));
     const linked = listValues(output, 'linked');
     const [ids, states] = ['Id', 'LoadState'].map(
-      key => known?.map(unit => unit(key).join()) ?? output.match(new RegExp(`(?<=^${key}=).*`, 'gm')),
+      key => known?.map(unit => unit(key).join()) ?? listPropertyValues(output, key),
     );
     if (ids?.length !== names.length) return [];
     const units = new Map(names.map((name, i) => [name, { unit: ids[i] ?? name, state: states?.[i] }]));
