@@ -92,7 +92,9 @@ export function readActiveServices(folder: string): ReadonlyMap<string, string> 
   const active = new Map<string, string>();
   for (const name of readdirSync(folder)) {
     const file = join(folder, name);
-    if (locked.has(String(statSync(file).ino))) active.set(name, readFileSync(file, 'utf8').trim());
+    // A starting service has the lock a moment before it has written the name of its host.
+    const host = locked.has(String(statSync(file).ino)) && readFileSync(file, 'utf8').trim();
+    if (host) active.set(name, host);
   }
   return active;
 }
