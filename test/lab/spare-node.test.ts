@@ -47,6 +47,9 @@ ${writeMount('srv-backup.mount', '[Mount]', 'What=/dev/data')}
 ${writeUnit('backup', SLEEP, 'WorkingDirectory=/srv/backup', '[Install]', 'WantedBy=multi-user.target')}
 install -D /bin/sleep /opt/search/run; ${writeUnit('fetch', 'Type=oneshot', 'ExecStart=/bin/touch /etc/fetched')}
 ${writeUnit('prepared', 'ExecSearchPath=/opt/search', 'ExecStart=run infinity', 'EnvironmentFile=/etc/fetched', '[Unit]', 'Requires=fetch.service', 'After=fetch.service')}
+touch /etc/token; ${writeUnit('token', SLEEP, 'ExecStartPost=/bin/rm /etc/token', 'ExecStopPost=/bin/touch /etc/token', '[Unit]', 'AssertPathExists=/etc/token')}
+${writeUnit('ignored', SLEEP, 'AssertPathExists=/etc/none', '[Unit]', 'StandardOutput=file:/none/log', 'Description=a \\', 'AssertPathExists=/etc/none')}
+${writeUnit('follower', SLEEP, '[Unit]', 'AssertPathExists=/srv/ready')}
 ${copyAgent('Slow')}; sed -i '1a [ $1 != meta-data ] || [ ! -e /run/hang ] || { touch /run/hanging; sleep 600; }' ${AGENTS}/Slow`;
 const SOUND_SERVICES = [
   { id: 'vip', agent: 'IPaddr2 params ip=10.77.0.100' },
@@ -58,6 +61,10 @@ const SOUND_SERVICES = [
   { id: 'stored', agent: 'systemd:stored' },
   { id: 'sound', agent: 'systemd:sound' },
   { id: 'prepared', agent: 'systemd:prepared' },
+  { id: 'token', agent: 'systemd:token' },
+  { id: 'ignored', agent: 'systemd:ignored' },
+  { id: 'signal', agent: 'ocf:heartbeat:Dummy params state=/srv/ready' },
+  { id: 'follower', agent: 'systemd:follower' },
   { id: 'slow', agent: 'ocf:site:Slow' },
 ];
 
@@ -79,7 +86,7 @@ async function startServices(hosts: Hosts): Promise<void> {
   );
   await configure(
     hosts,
-    `${primitives.join('\n')}\ngroup store bound stored\norder listen Mandatory: vip web\nlocation home /.*/ 100: node1\nalert pager /opt/page`,
+    `${primitives.join('\n')}\ngroup store bound stored\ngroup pair signal follower\norder listen Mandatory: vip web\nlocation home /.*/ 100: node1\nalert pager /opt/page`,
   );
   await hosts.executeOnAll('systemctl stop ssh pacemaker-check.timer pacemaker-check');
 }

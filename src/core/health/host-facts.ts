@@ -18,7 +18,7 @@ export const describeObstacle = (id: string, obstacle: string): HostFinding => (
 });
 
 /** Elsewhere, the service may have created the file itself. */
-const INSTALLED_FILE = /^\/(?:etc|usr)\//;
+export const INSTALLED_FILE = /^\/(?:etc|usr)\//;
 
 const DROP_IN = /\/systemd\/system[^/]*\/[^/]+\.d\/[^/]+\.conf$/;
 

@@ -13,7 +13,10 @@ import {
 const MIRRORED = `primitive copy drbd\nclone mirror copy meta promotable=true\n${MOUNT} device=/dev/drbd0
 primitive db mysql config=@/data/my.cnf\ngroup site files db\ncolocation with inf: site mirror:Promoted`;
 const disk = numbers => `unit WorkingDirectory=@; script bin/stat 'echo ${numbers}'`;
-const written = lines => `unit FragmentPath=@/file; printf '%s\\n' ${lines} >file`;
+const written = lines => `unit FragmentPath=@/file; printf '%s\\n' '[Service]' ${lines} >file`;
+const conditions = lines => written(`'[Unit]' ${lines}`);
+const FLAG = conditions('ConditionPathExists=@/on');
+const AFTER_AGENT = `primitive first ocf:site:shop\n${UNIT}\ngroup site first shop`;
 const withVariables = line =>
   `starts @/run; echo "#!/usr/bin/env none9" >run; chmod +x run; echo ${line} >env; unit EnvironmentFiles=@/env`;
 const VENV = `${withVariables('A=1')}; mkdir venv; ln -s /bin/sh venv/none9`;
@@ -92,13 +95,13 @@ testFindings([
   [
     'a file that forbids the start',
     UNIT,
-    written('ConditionPathExists=!@/unit'),
+    conditions('ConditionPathExists=!@/unit'),
     /@\/unit forbids its start/,
   ],
   [
     'a condition of a unit that has a drop-in in /run',
     UNIT,
-    `${written('ConditionPathExists=@/on')}; unit DropInPaths=/run/systemd/system/shop.service.d/50-pacemaker.conf`,
+    `${FLAG}; unit DropInPaths=/run/systemd/system/shop.service.d/50-pacemaker.conf`,
     /@\/on is missing/,
   ],
   ['a masked unit', UNIT, 'unit Id=shop.service LoadState=masked', /shop.service is masked/],
@@ -117,12 +120,84 @@ testFindings([
   ],
   ['a program that a drop-in replaces', UNIT, written('ExecStart=@/old ExecStart= ExecStart=-@/new'), NONE],
   ['a written program in another root', UNIT, `unit RootDirectory=/x; ${written('ExecStart=@/new')}`, NONE],
-  ['an unmet condition', UNIT, written('AssertPathExists=@/on'), /@\/on is missing/],
+  ['an unmet condition', UNIT, conditions('AssertPathExists=@/on'), /@\/on is missing/],
   [
     'a deleted condition, and an alternative',
     UNIT,
-    written('ConditionPathExists=@/on ConditionHost= "ConditionPathExists=|@/on"'),
+    conditions('ConditionPathExists=@/on ConditionHost= "ConditionPathExists=|@/on"'),
     NONE,
+  ],
+  ['a condition in the wrong section', UNIT, written('ConditionPathExists=@/on'), NONE],
+  ['an output in the wrong section', UNIT, conditions('StandardOutput=file:@/a/b ExecStart=@/new'), NONE],
+  [
+    'a condition in a drop-in without a section',
+    UNIT,
+    `${conditions('')}; unit DropInPaths=@/more; echo ConditionPathExists=@/on >more`,
+    NONE,
+  ],
+  [
+    'a condition that a drop-in deletes, after a deleted drop-in',
+    UNIT,
+    `${FLAG}; unit 'DropInPaths=@/gone @/more'; printf '[Unit]\n\tConditionHost\t= ' >more`,
+    NONE,
+  ],
+  [
+    'a condition that is deleted in the wrong section',
+    UNIT,
+    conditions("ConditionPathExists=@/on '[Service]' ConditionPathExists="),
+    /@\/on is missing/,
+  ],
+  [
+    'a condition within a continued line',
+    UNIT,
+    conditions("'Description=a \\' '# b' ConditionPathExists=@/on"),
+    NONE,
+  ],
+  [
+    'a condition after a comment and a value that end in backslashes',
+    UNIT,
+    conditions("'Description=a \\\\' '# b \\' 'ConditionPathExists=\\' @/on"),
+    /@\/on is missing/,
+  ],
+  [
+    'a condition from Windows',
+    UNIT,
+    "unit FragmentPath=@/file; printf '\\357\\273\\277[Unit]\\r\\n\\tConditionPathExists = @/on \\r\\n' >file",
+    /@\/on is missing\n/,
+  ],
+  [
+    'conditions that systemd drops',
+    UNIT,
+    conditions('ConditionPathNotEmpty=@/on ConditionPathExists=@/bin/../on'),
+    NONE,
+  ],
+  [
+    'the section Service of a timer',
+    `${UNIT}.timer`,
+    "unit FragmentPath=@/shop.timer; printf '[Service]\nExecStart=@/new' >shop.timer",
+    NONE,
+  ],
+  [
+    'only the second copy if a running unit has deleted the file of its condition',
+    UNIT,
+    `${FLAG}; unit ActiveState=active`,
+    /^.*is active outside.*\n$/,
+  ],
+  [
+    'a stopping unit that has created a file that forbids its start',
+    UNIT,
+    `${conditions('ConditionPathExists=!@/unit')}; unit ActiveState=deactivating`,
+    NONE,
+  ],
+  ['an unmet condition of a failed unit', UNIT, `${FLAG}; unit ActiveState=failed`, /@\/on is missing/],
+  ['a condition that an earlier agent can meet', AFTER_AGENT, FLAG, NONE],
+  ['a condition that an earlier unit can meet', UNIT, `${FLAG}; unit Wants=first.service`, NONE],
+  ['an unmet condition after a mount', STORED, FLAG, /@\/on is missing/],
+  [
+    'an unmet condition in /etc after an agent',
+    AFTER_AGENT,
+    conditions('ConditionPathExists=/etc/no-such-file'),
+    /no-such-file is missing/,
   ],
   ['a missing disk', `${MOUNT} device=@/sdb`, '', /@\/sdb is missing/],
   ['a disk of DRBD', `${MOUNT} device=@/sdb\nprimitive copy drbd\ngroup site copy files`, '', NONE],

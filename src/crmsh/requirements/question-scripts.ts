@@ -48,6 +48,25 @@ read_search_path() {
   done
 }`;
 
+/**
+ * For `awk`. Prints `[SECTION] NAME=VALUE` for some settings, by systemd.syntax(7): a backslash continues a line, also across comments, and
+ * each file begins outside a section. The arguments of a command can be passwords, so they are left out.
+ */
+const UNIT_FILE_READER = String.raw`function end_line() {
+  gsub(/^[ \t]+|[ \t]+$/, "", line)
+  if (line ~ /^\[/) section = line
+  else if (match(line, /^((Condition|Assert)(Path|File|Directory)|Standard(Output|Error)).*/) ||
+    match(line, /^(Condition|Assert)[A-Za-z]*[ \t]*=$/) ||
+    match(line, /^ExecStart[ \t]*=[ \t]*[^ \t]*/)) print section, substr(line, 1, RLENGTH)
+  line = ""
+}
+FNR == 1 { end_line(); section = ""; sub(/^\357\273\277/, "") }
+/^[ \t]*[#;]/ { next }
+{ sub(/\r$/, ""); line = line $0 }
+match(line, /\\+$/) && RLENGTH % 2 { sub(/\\$/, " ", line); next }
+{ end_line() }
+END { end_line() }`;
+
 /** The search path of a process for which nothing sets one. */
 export const USUAL_PATH = 'usual';
 
@@ -92,10 +111,9 @@ case ,$(findmnt -n -o OPTIONS -T "$path" | tail -n 1), in *,ro,*) answer yes ;; 
   /** FOLDER ACCOUNT GROUP */
   enter: `resolve "$1"; [ -d "$path" ] || exit
 as_account "$2" "$3" '[ -x "$0" ] || echo "$1"' "$1" "the account $2 may not enter $1"`,
-  /** UNIT-FILE …. The arguments of a command can be passwords. Each unit that the cluster has started has a drop-in in /run. */
-  settings: `runtime=; for file; do resolve "$file"; done
-exec grep -hoE -e '^ *((Condition|Assert)(Path|File|Directory)|Standard(Output|Error)).*' \\
-  -e '^ *(Condition|Assert)[A-Za-z]* *= *$' -e '^ *ExecStart *= *[^ ]*' "$@"`,
+  /** UNIT-FILE …. Each unit that the cluster has started has a drop-in in /run. A missing file would end `awk`. */
+  settings: `runtime=; for file; do shift; resolve "$file"; [ ! -f "$path" ] || set -- "$@" "$path"; done
+exec awk '${UNIT_FILE_READER}' "$@"`,
   /** PATH ACCOUNT GROUP */
   readable: `resolve "$1"; [ -f "$path" ] || exit
 as_account "$2" "$3" '[ -r "$0" ] && echo passed || echo failed' "$1"`,

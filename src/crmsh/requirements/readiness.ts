@@ -24,6 +24,8 @@ export type Readiness = Pick<ServiceCheck, 'findings' | 'facts'>;
 const SYSTEM_PATH = /^(?!\/)|^\/(?:etc|s?bin|lib|usr\/(?:local\/)?(?:s?bin|lib\w*))\//;
 /** A running service changes these. */
 const CHANGING_PATH = /^\/(?:var|tmp|dev)\/|\.(?:pid|log|lock|sock|state|db|sqlite3?)$/;
+/** These leave no file for another service, except on the cluster's storage. */
+const AGENTS_WITHOUT_FILES = /^(?:IPaddr2?|Filesystem|LVM.*|drbd)$/;
 const MAX_PATHS = 20;
 const MIN_FREE_BYTES = 64 * 1024 * 1024;
 
@@ -77,10 +79,11 @@ const isVisible = ({ storage }: Service, path: string): boolean =>
 async function listNeeds(inquiry: Inquiry, service: Service, mayBeUnit: boolean): Promise<Needs> {
   const [name] = mayBeUnit && /^(?:systemd|service)$/.test(service.agent.standard) ? listUnits(service) : [];
   if (name === undefined) return listAgentNeeds(service);
-  const earlier = service
-    .listRequiredAgents()
-    .flatMap(agent => (agent.standard === 'ocf' ? [] : listUnits({ ...service, agent })));
-  const { required, ...rest } = await listUnitNeeds(inquiry, await readUnit(inquiry, name), earlier);
+  const earlier = service.listRequiredAgents();
+  const { required, ...rest } = await listUnitNeeds(inquiry, await readUnit(inquiry, name), {
+    units: earlier.flatMap(agent => (agent.standard === 'ocf' ? [] : listUnits({ ...service, agent }))),
+    hasWriter: earlier.some(({ standard, type }) => standard === 'ocf' && !AGENTS_WITHOUT_FILES.test(type)),
+  });
   // `units.ts` finds the missing units of the class `systemd`.
   const needsUnit = service.agent.standard === 'service';
   return { ...rest, required: needsUnit ? [{ kind: 'unit', name }, ...required] : required };
@@ -113,11 +116,10 @@ async function findLack(inquiry: Inquiry, service: Service, need: Need): Promise
       return isVisible(service, need.path) ? inquiry.ask('output', need.path) : '';
     case 'entry':
       return isVisible(service, need.path) ? inquiry.ask('enter', need.path, ...need.account) : '';
-    case 'absence': {
-      // A running service may have created it.
-      const exists = !service.isActiveHere && (await inquiry.ask('locate', need.path)).startsWith('/');
-      return exists ? `${need.path} forbids its start` : '';
-    }
+    case 'absence':
+      return isVisible(service, need.path) && (await inquiry.ask('locate', need.path)).startsWith('/')
+        ? `${need.path} forbids its start`
+        : '';
     case 'path':
       return isVisible(service, need.path) ? nameIfMissing(need.path, inquiry.ask('locate', need.path)) : '';
     case 'account':

@@ -1,6 +1,7 @@
 /** What the start of a systemd unit needs on its host. */
 
 import { basename } from 'node:path';
+import { INSTALLED_FILE } from '../../core/health/host-facts.ts';
 import type { Inquiry } from './inquiry.ts';
 import {
   type Account,
@@ -73,13 +74,39 @@ const seesOtherFiles = (unit: Unit): boolean =>
 const listServiceUnits = (unit: Unit, property: string): readonly string[] =>
   listWords(unit, property).filter(name => /^[\w@.-]+\.service$/.test(name));
 
-/** Whether a job runs before the start, such as one that fetches secrets. `earlier` are the units that the cluster starts first. */
-async function hasPreparation(inquiry: Inquiry, unit: Unit, earlier: readonly string[]): Promise<boolean> {
-  const names = [...earlier, ...listServiceUnits(unit, 'Requires'), ...listServiceUnits(unit, 'Wants')];
+/** The resources that the cluster starts before a unit. */
+export interface Predecessors {
+  readonly units: readonly string[];
+  /** One of them has an OCF agent that can write files. */
+  readonly hasWriter: boolean;
+}
+
+/** The stopped units that a start of this one would follow. */
+async function listEarlierUnits(
+  inquiry: Inquiry,
+  unit: Unit,
+  { units }: Predecessors,
+): Promise<readonly Unit[]> {
+  const names = [...units, ...listServiceUnits(unit, 'Requires'), ...listServiceUnits(unit, 'Wants')];
   const others = await Promise.all(
     names.filter(name => !name.startsWith('systemd-')).map(name => readUnit(inquiry, name)),
   );
-  return others.some(other => other('Type').includes('oneshot') && !other('ActiveState').includes('active'));
+  return others.filter(
+    other => !other('ActiveState').includes('active') && !other('LoadState').includes('not-found'),
+  );
+}
+
+/**
+ * The file of a condition is often a signal between programs. It proves nothing beside the running unit, which can have created or deleted
+ * it until its stop. A service that starts earlier can do the same, but hardly with an installed file.
+ */
+function selectLastingConditions(
+  conditions: readonly Need[],
+  unit: Unit,
+  { followsService }: { readonly followsService: boolean },
+): readonly Need[] {
+  if (unit('ActiveState').some(state => state !== 'inactive' && state !== 'failed')) return [];
+  return conditions.filter(need => !followsService || ('path' in need && INSTALLED_FILE.test(need.path)));
 }
 
 /** systemd needs an entry even for the number of a user. */
@@ -111,16 +138,21 @@ function listFolderNeeds(unit: Unit, [first]: readonly UnitCommand[]): readonly 
 export async function listUnitNeeds(
   inquiry: Inquiry,
   unit: Unit,
-  earlier: readonly string[],
+  predecessors: Predecessors,
 ): Promise<Needs> {
   const [device] = unit('What');
   if (device !== undefined)
     return { required: [{ kind: 'source', device, type: unit('Type').join() }], paths: [] };
   const files = [...unit('FragmentPath'), ...listWords(unit, 'DropInPaths')];
-  const [isPrepared, written] = await Promise.all([
-    hasPreparation(inquiry, unit, earlier),
+  const [earlier, written] = await Promise.all([
+    listEarlierUnits(inquiry, unit, predecessors),
     listWrittenNeeds(inquiry, files),
   ]);
+  // A job runs before the start, such as one that fetches secrets.
+  const isPrepared = earlier.some(other => other('Type').includes('oneshot'));
+  const conditions = selectLastingConditions(written.conditions, unit, {
+    followsService: predecessors.hasWriter || earlier.length > 0,
+  });
   const inside = seesOtherFiles(unit)
     ? { required: [], paths: [] }
     : await listInnerNeeds(inquiry, unit, isPrepared);
@@ -135,7 +167,9 @@ export async function listUnitNeeds(
     ...unit('EnvironmentFiles').flatMap(line =>
       line.endsWith('=no)') ? needPath(toPath(line), 'file') : [],
     ),
-    ...[...written.required.filter(isNew), ...inside.required].filter(need => !isCreated(need)),
+    ...[...conditions, ...written.required.filter(isNew), ...inside.required].filter(
+      need => !isCreated(need),
+    ),
   ];
   const variables = unit('EnvironmentFiles').map(toPath);
   const paths = [...files, ...variables, ...inside.paths, ...written.paths];
