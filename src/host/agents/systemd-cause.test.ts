@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeCause, dropClosingLines, hideUnitSecrets, selectCause } from './systemd-cause.ts';
+import {
+  describeCause,
+  dropClosingLines,
+  hideUnitSecrets,
+  listOptionValues,
+  selectCause,
+} from './systemd-cause.ts';
 
 const toLine = (text: string, timeMs = 10_000) => ({
   text,
@@ -43,6 +49,20 @@ for (const [line, assignments, expected] of [
 ] as const)
   test(`"${line}" with the variables [${assignments}] has no secret`, () =>
     assert.equal(hideUnitSecrets(line, assignments), expected));
+
+for (const [words, line, expected = line] of [
+  ['DBPW=swordfish /bin/shop', 'Failed to locate DBPW=swordfish', 'Failed to locate DBPW=******'],
+  ['shop -u bob -pswordfish', 'cannot connect: -u bob -pswordfish', 'cannot connect: -u bob -p******'],
+  ['shop --user bob:abc', 'cannot connect: --user bob:abc', 'cannot connect: --user bob:******'],
+  ['shop -a swordfish', 'cannot log in with swordfish', 'cannot log in with ******'],
+  ['shop --login=swordfish', 'cannot log in with swordfish', 'cannot log in with ******'],
+  ['shop --db-password 1234', 'cannot log in with 1234', 'cannot log in with ******'],
+  ['python3 -m shopserver', 'No module named shopserver'],
+  ['shop server --config shop.toml -f /etc/shop', 'server: cannot read shop.toml in /etc/shop'],
+  ['shop --bind 0.0.0.0:8080 --db store1:5432 -u postgres', 'postgres: 0.0.0.0:8080 or store1:5432 fails'],
+])
+  test(`the cause after "${words}" keeps no password`, () =>
+    assert.equal(hideUnitSecrets(line, listOptionValues(words.split(' '))), expected));
 
 test('the last line of a program that ends at once is its cause, and its last message', () => {
   const journal = [toLine('starting'), toLine('no database'), END];

@@ -14,6 +14,7 @@ import {
 import { findSystemError } from '../../core/model/system-errors.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
 import { readProgram } from './agent-files.ts';
+import { readCommands, START_SETTINGS, STOP_SETTINGS } from './systemd-commands.ts';
 import type { JournalLine } from './systemd-journal.ts';
 import type { Unit, UnitState } from './systemd-unit.ts';
 
@@ -57,7 +58,7 @@ const AFTER_SECRET_WORD = new RegExp(
 /** A long word of letters and digits, unless it is part of a path or a file name. */
 const RANDOM_WORD = /(?<![\w/+-])(?=[\w+-]*\d)(?=[\w+-]*[a-z]{2})[\w+-]{12,}(?![\w+-]|\.\w)/gi;
 
-/** `assignments` are the variables of the unit, as `NAME=VALUE`. If they are unknown, only the message of the C library is safe. */
+/** `assignments` are the variables and options of the unit, as `NAME=VALUE`. If they are unknown, only the message of the C library is safe. */
 export function hideUnitSecrets(
   line: string,
   assignments: readonly string[] | undefined,
@@ -77,7 +78,23 @@ function listPrivateValues(assignment: string): readonly string[] {
   return listSecretValues([[name, value]], () => isPrivate);
 }
 
-/** Of `Environment=` and `EnvironmentFile=`. Returns nothing if a file cannot be read in time. */
+/** A script, a module, a file, an address or a number. A password can look like these, but they explain most failures. */
+const PLAIN_ARGUMENT = /^[cme]=|=(?:[\w./-]+\.[a-z]{1,5}|[\d.:]+|[\w.-]*:\d+)$/;
+
+/** The values of a command's options, as `NAME=VALUE`: in `--name value`, `name=value`, `-pVALUE` and `-u name:password`. */
+export const listOptionValues = (words: readonly string[]): readonly string[] =>
+  words
+    .flatMap((word, i) => {
+      const own = /^-*([\w.-]+)=(.+)/s.exec(word) ?? /^-(p)(.+)/s.exec(word);
+      const option = word.startsWith('-') ? undefined : /^-+([\w-]+)$/.exec(words[i - 1] ?? '')?.[1];
+      const [name, value] = own ? own.slice(1) : [option, word];
+      if (name === undefined || value === undefined) return [];
+      if (/^(?:u|user)$/.test(name)) return value.includes(':') ? value.replace(/^[^:]*:/, 'password=') : [];
+      return `${name.replace(/\W/g, '_')}=${value}`;
+    })
+    .filter(assignment => isSecret(assignment.replace(/=.*/s, '')) || !PLAIN_ARGUMENT.test(assignment));
+
+/** Of `Environment=`, `EnvironmentFile=` and the commands. Returns nothing if a file cannot be read in time. */
 async function readAssignments(unit: Unit, state: UnitState): Promise<readonly string[] | undefined> {
   if (!unit.name.endsWith('.service')) return [];
   const direct = (await unit.readProperty(state, 'Service.Environment')) as readonly string[];
@@ -86,7 +103,9 @@ async function readAssignments(unit: Unit, state: UnitState): Promise<readonly s
   ])[];
   const reading = Promise.all(files.map(([path]) => readProgram(path, readVariableFile)));
   const texts = await waitAtMost(reading, FILE_PATIENCE_MS).catch(() => undefined);
-  return texts && [...direct, ...texts.flatMap(text => text.split('\n'))];
+  const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
+  const options = commands.flatMap(({ words }) => listOptionValues(words));
+  return texts && [...direct, ...options, ...texts.flatMap(text => text.split('\n'))];
 }
 
 /** A missing file has no secrets, unless its name is a pattern for other files. */

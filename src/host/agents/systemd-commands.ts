@@ -32,7 +32,8 @@ type CommandRow = readonly [
 export interface UnitCommand {
   readonly setting: Setting;
   readonly program: string;
-  /** It can contain a password. */
+  /** These two can contain a password. */
+  readonly words: readonly string[];
   readonly line: string;
   /** It has not run since the unit's start, or a reload of systemd has deleted its result. */
   readonly lacksResult: boolean;
@@ -50,6 +51,7 @@ export async function readCommands(
     return rows.map(([program, words, mayFail, , , , , pid, code, status]) => ({
       setting,
       program,
+      words,
       line: words.join(' '),
       lacksResult: !mayFail && pid === 0,
       failure: mayFail || pid === 0 ? undefined : describeFailedEnd({ code, status }),
