@@ -1,9 +1,13 @@
 /** The details of units, disks and addresses. Each case starts dozens of processes. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
 import {
   AGENT,
+  createCluster,
   MOUNT,
   NONE,
   OCF,
+  OPTIONS,
   STORED,
   testFindings,
   UNIT,
@@ -17,6 +21,9 @@ const written = lines => `unit FragmentPath=@/file; printf '%s\\n' '[Service]' $
 const conditions = lines => written(`'[Unit]' ${lines}`);
 const FLAG = conditions('ConditionPathExists=@/on');
 const AFTER_AGENT = `primitive first ocf:site:shop\n${UNIT}\ngroup site first shop`;
+const AFTER_UNIT = `primitive first systemd:first\n${UNIT}\ngroup site first shop`;
+const earlier = lines =>
+  `echo ${lines} >>first; script bin/systemctl 'case $5 in first*) cat @/first ;; *) cat @/unit ;; esac'`;
 const withVariables = line =>
   `starts @/run; echo "#!/usr/bin/env none9" >run; chmod +x run; echo ${line} >env; unit EnvironmentFiles=@/env`;
 const VENV = `${withVariables('A=1')}; mkdir venv; ln -s /bin/sh venv/none9`;
@@ -197,7 +204,38 @@ testFindings([
     'an unmet condition in /etc after an agent',
     AFTER_AGENT,
     conditions('ConditionPathExists=/etc/no-such-file'),
-    /no-such-file is missing/,
+    /no-such-file is missing \(unless an earlier service creates it\)/,
+  ],
+  [
+    'a folder that an earlier unit owns',
+    AFTER_UNIT,
+    `${earlier('StateDirectory=shop')}; unit WorkingDirectory=/var/lib/shop/a; script bin/stat :`,
+    NONE,
+  ],
+  [
+    'a folder beside that of an earlier unit',
+    AFTER_UNIT,
+    `${earlier('StateDirectory=shop')}; unit WorkingDirectory=/var/lib/shop2; script bin/stat :`,
+    /shop2 is missing \(unless an earlier service creates it\)/,
+  ],
+  [
+    'variables that an earlier unit writes',
+    AFTER_UNIT,
+    `starts '/bin/sh -c fetch >@/env; wait'; mv unit first; ${earlier('')}; unit 'EnvironmentFiles=@/env (ignore_errors=no)'`,
+    NONE,
+  ],
+  [
+    'an account that an earlier unit adds',
+    AFTER_UNIT,
+    `starts '/bin/sh -c useradd clerk9'; mv unit first; ${earlier('')}; unit User=clerk9`,
+    NONE,
+  ],
+  ['a missing program after the main one', UNIT, 'starts @/wait "" Post', /@\/wait is missing\n/],
+  [
+    'a missing program of a condition',
+    UNIT,
+    "unit 'ExecConditionEx={ path=@/test ; argv[]=@/test ; flags= ; pid=0 }'",
+    /@\/test is missing/,
   ],
   ['a missing disk', `${MOUNT} device=@/sdb`, '', /@\/sdb is missing/],
   ['a disk of DRBD', `${MOUNT} device=@/sdb\nprimitive copy drbd\ngroup site copy files`, '', NONE],
@@ -282,3 +320,10 @@ testFindings([
   ['an address on lo beside a director', `${VIP}\nprimitive lvs systemd:ldirectord`, onLoopback(0), NONE],
   ['a second address that belongs on lo', `${VIP} nic=lo`, onLoopback(1), /on lo is active/],
 ]);
+
+test('the check stores no variable that follows a path by mistake', OPTIONS, async context => {
+  const setup = "unit 'EnvironmentFiles=@/env PW=swordfish (ignore_errors=no)'";
+  const stored = await createCluster(context, UNIT, setup).store();
+  assert.match(stored, /env PW=\*{6} is missing/);
+  assert.doesNotMatch(stored, /swordfish/);
+});

@@ -10,7 +10,7 @@ import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
 import type { Readiness } from './readiness.ts';
 import type { Service } from './services.ts';
-import type { Unit } from './unit-needs.ts';
+import type { Unit } from './unit-properties.ts';
 import { checkUnits } from './units.ts';
 
 /** Each returns nothing if no service needs it. */

@@ -10,12 +10,14 @@ import {
 } from '../../core/cib/node-checks.ts';
 import { describeObstacle } from '../../core/health/host-facts.ts';
 import { pathsOf } from '../../core/model/node-paths.ts';
-import { SECRET_MARK } from '../../core/model/secrets.ts';
+import { HIDDEN_VALUE, hideInText, SECRET_MARK } from '../../core/model/secrets.ts';
 import { examineAgent, testAgent } from './agent-programs.ts';
+import { type EarlierServices, providesNeed, qualifyLack, readEarlierServices } from './earlier-services.ts';
 import type { Inquiry } from './inquiry.ts';
 import { listAgentNeeds, type Need, type Needs, type OwnTest } from './needs.ts';
 import { parseDiskTag, type Service } from './services.ts';
-import { listUnitNeeds, readUnit } from './unit-needs.ts';
+import { listUnitNeeds } from './unit-needs.ts';
+import { readUnit } from './unit-properties.ts';
 import { listUnits } from './units.ts';
 
 export type Readiness = Pick<ServiceCheck, 'findings' | 'facts'>;
@@ -24,8 +26,6 @@ export type Readiness = Pick<ServiceCheck, 'findings' | 'facts'>;
 const SYSTEM_PATH = /^(?!\/)|^\/(?:etc|s?bin|lib|usr\/(?:local\/)?(?:s?bin|lib\w*))\//;
 /** A running service changes these. */
 const CHANGING_PATH = /^\/(?:var|tmp|dev)\/|\.(?:pid|log|lock|sock|state|db|sqlite3?)$/;
-/** These leave no file for another service, except on the cluster's storage. */
-const AGENTS_WITHOUT_FILES = /^(?:IPaddr2?|Filesystem|LVM.*|drbd)$/;
 const MAX_PATHS = 20;
 const MIN_FREE_BYTES = 64 * 1024 * 1024;
 
@@ -41,12 +41,17 @@ export async function examineReadiness(inquiry: Inquiry, service: Service): Prom
   }
   if ('reason' in state) return { findings: [describeObstacle(id, state.reason)], facts: [] };
   const needs = await listNeeds(inquiry, service, state.kind === 'unknown');
-  const paths = [...new Set(needs.paths)].filter(path => isVisible(service, path)).slice(0, MAX_PATHS);
+  const paths = [...new Set(needs.paths)]
+    .filter(path => isVisible(service, path) && hideInPath(path) === path)
+    .slice(0, MAX_PATHS);
   const programs = needs.required.flatMap(need => (need.kind === 'program' ? need.paths : []));
   const secrets = listSecretFiles(service);
   const [reasons, fullDisks, facts] = await Promise.all([
     Promise.all([
-      ...needs.required.map(need => findLack(inquiry, service, need)),
+      ...needs.required.map(async need => {
+        const reason = await findLack(inquiry, service, need);
+        return qualifyLack('path' in need ? hideInPath(reason) : reason, need, needs.earlier);
+      }),
       ...secrets.map(async ([name, path]) =>
         (await inquiry.ask('secret', path)).replace(/.+/, word => `the secret ${name} is ${word}`),
       ),
@@ -76,18 +81,27 @@ export async function examineReadiness(inquiry: Inquiry, service: Service): Prom
 const isVisible = ({ storage }: Service, path: string): boolean =>
   storage !== 'unknown' || SYSTEM_PATH.test(path);
 
-async function listNeeds(inquiry: Inquiry, service: Service, mayBeUnit: boolean): Promise<Needs> {
+async function listNeeds(
+  inquiry: Inquiry,
+  service: Service,
+  mayBeUnit: boolean,
+): Promise<Needs & { readonly earlier: EarlierServices }> {
   const [name] = mayBeUnit && /^(?:systemd|service)$/.test(service.agent.standard) ? listUnits(service) : [];
-  if (name === undefined) return listAgentNeeds(service);
-  const earlier = service.listRequiredAgents();
-  const { required, ...rest } = await listUnitNeeds(inquiry, await readUnit(inquiry, name), {
-    units: earlier.flatMap(agent => (agent.standard === 'ocf' ? [] : listUnits({ ...service, agent }))),
-    hasWriter: earlier.some(({ standard, type }) => standard === 'ocf' && !AGENTS_WITHOUT_FILES.test(type)),
-  });
+  const unit = name === undefined ? undefined : await readUnit(inquiry, name);
+  const earlier = await readEarlierServices(inquiry, service, unit);
+  const { required, ...rest } = unit ? await listUnitNeeds(inquiry, unit, earlier) : listAgentNeeds(service);
   // `units.ts` finds the missing units of the class `systemd`.
-  const needsUnit = service.agent.standard === 'service';
-  return { ...rest, required: needsUnit ? [{ kind: 'unit', name }, ...required] : required };
+  const ownUnit: readonly Need[] =
+    name !== undefined && service.agent.standard === 'service' ? [{ kind: 'unit', name }] : [];
+  return {
+    ...rest,
+    earlier,
+    required: [...ownUnit, ...required.filter(need => !providesNeed(earlier, need))],
+  };
 }
+
+/** systemd takes all of `EnvironmentFile=/etc/shop PASSWORD=x` for one path. */
+const hideInPath = (text: string): string => hideInText(text.replace(/(?<=\s[\w.-]+=)\S+/g, HIDDEN_VALUE));
 
 /** The instances of a unique clone can have their own. */
 const listSecretFiles = ({

@@ -7,7 +7,7 @@ import { splitLines } from '../hosts/observe.ts';
 import type { Inquiry } from './inquiry.ts';
 import { getAddress, isAddress } from './network.ts';
 import { hasAgent, normalizeFolder, parseDiskTag, type Service } from './services.ts';
-import { readUnit } from './unit-needs.ts';
+import { readUnit } from './unit-properties.ts';
 import { listUnits } from './units.ts';
 
 interface Trace {

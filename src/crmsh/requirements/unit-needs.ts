@@ -1,7 +1,7 @@
 /** What the start of a systemd unit needs on its host. */
 
 import { basename } from 'node:path';
-import { INSTALLED_FILE } from '../../core/health/host-facts.ts';
+import { type EarlierServices, hasJob, providesPath, selectLastingConditions } from './earlier-services.ts';
 import type { Inquiry } from './inquiry.ts';
 import {
   type Account,
@@ -18,49 +18,18 @@ import {
 } from './needs.ts';
 import { USUAL_PATH } from './question-scripts.ts';
 import { listWrittenNeeds } from './unit-files.ts';
+import {
+  BINDS,
+  CREATED_FOLDERS,
+  listCommands,
+  listServiceUnits,
+  listWords,
+  MORE_RIGHTS,
+  OWN_ROOT,
+  type Unit,
+  type UnitCommand,
+} from './unit-properties.ts';
 
-/** With these, the unit sees other files than the host does. */
-const OWN_ROOT = ['RootDirectory', 'RootImage', 'MountImages', 'ExtensionImages'];
-/** `SOURCE:TARGET:OPTIONS` */
-const BINDS = ['BindPaths', 'BindReadOnlyPaths'];
-/** systemd creates these at the start, below /var and /etc. */
-const CREATED = ['StateDirectory', 'CacheDirectory', 'LogsDirectory', 'ConfigurationDirectory'];
-const MORE_RIGHTS = ['SupplementaryGroups', 'AmbientCapabilities'];
-const PROPERTIES = [
-  'Id,LoadState,ActiveState,FragmentPath,DropInPaths,Requires,ExecStartEx,ExecStartPreEx,Environment,EnvironmentFiles',
-  'User,Group,DynamicUser,WorkingDirectory,ReadWritePaths,ReadOnlyPaths,What,Type,Wants,ExecSearchPath,PAMName,UnsetEnvironment',
-  ...OWN_ROOT,
-  ...BINDS,
-  ...CREATED,
-  ...MORE_RIGHTS,
-].join();
-
-/** The lines of `systemctl show`. A property can have several. */
-export type Unit = (property: string) => readonly string[];
-
-export const listPropertyValues = (output: string, property: string): readonly string[] =>
-  output.match(new RegExp(`(?<=^${property}=).+`, 'gm')) ?? [];
-
-export async function readUnit(inquiry: Inquiry, name: string): Promise<Unit> {
-  const output = await inquiry.ask('unit', name, PROPERTIES);
-  return property => listPropertyValues(output, property);
-}
-
-interface UnitCommand {
-  readonly path: string;
-  readonly words: readonly string[];
-  readonly flags: string;
-}
-
-const listCommands = (unit: Unit, property: string): readonly UnitCommand[] =>
-  unit(property).flatMap(line => {
-    const [, path, words = '', flags = ''] =
-      /^\{ path=(.*?) ; argv\[\]=(.*) ; flags=(.*?) ;/.exec(line) ?? [];
-    return path === undefined ? [] : { path, words: words.split(' ').slice(1), flags };
-  });
-
-const listWords = (unit: Unit, property: string): readonly string[] =>
-  unit(property).flatMap(line => line.split(' '));
 const hasAny = (unit: Unit, properties: readonly string[]): boolean => properties.flatMap(unit).length > 0;
 const toPath = (line: string): string => line.replace(/ \(ignore_errors=\w+\)$/, '');
 const listOperands = ({ words }: UnitCommand, option: string): readonly string[] =>
@@ -70,44 +39,6 @@ const listOperands = ({ words }: UnitCommand, option: string): readonly string[]
 const seesOtherFiles = (unit: Unit): boolean =>
   hasAny(unit, OWN_ROOT) ||
   BINDS.flatMap(property => listWords(unit, property)).some(bind => !/^-?\/dev\//.test(bind));
-
-const listServiceUnits = (unit: Unit, property: string): readonly string[] =>
-  listWords(unit, property).filter(name => /^[\w@.-]+\.service$/.test(name));
-
-/** The resources that the cluster starts before a unit. */
-export interface Predecessors {
-  readonly units: readonly string[];
-  /** One of them has an OCF agent that can write files. */
-  readonly hasWriter: boolean;
-}
-
-/** The stopped units that a start of this one would follow. */
-async function listEarlierUnits(
-  inquiry: Inquiry,
-  unit: Unit,
-  { units }: Predecessors,
-): Promise<readonly Unit[]> {
-  const names = [...units, ...listServiceUnits(unit, 'Requires'), ...listServiceUnits(unit, 'Wants')];
-  const others = await Promise.all(
-    names.filter(name => !name.startsWith('systemd-')).map(name => readUnit(inquiry, name)),
-  );
-  return others.filter(
-    other => !other('ActiveState').includes('active') && !other('LoadState').includes('not-found'),
-  );
-}
-
-/**
- * The file of a condition is often a signal between programs. It proves nothing beside the running unit, which can have created or deleted
- * it until its stop. A service that starts earlier can do the same, but hardly with an installed file.
- */
-function selectLastingConditions(
-  conditions: readonly Need[],
-  unit: Unit,
-  { followsService }: { readonly followsService: boolean },
-): readonly Need[] {
-  if (unit('ActiveState').some(state => state !== 'inactive' && state !== 'failed')) return [];
-  return conditions.filter(need => !followsService || ('path' in need && INSTALLED_FILE.test(need.path)));
-}
 
 /** systemd needs an entry even for the number of a user. */
 const listNamedNeeds = (unit: Unit): readonly Need[] => [
@@ -135,29 +66,22 @@ function listFolderNeeds(unit: Unit, [first]: readonly UnitCommand[]): readonly 
   ];
 }
 
-export async function listUnitNeeds(
-  inquiry: Inquiry,
-  unit: Unit,
-  predecessors: Predecessors,
-): Promise<Needs> {
+export async function listUnitNeeds(inquiry: Inquiry, unit: Unit, earlier: EarlierServices): Promise<Needs> {
   const [device] = unit('What');
   if (device !== undefined)
     return { required: [{ kind: 'source', device, type: unit('Type').join() }], paths: [] };
   const files = [...unit('FragmentPath'), ...listWords(unit, 'DropInPaths')];
-  const [earlier, written] = await Promise.all([
-    listEarlierUnits(inquiry, unit, predecessors),
-    listWrittenNeeds(inquiry, files),
-  ]);
-  // A job runs before the start, such as one that fetches secrets.
-  const isPrepared = earlier.some(other => other('Type').includes('oneshot'));
-  const conditions = selectLastingConditions(written.conditions, unit, {
-    followsService: predecessors.hasWriter || earlier.length > 0,
-  });
+  const written = await listWrittenNeeds(inquiry, files);
+  const conditions = selectLastingConditions(written.conditions, unit, earlier);
+  const isPrepared = hasJob(earlier);
   const inside = seesOtherFiles(unit)
     ? { required: [], paths: [] }
     : await listInnerNeeds(inquiry, unit, isPrepared);
   const isCreated = (need: Need) =>
-    hasAny(unit, CREATED) && 'path' in need && need.kind !== 'output' && /^\/(?:var|etc)\//.test(need.path);
+    hasAny(unit, Object.keys(CREATED_FOLDERS)) &&
+    'path' in need &&
+    need.kind !== 'output' &&
+    /^\/(?:var|etc)\//.test(need.path);
   // The cluster reloads a changed unit before its start.
   const loaded = listCommands(unit, 'ExecStartEx').map(({ path }) => path);
   const isNew = (need: Need) =>
@@ -175,16 +99,24 @@ export async function listUnitNeeds(
   const paths = [...files, ...variables, ...inside.paths, ...written.paths];
   if (isPrepared) return { required: required.filter(need => !('path' in need)), paths, optional: paths };
   // A command before the main one may write its configuration.
-  return { ...inside, required, paths, optional: hasAny(unit, ['ExecStartPreEx']) ? paths : variables };
+  const optional = hasAny(unit, ['ExecStartPreEx'])
+    ? paths
+    : [...variables, ...paths.filter(path => providesPath(earlier, path))];
+  return { ...inside, required, paths, optional };
 }
 
 /** Those of the unit's own processes. */
 async function listInnerNeeds(inquiry: Inquiry, unit: Unit, isPrepared: boolean): Promise<Needs> {
   const starts = listCommands(unit, 'ExecStartEx');
   const commands = [...listCommands(unit, 'ExecStartPreEx'), ...starts];
+  const all = [
+    ...listCommands(unit, 'ExecConditionEx'),
+    ...commands,
+    ...listCommands(unit, 'ExecStartPostEx'),
+  ];
   // An earlier command that names a program may install it.
   const isInstalled = ({ path }: UnitCommand, i: number) =>
-    commands.slice(0, i).some(({ words }) => words.includes(path));
+    all.slice(0, i).some(({ words }) => words.includes(path));
   // Any other program before a server may write its configuration.
   const [server] = commands.every(({ path }) => path === starts[0]?.path || basename(path) === 'rm')
     ? starts
@@ -195,7 +127,7 @@ async function listInnerNeeds(inquiry: Inquiry, unit: Unit, isPrepared: boolean)
   ];
   return {
     required: [
-      ...commands.flatMap((command, i) =>
+      ...all.flatMap((command, i) =>
         isInstalled(command, i)
           ? []
           : listCommandNeeds(unit, command, command === starts[0], findSearch(unit, i === 0 && !isPrepared)),

@@ -10,7 +10,7 @@ import {
   warnOf,
   warnOfObstacle,
 } from './services.ts';
-import { listPropertyValues, readUnit, type Unit } from './unit-needs.ts';
+import { listPropertyValues, readUnit, type Unit } from './unit-properties.ts';
 
 interface PackagedServer {
   readonly agents: RegExp;
