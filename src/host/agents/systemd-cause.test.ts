@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  describeCause,
-  dropClosingLines,
-  hideUnitSecrets,
-  listOptionValues,
-  selectCause,
-} from './systemd-cause.ts';
+import { describeCause, dropClosingLines, selectCause } from './systemd-cause.ts';
 
 const toLine = (text: string, timeMs = 10_000) => ({
   text,
@@ -28,41 +22,6 @@ for (const [title, texts, position] of [
 
 test('an error that the service has survived is no cause', () =>
   assert.equal(selectCause([toLine('mail: Connection refused', 1000), END], 0), undefined));
-
-for (const [line, assignments, expected] of [
-  ['cannot log in with swordfish', ['LOGIN="swordfish"'], 'cannot log in with ******'],
-  ['cannot log in with abc', ['DB_PASS=abc'], 'cannot log in with ******'],
-  ['cannot log in with abc', ['URL=pg://shop:abc@db'], 'cannot log in with ******'],
-  ['pg://shop:abc@db: Connection refused', [], 'pg://shop:******@db: Connection refused'],
-  ['the password is open sesame: Permission denied', [], 'the password ******: Permission denied'],
-  ['invalid {"apiKey": "abc"}', [], 'invalid {"apiKey ******'],
-  ['password authentication failed for user shop', [], 'password authentication failed for user shop'],
-  ['API_TOKEN is not set', [], 'API_TOKEN is not set'],
-  ['rejected sk_live_4eC39HqLyjWD', [], 'rejected ******'],
-  [
-    '/etc/shop/secret.key: Permission denied',
-    ['FILE=/etc/shop/secret.key'],
-    '/etc/shop/secret.key: Permission denied',
-  ],
-  ['swordfish: Permission denied', undefined, 'Permission denied'],
-  ['cannot log in with swordfish', undefined, undefined],
-] as const)
-  test(`"${line}" with the variables [${assignments}] has no secret`, () =>
-    assert.equal(hideUnitSecrets(line, assignments), expected));
-
-for (const [words, line, expected = line] of [
-  ['DBPW=swordfish /bin/shop', 'Failed to locate DBPW=swordfish', 'Failed to locate DBPW=******'],
-  ['shop -u bob -pswordfish', 'cannot connect: -u bob -pswordfish', 'cannot connect: -u bob -p******'],
-  ['shop --user bob:abc', 'cannot connect: --user bob:abc', 'cannot connect: --user bob:******'],
-  ['shop -a swordfish', 'cannot log in with swordfish', 'cannot log in with ******'],
-  ['shop --login=swordfish', 'cannot log in with swordfish', 'cannot log in with ******'],
-  ['shop --db-password 1234', 'cannot log in with 1234', 'cannot log in with ******'],
-  ['python3 -m shopserver', 'No module named shopserver'],
-  ['shop server --config shop.toml -f /etc/shop', 'server: cannot read shop.toml in /etc/shop'],
-  ['shop --bind 0.0.0.0:8080 --db store1:5432 -u postgres', 'postgres: 0.0.0.0:8080 or store1:5432 fails'],
-])
-  test(`the cause after "${words}" keeps no password`, () =>
-    assert.equal(hideUnitSecrets(line, listOptionValues(words.split(' '))), expected));
 
 test('the last line of a program that ends at once is its cause, and its last message', () => {
   const journal = [toLine('starting'), toLine('no database'), END];

@@ -14,11 +14,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { UnitTrait } from '../../core/model/known-agents.ts';
 import { JOURNAL_PREFIX } from '../../core/model/operation-status-text.ts';
+import { hideSecretValues } from '../../core/model/secrets.ts';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { describeCause, dropClosingLines, findFailedRequirement } from './systemd-cause.ts';
 import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { type JournalLine, readJournal } from './systemd-journal.ts';
+import { readPasswords } from './systemd-secrets.ts';
 import { OutsideStops, openWatchRecords, type WatchRecords } from './systemd-stops.ts';
 import { UnitTraits } from './systemd-traits.ts';
 import {
@@ -210,13 +212,16 @@ async function addJournal(
   const journal = await readJournal(unit.name, query);
   const lines = journal ?? [];
   // The result holds with or without its explanation.
-  const cause = await describeCause(unit, lines, query.sinceMs).catch(() => undefined);
+  const [cause, passwords] = await Promise.all([
+    describeCause(unit, lines, query.sinceMs).catch(() => undefined),
+    lines.length === 0 ? [] : readPasswords(unit).catch(() => []),
+  ]);
   return {
     ...result,
     journal,
     stdout: (cause === undefined ? lines : dropClosingLines(lines))
       .slice(-LOGGED_LINES)
-      .map(({ text }) => `${text}\n`)
+      .map(({ text }) => `${hideSecretValues(text, passwords)}\n`)
       .join(''),
     stderr: cause === undefined ? result.stderr : `${result.stderr}${JOURNAL_PREFIX}${cause}\n`,
   };

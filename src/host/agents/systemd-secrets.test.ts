@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hideUnitSecrets, listOptionValues, readPasswords } from './systemd-secrets.ts';
+
+for (const [line, assignments, expected] of [
+  ['cannot log in with swordfish', ['LOGIN="swordfish"'], 'cannot log in with ******'],
+  ['cannot log in with abc', ['DB_PASS=abc'], 'cannot log in with ******'],
+  ['cannot log in with abc', ['URL=pg://shop:abc@db'], 'cannot log in with ******'],
+  ["invalid port 'Sommerregen'", ['URL="pg://shop:Sommerregen#7@db"'], "invalid port '******'"],
+  ["invalid port 'Sommer' of shop", ['URL=pg://shop:Sommer/regen@db'], "invalid port '******' of shop"],
+  ['sesame: not found', ['DB_PASS=open sesame'], '******: not found'],
+  ['pg://shop:abc@db: Connection refused', [], 'pg://shop:******@db: Connection refused'],
+  ['the password is open sesame: Permission denied', [], 'the password ******: Permission denied'],
+  ['invalid {"apiKey": "abc"}', [], 'invalid {"apiKey ******'],
+  ['password authentication failed for user shop', [], 'password authentication failed for user shop'],
+  ['API_TOKEN is not set', [], 'API_TOKEN is not set'],
+  ['rejected sk_live_4eC39HqLyjWD', [], 'rejected ******'],
+  [
+    '/etc/shop/secret.key: Permission denied',
+    ['FILE=/etc/shop/secret.key'],
+    '/etc/shop/secret.key: Permission denied',
+  ],
+  ['swordfish: Permission denied', undefined, 'Permission denied'],
+  ['cannot log in with swordfish', undefined, undefined],
+] as const)
+  test(`"${line}" with the variables [${assignments}] has no secret`, () =>
+    assert.equal(hideUnitSecrets(line, assignments), expected));
+
+for (const [words, line, expected = line] of [
+  ['DBPW=swordfish /bin/shop', 'Failed to locate DBPW=swordfish', 'Failed to locate DBPW=******'],
+  ['shop -u bob -pswordfish', 'cannot connect: -u bob -pswordfish', 'cannot connect: -u bob -p******'],
+  ['shop --user bob:abc', 'cannot connect: --user bob:abc', 'cannot connect: --user bob:******'],
+  ['shop -a swordfish', 'cannot log in with swordfish', 'cannot log in with ******'],
+  ['shop --login=swordfish', 'cannot log in with swordfish', 'cannot log in with ******'],
+  ['shop --db-password 1234', 'cannot log in with 1234', 'cannot log in with ******'],
+  ['python3 -m shopserver', 'No module named shopserver'],
+  ['shop server --config shop.toml -f /etc/shop', 'server: cannot read shop.toml in /etc/shop'],
+  ['shop --bind 0.0.0.0:8080 --db store1:5432 -u postgres', 'postgres: 0.0.0.0:8080 or store1:5432 fails'],
+])
+  test(`the cause after "${words}" keeps no password`, () =>
+    assert.equal(hideUnitSecrets(line, listOptionValues(words.split(' '))), expected));
+
+test('the log hides the passwords of a unit, and keeps its other values', async () => {
+  const properties = {
+    'Service.Environment': ['DB_PASS=Kirsch-6', 'MODE=production', 'PASSWORD_FILE=/etc/shop/login'],
+    'Service.ExecStart': [['/bin/shop', ['shop', '--token', 'abc'], false, 0n, 0n, 0n, 0n, 0, 0, 0]],
+  };
+  const unit = {
+    name: 'shop.service',
+    readState: async () => ({}),
+    readProperty: async (_, name) => properties[name] ?? [],
+  };
+  assert.deepEqual(await readPasswords(unit), ['Kirsch-6', 'Kirsch', 'abc']);
+});

@@ -1,0 +1,115 @@
+/**
+ * Hides the secrets of a unit in the lines of its journal. The error line goes into the CIB, which more people can read than the journal,
+ * and the cluster does not know the secrets of a unit. So all that can be a secret is hidden there.
+ */
+import { readFile } from 'node:fs/promises';
+import {
+  HIDDEN_VALUE,
+  hideSecretValues,
+  isSecret,
+  listSecretValues,
+  MIN_DISTINCT_LENGTH,
+  SECRET_WORDS,
+} from '../../core/model/secrets.ts';
+import { findSystemError } from '../../core/model/system-errors.ts';
+import { waitAtMost } from '../../system/blocking-queue.ts';
+import { readProgram } from './agent-files.ts';
+import { readCommands, START_SETTINGS, STOP_SETTINGS } from './systemd-commands.ts';
+import type { Unit, UnitState } from './systemd-unit.ts';
+
+const FILE_PATIENCE_MS = 500;
+
+/** Usual messages, in which no value follows the word. */
+const NO_VALUE =
+  ' authentication failed for user |: No such process$| (?:is |has )?(?:missing|not set|required|expired)$';
+/** In `password is x` and `"token": "x"`, but not in a path. */
+const AFTER_SECRET_WORD = new RegExp(
+  String.raw`(?<![\w/.-])([\w.-]*(?:${SECRET_WORDS}|credential)\w*|key|pass|pwd|pin|bearer)(?=[\s:="'])(?!${NO_VALUE}).*`,
+  'i',
+);
+/** A long word of letters and digits, unless it is part of a path or a file name. */
+const RANDOM_WORD = /(?<![\w/+-])(?=[\w+-]*\d)(?=[\w+-]*[a-z]{2})[\w+-]{12,}(?![\w+-]|\.\w)/gi;
+
+/** `assignments` are the variables and options of the unit, as `NAME=VALUE`. If they are unknown, only the message of the C library is safe. */
+export function hideUnitSecrets(
+  line: string,
+  assignments: readonly string[] | undefined,
+): string | undefined {
+  const systemError = findSystemError(line);
+  if (assignments === undefined) return systemError;
+  const hidden = hideSecretValues(line, [
+    ...assignments.flatMap(listPrivateValues),
+    ...assignments.flatMap(listPasswords),
+  ])
+    .replace(AFTER_SECRET_WORD, `$1 ${HIDDEN_VALUE}`)
+    .replace(RANDOM_WORD, HIDDEN_VALUE);
+  return systemError === undefined || hidden.includes(systemError) ? hidden : `${hidden}: ${systemError}`;
+}
+
+/** A line without a name continues a value. */
+function parseAssignment(assignment: string): readonly [name: string, value: string] {
+  const [, name = '', value = ''] = /^(?:(\w+)\s*=\s*)?["']?(.*?)["'\\]?$/s.exec(assignment.trim()) ?? [];
+  return [name, value];
+}
+
+/** A variable with any name can have a secret. */
+function listPrivateValues(assignment: string): readonly string[] {
+  const [name, value] = parseAssignment(assignment);
+  const isPrivate = isSecret(name) || (value.length >= MIN_DISTINCT_LENGTH && !value.startsWith('/'));
+  return listSecretValues([[name, value]], () => isPrivate);
+}
+
+/** The certain secrets, and their words: a program that stumbles over the `#` in a password prints the part before it. */
+function listPasswords(assignment: string): readonly string[] {
+  const [name, value] = parseAssignment(assignment);
+  if (value.startsWith('/')) return [];
+  // Also with characters that a URL must not have there.
+  const ofUrl = /:\/\/[^:/@\s]*:(.+)@/.exec(value)?.[1] ?? [];
+  return listSecretValues([[name, value]])
+    .concat(ofUrl)
+    .flatMap(password => [password, ...(password.match(/[\p{L}\p{N}]{4,}/gu) ?? [])]);
+}
+
+/** For the log and the history, which keep the other values. */
+export async function readPasswords(unit: Unit): Promise<readonly string[]> {
+  const state = await unit.readState();
+  const assignments = state && (await readAssignments(unit, state));
+  return assignments?.flatMap(listPasswords) ?? [];
+}
+
+/** A script, a module, a file, an address or a number. A password can look like these, but they explain most failures. */
+const PLAIN_ARGUMENT = /^[cme]=|=(?:[\w./-]+\.[a-z]{1,5}|[\d.:]+|[\w.-]*:\d+)$/;
+
+/** The values of a command's options, as `NAME=VALUE`: in `--name value`, `name=value`, `-pVALUE` and `-u name:password`. */
+export const listOptionValues = (words: readonly string[]): readonly string[] =>
+  words
+    .flatMap((word, i) => {
+      const own = /^-*([\w.-]+)=(.+)/s.exec(word) ?? /^-(p)(.+)/s.exec(word);
+      const option = word.startsWith('-') ? undefined : /^-+([\w-]+)$/.exec(words[i - 1] ?? '')?.[1];
+      const [name, value] = own ? own.slice(1) : [option, word];
+      if (name === undefined || value === undefined) return [];
+      if (/^(?:u|user)$/.test(name)) return value.includes(':') ? value.replace(/^[^:]*:/, 'password=') : [];
+      return `${name.replace(/\W/g, '_')}=${value}`;
+    })
+    .filter(assignment => isSecret(assignment.replace(/=.*/s, '')) || !PLAIN_ARGUMENT.test(assignment));
+
+/** Of `Environment=`, `EnvironmentFile=` and the commands. Returns nothing if a file cannot be read in time. */
+export async function readAssignments(unit: Unit, state: UnitState): Promise<readonly string[] | undefined> {
+  if (!unit.name.endsWith('.service')) return [];
+  const direct = (await unit.readProperty(state, 'Service.Environment')) as readonly string[];
+  const files = (await unit.readProperty(state, 'Service.EnvironmentFiles')) as readonly (readonly [
+    string,
+  ])[];
+  const reading = Promise.all(files.map(([path]) => readProgram(path, readVariableFile)));
+  const texts = await waitAtMost(reading, FILE_PATIENCE_MS).catch(() => undefined);
+  const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
+  const options = commands.flatMap(({ words }) => listOptionValues(words));
+  return texts && [...direct, ...options, ...texts.flatMap(text => text.split('\n'))];
+}
+
+/** A missing file has no secrets, unless its name is a pattern for other files. */
+const readVariableFile = (path: string): Promise<string> =>
+  readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT' && !/[*?[]/.test(path)) return '';
+    throw error;
+  });
