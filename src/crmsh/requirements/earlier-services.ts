@@ -1,4 +1,4 @@
-/** What the services that start before another one can change about its needs. They are stopped on a spare node, so their work is not there yet. */
+/** Finds the needs of a service that its predecessors can meet. On a spare node, those predecessors are stopped, so their files are missing. */
 import { INSTALLED_FILE } from '../../core/health/host-facts.ts';
 import type { Inquiry } from './inquiry.ts';
 import type { Need } from './needs.ts';
