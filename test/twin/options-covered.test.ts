@@ -20,6 +20,9 @@ const UNOBSERVABLE: Readonly<Record<string, string>> = {
   'stop-escalation': 'Like early-monitor.',
   'verify-stop': 'Like early-monitor.',
   'self-heal': 'Pacemaker has no such option. test/lab/night.test.ts runs it.',
+  'check-url': 'Pacemaker has no such option. test/lab/url-check.test.ts runs it.',
+  'check-restart': 'Like check-url.',
+  'same-files': 'Only the check of a node reads it, which Pacemaker lacks.',
   ...Object.fromEntries(
     ACCEPTANCE_OPTIONS.map(({ name }) => [name, 'Only the health reads it, which Pacemaker lacks.']),
   ),

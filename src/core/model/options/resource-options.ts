@@ -123,6 +123,25 @@ export const PRIMITIVE_OPTIONS = [
     help: 'The stop is repeated for the service itself. Processes that are left then get SIGTERM, and near the end of the timeout SIGKILL. Only what is left at the timeout fails the stop. Not for an agent whose helper must stay: crm ra test checks that.',
   },
   {
+    name: 'check-url',
+    type: 'text',
+    summary: 'URL that shows whether the running service serves',
+    help: 'http://, https:// or tcp://. The node of the service requests it from itself at the interval of the monitor, and waits 10 s. Three errors or silences in a row are reported as "not serving", and cause no action. Only for a primitive: it is not inherited.',
+  },
+  {
+    name: 'check-restart',
+    type: 'duration',
+    default: '0',
+    summary: 'Time without an answer from check-url after which the monitor fails',
+    help: '0: never. It counts only when the service has answered since its start. An error, such as the status 503, is an answer. Only for a primitive: it is not inherited.',
+  },
+  {
+    name: 'same-files',
+    type: 'text',
+    summary: 'Files and folders that the service needs on each of its nodes',
+    help: 'Absolute paths, separated by spaces, such as /etc/shop. The check of a node compares them with those of the active node.',
+  },
+  {
     name: 'container-attribute-target',
     type: 'choice',
     values: ['container', 'host'],

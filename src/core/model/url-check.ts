@@ -1,0 +1,63 @@
+/** The meta attributes `check-url` and `check-restart`, which ask whether a running service serves. */
+import { parseInterval } from './interval.ts';
+
+export interface CheckTarget {
+  readonly scheme: 'http' | 'https' | 'tcp';
+  /** A name, or an address without brackets. */
+  readonly host: string;
+  readonly isAddress: boolean;
+  readonly port: number;
+  /** With the query; empty for `tcp`. */
+  readonly path: string;
+}
+
+const MAX_URL_LENGTH = 1000;
+const DEFAULT_PORTS = { http: 80, https: 443, tcp: undefined } as const;
+const EXAMPLE = 'as in http://127.0.0.1:8080/health';
+
+/** Returns the target, or the reason why the text is no URL of a check. */
+export function parseCheckUrl(text: string): CheckTarget | string {
+  if (text.length > MAX_URL_LENGTH) return `it is longer than ${MAX_URL_LENGTH} characters`;
+  if (/[^!-~]/.test(text)) return 'it has a space or a character outside of ASCII; write a space as %20';
+  const [, prefix, authority = '', rest = ''] = /^(https?|tcp):\/\/([^/?#]*)([^#]*)/i.exec(text) ?? [];
+  if (prefix === undefined) return `it must begin with http://, https:// or tcp://, ${EXAMPLE}`;
+  const scheme = prefix.toLowerCase() as CheckTarget['scheme'];
+  if (authority.includes('@')) return 'the check sends no user and no password';
+  const [, bracketed, plain, portText] = /^(?:\[(.*)\]|([^:]*))(?::([^:]*))?$/.exec(authority) ?? [];
+  const host = bracketed ?? plain;
+  if (host === undefined) return 'an IPv6 address needs brackets, as in http://[::1]:8080/';
+  if (host === '') return `it names no host, ${EXAMPLE}`;
+  const isAddress = bracketed !== undefined || /(?:^|\.)\d+\.?$/.test(host);
+  if (bracketed !== undefined && !isIpv6Address(host)) return `${host} is no IPv6 address`;
+  if (bracketed === undefined && isAddress && !isIpv4Address(host)) return `${host} is no IPv4 address`;
+  if (!isAddress && !/^[\w-]+(?:\.[\w-]+)*\.?$/.test(host)) return `${host} is no host name`;
+  if (/^[0.:]+$/.test(host)) return `${host} is no address of a host; use 127.0.0.1 or [::1]`;
+  const port = portText === undefined ? DEFAULT_PORTS[scheme] : Number(/^\d+$/.exec(portText)?.[0]);
+  if (port === undefined) return 'tcp:// needs a port, as in tcp://127.0.0.1:5432';
+  if (!(port >= 1 && port <= 65_535)) return 'its port must be a number from 1 to 65535';
+  if (scheme !== 'tcp') return { scheme, host, isAddress, port, path: rest.replace(/^\/?/, '/') };
+  return rest === '' || rest === '/' ? { scheme, host, isAddress, port, path: '' } : 'tcp:// takes no path';
+}
+
+const isIpv4Address = (text: string): boolean =>
+  /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/.test(text);
+
+function isIpv6Address(text: string): boolean {
+  const halves = text.split('::');
+  const groups = halves.flatMap(half => (half === '' ? [] : half.split(':')));
+  const hasRightLength = halves.length === 1 ? groups.length === 8 : halves.length === 2 && groups.length < 8;
+  return hasRightLength && groups.every(group => /^[\da-f]{1,4}$/i.test(group));
+}
+
+function findReason(name: string, value: string): string | undefined {
+  if (name === 'check-restart' && parseInterval(value) === undefined)
+    return 'it must be a duration, such as 60s or 2min; 0 turns it off';
+  const target = name === 'check-url' ? parseCheckUrl(value) : undefined;
+  return typeof target === 'string' ? target : undefined;
+}
+
+/** A sentence on a wrong value of `check-url` or `check-restart`. It does not repeat the value, which can have a password. */
+export function findCheckMistake(name: string, value: string): string | undefined {
+  const reason = findReason(name, value);
+  return reason && `${name} is not valid: ${reason}`;
+}
