@@ -1,6 +1,12 @@
-import { type Failure, failWith } from '../../core/base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
-import { fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
+import {
+  type FilledTemplate,
+  fillTemplate,
+  TEMPLATES,
+  type Template,
+} from '../../core/crm-language/recipes/templates.ts';
+import { readValues } from '../../core/crm-language/recipes/values.ts';
 import { commitDraft, reportProblems } from '../cib/commit.ts';
 import { loadStatements } from '../cib/load.ts';
 import { RESTORE, SETUP, TAKEOVER } from '../postgresql/templates.ts';
@@ -18,29 +24,41 @@ const SCRIPTS: typeof TEMPLATES = { ...TEMPLATES, ...DATABASE_SCRIPTS };
 
 const isDatabaseScript = (name = ''): boolean => Object.hasOwn(DATABASE_SCRIPTS, name);
 
-const parseValues = (words: readonly string[]): Record<string, string> =>
-  Object.fromEntries(words.map(word => word.split(/=(.*)/s)));
+interface Call {
+  readonly name: string;
+  readonly template: Template;
+  readonly values: Readonly<Record<string, string>>;
+}
 
-/** Fills the template with the values on the command line. */
-export function createStatements(
-  [name = '', ...words]: readonly string[],
-  templates = TEMPLATES,
-): string | Failure {
+function parseCall([name = '', ...words]: readonly string[], templates = SCRIPTS): Call | Failure {
   const template = lookUp(templates, name);
   if (template === undefined)
     return failWith(`unknown script "${name}"; valid: ${Object.keys(templates).join(', ')}`);
   if (!words.every(word => /^[\w-]+=/.test(word))) return failWith(`usage: ${RUN_USAGE}`);
-  const filled = fillTemplate(name, template, parseValues(words));
+  return { name, template, values: Object.fromEntries(words.map(word => word.split(/=(.*)/s))) };
+}
+
+function fillScript(words: readonly string[], templates = SCRIPTS): FilledTemplate {
+  const call = parseCall(words, templates);
+  return isExpectedFailure(call) ? call : fillTemplate(call.name, call.template, call.values);
+}
+
+/** Fills the template with the values on the command line. */
+export function createStatements(words: readonly string[], templates = TEMPLATES): string | Failure {
+  const filled = fillScript(words, templates);
   return filled.ok ? filled.text : filled;
 }
 
-async function runOnHosts(session: Session, [name = '', ...words]: readonly string[]): Promise<boolean> {
+async function runOnHosts(session: Session, words: readonly string[]): Promise<boolean> {
   if (words.some(word => word.startsWith('--token')))
-    return session.error(`the plan of ${name} has no token`);
-  const pairs = words.filter(word => word !== '--plan');
-  if (session.accept(createStatements([name, ...pairs], SCRIPTS)) === undefined) return false;
+    return session.error(`the plan of ${words[0]} has no token`);
+  const call = session.accept(parseCall(words.filter(word => word !== '--plan')));
+  const values = call && session.accept(readValues(call.name, call.template.parameters, call.values));
+  if (call === undefined || values === undefined) return false;
   const { runDatabaseScript } = await import('../postgresql/run-script.ts');
-  return runDatabaseScript(session, name, parseValues(pairs), { isPlan: words.includes('--plan') });
+  return runDatabaseScript(session, call.name, Object.fromEntries(values), {
+    isPlan: words.includes('--plan'),
+  });
 }
 
 function listScripts(session: Session, isBare: boolean): boolean {
@@ -117,12 +135,13 @@ export const SCRIPT_LEVEL: Level = {
       operandsWithOwnPlan: Object.keys(DATABASE_SCRIPTS),
       run: async (session, { words: [, ...words] }) => {
         if (isDatabaseScript(words[0])) return runOnHosts(session, words);
-        const text = session.accept(createStatements(words, SCRIPTS));
-        if (text === undefined) return false;
-        const problems = await loadStatements(session, text);
+        const filled = session.accept(fillScript(words));
+        if (filled === undefined) return false;
+        const problems = await loadStatements(session, filled.text);
         const ok = problems !== undefined && reportProblems(session, problems);
         const isCommitted = ok && (await commitDraft(session, { force: false }));
         session.draft = undefined;
+        if (isCommitted) for (const note of filled.notes) session.info(note);
         return isCommitted;
       },
       complete: completeScript,

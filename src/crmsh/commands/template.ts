@@ -1,9 +1,9 @@
 /** The level `configure template`. A CONFIG is a form in the user's home folder. */
 
 import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { type Failure, failWith } from '../../core/base/failure.ts';
+import { failWith } from '../../core/base/failure.ts';
 import { createForm, fillForm } from '../../core/crm-language/recipes/form.ts';
-import { TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
+import { type FilledTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import { NAME_VALUE } from '../../core/crm-language/words.ts';
 import { reportProblems } from '../cib/commit.ts';
 import { loadStatements } from '../cib/load.ts';
@@ -40,9 +40,9 @@ function saveNewForm(session: Session, words: readonly string[]): boolean {
 }
 
 /** Returns the crm syntax for a form. Fails if the form is incomplete. */
-function readStatements(session: Session, name: string): string | Failure {
+function readStatements(session: Session, name: string): FilledTemplate {
   const filled = fillForm(readUserFile(getPath(session, name)) ?? '');
-  if (filled.ok) return filled.text;
+  if (filled.ok) return filled;
   return failWith(`${name}: ${filled.message}; "edit ${name}" changes the values`);
 }
 
@@ -114,9 +114,9 @@ export const TEMPLATE_LEVEL: Level = {
         disturbsProcedures: false,
       },
       (session, name) => {
-        const text = session.accept(readStatements(session, name));
-        session.write(text ?? '');
-        return text !== undefined;
+        const filled = session.accept(readStatements(session, name));
+        session.write(filled?.text ?? '');
+        return filled !== undefined;
       },
     ),
     apply: createCommand(
@@ -128,11 +128,12 @@ export const TEMPLATE_LEVEL: Level = {
         help: 'The default is "update". "replace" deletes all other objects except the nodes.',
       },
       async (session, name, words) => {
-        const text = session.accept(readStatements(session, name));
-        if (text === undefined) return false;
+        const filled = session.accept(readStatements(session, name));
+        if (filled === undefined) return false;
+        for (const note of filled.notes) session.info(note);
         const problems = await loadStatements(
           session,
-          text,
+          filled.text,
           words.includes('replace') ? 'replace' : 'update',
         );
         return problems !== undefined && reportProblems(session, problems);

@@ -23,7 +23,7 @@ export function createForm(
   }
   const unknown = Object.keys(values).find(name => !parameters.includes(name));
   if (unknown !== undefined) return failWith(`unknown parameter ${unknown}; valid: ${parameters.join(', ')}`);
-  return { ok: true, text: sections.join('\n') };
+  return { ok: true, text: sections.join('\n'), notes: [] };
 }
 
 const formatParameters = ({ parameters }: Template, values: Readonly<Record<string, string>>): string =>
@@ -39,13 +39,15 @@ export function fillForm(form: string): FilledTemplate {
   const sections = parseForm(form);
   if (isExpectedFailure(sections)) return sections;
   let text = '';
+  const notes: string[] = [];
   for (const { name, values } of sections) {
     const template = lookUp(TEMPLATES, name);
     const filled = template === undefined ? refuseTemplate(name) : fillTemplate(name, template, values);
     if (!filled.ok) return filled;
     text += filled.text;
+    notes.push(...filled.notes);
   }
-  return { ok: true, text };
+  return { ok: true, text, notes };
 }
 
 interface Section {
@@ -57,7 +59,7 @@ function parseForm(form: string): readonly Section[] | Failure {
   const sections: Section[] = [];
   for (const [i, line] of form.split('\n').entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
-    const [, name, parameter, value] = /^(?:\[(.+)\]|(\w+)\s*=\s*(.*))$/.exec(line.trim()) ?? [];
+    const [, name, parameter, value] = /^(?:\[(.+)\]|([\w-]+)\s*=\s*(.*))$/.exec(line.trim()) ?? [];
     const section = sections.at(-1);
     if (name !== undefined) sections.push({ name, values: {} });
     else if (section === undefined || parameter === undefined)

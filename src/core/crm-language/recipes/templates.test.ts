@@ -1,21 +1,19 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { createExampleValues } from '../../../../test/support/data/recipe-values.ts';
 import { createBench } from '../../../../test/support/data/shell-fixture.ts';
 import { failWith } from '../../base/failure.ts';
+import { createForm, fillForm } from './form.ts';
 import { fillTemplate, TEMPLATES } from './templates.ts';
 
 test('every script creates a valid configuration, with and without its optional parameters', async context => {
   const { crm, createShell, file, takeErrors } = createBench(context);
   const texts = Object.entries(TEMPLATES).flatMap(([name, template]) =>
     [true, false].map(isComplete => {
-      const values = Object.entries(template.parameters)
-        .filter(([, { isOptional }]) => isComplete || isOptional === undefined)
-        .map(([key]) => [
-          key,
-          { resource: `virtual-ip-${isComplete}`, storage: 'lvm-true', count: '3', unit: 'shop' }[key] ??
-            'x y',
-        ]);
+      const values = Object.entries(createExampleValues(template)).filter(
+        ([key]) => isComplete || !template.parameters[key].isOptional,
+      );
       const filled = fillTemplate(name, template, {
         id: `${name}-${isComplete}`,
         ...Object.fromEntries(values),
@@ -24,7 +22,7 @@ test('every script creates a valid configuration, with and without its optional 
       return filled.text;
     }),
   );
-  const shell = createShell(`property stonith-enabled=false\n${texts.join('')}`);
+  const shell = createShell(`property stonith-enabled=false\nprimitive site Dummy\n${texts.join('')}`);
   shell.session.isSingleCommand = true;
   assert.ok(await shell.executeWords(['configure', 'load', 'update', '-']), takeErrors());
   assert.ok(await crm('script', 'run', 'virtual-ip', 'ip=1.2.3.4'), takeErrors());
@@ -39,7 +37,7 @@ test('missing and unknown parameters are named', () => {
   assert.ok(template);
   assert.deepEqual(
     fillTemplate('virtual-ip', template, {}),
-    failWith('virtual-ip needs values for: ip (IP address)'),
+    failWith('virtual-ip needs values for: ip (IP address, such as 192.0.2.9 or 192.0.2.9/24)'),
   );
   const unknown = fillTemplate('virtual-ip', template, { ip: '1.2.3.4', foo: '1' });
   assert.ok(!unknown.ok && unknown.message.includes('foo'));
@@ -78,4 +76,50 @@ test('an application mounts its file system first, and sets self-heal on nothing
 test('an application refuses a part of a file system, and a path as its unit', () => {
   assert.match(fillApplication({ directory: '/srv' }).message, /needs values for: device .*, fstype /);
   assert.match(fillApplication({ unit: '/etc/shop.service' }).message, /cannot use "\S+" for unit/);
+});
+
+test('the declarations of an application are meta attributes of its unit only', () => {
+  const { text, notes } = fillApplication({
+    'self-heal': 'yes',
+    'check-url': 'http://localhost:8080/up?full=1',
+    'check-restart': '2min',
+    'same-files': '/etc/shop,/opt/shop',
+  });
+  assert.match(
+    text,
+    /^primitive shop-unit systemd:shop meta verify-stop=true self-heal=true check-url="http:\/\/localhost:8080\/up\?full=1" check-restart=2min same-files="\/etc\/shop \/opt\/shop" \\$/m,
+  );
+  assert.match(text, /^group shop shop-ip shop-unit$/m);
+  assert.deepEqual(notes, []);
+  assert.match(fillApplication({ 'check-restart': '2min' }).message, /needs values for: check-url /);
+});
+
+test('an application without self-heal gets one line with a command that declares it', async context => {
+  const { crm, file, takeErrors } = createBench(context);
+  await crm('configure', 'property', 'stonith-enabled=false');
+  const run = (...words) => crm('script', 'run', 'application', 'unit=shop', ...words);
+  assert.ok(await run('id=a', 'ip=192.0.2.1', 'self-heal=false'));
+  assert.doesNotMatch(takeErrors(), /stays stopped/);
+  assert.ok(await run('id=b', 'ip=192.0.2.2'));
+  const [, command] = /^INFO: .* b stays stopped until "crm resource retry b"\..*: crm (.*)$/m.exec(
+    takeErrors(),
+  );
+  assert.ok(await crm(...command.split(' ')), takeErrors());
+  assert.match(
+    readFileSync(file, 'utf8'),
+    /id="b-unit-meta_attributes-self-heal" name="self-heal" value="true"/,
+  );
+});
+
+test('a wrong value changes nothing, and each one is named', async context => {
+  const { crm, file, takeErrors } = createBench(context);
+  const before = readFileSync(file, 'utf8');
+  assert.equal(await crm('script', 'run', 'nginx', 'ip=shop.example', 'configfile=nginx.conf'), false);
+  assert.match(takeErrors(), /"nginx.conf" for configfile: expected a path .*\n.*"shop.example" for ip: /);
+  assert.equal(readFileSync(file, 'utf8'), before);
+});
+
+test('a form keeps the parameters with a hyphen', () => {
+  const form = createForm(['application'], { id: 'shop', unit: 'shop', ip: '1.2.3.4', 'self-heal': 'true' });
+  assert.match(fillForm(form.text).text, /systemd:shop meta verify-stop=true self-heal=true /);
 });

@@ -1,14 +1,8 @@
 /** Ready-made configurations of common services, in crm syntax with parameters. */
-import { type Failure, failWith } from '../../base/failure.ts';
-
-interface TemplateParameter {
-  readonly help: string;
-  /** Without a default, the parameter is required, unless it is optional. */
-  readonly default?: string;
-  readonly isOptional?: true;
-  /** For a value that stands in the text without quotes. */
-  readonly pattern?: RegExp;
-}
+import { type Failure, isExpectedFailure } from '../../base/failure.ts';
+import { quote } from '../words.ts';
+import * as types from './parameter-types.ts';
+import { readValues, type TemplateParameter } from './values.ts';
 
 export interface Template {
   readonly category: string;
@@ -17,15 +11,20 @@ export interface Template {
   readonly parameters: Readonly<Record<string, TemplateParameter>>;
   /** Crm syntax. `{name}` stands for a parameter. If an optional one has no value, its `key={name}` is left out, or else its line. */
   readonly text: string;
-  /** Another text, for optional parameters that make sense only together. */
-  readonly variant?: { readonly parameters: readonly string[]; readonly text: string };
+  /** Another text, if this optional parameter has a value. */
+  readonly variant?: { readonly parameter: string; readonly text: string };
 }
 
-const optional = (help: string): TemplateParameter => ({ help, isOptional: true });
+const required = (type: types.ParameterType, help: string): TemplateParameter => ({ type, help });
+const optional = (type: types.ParameterType, help: string): TemplateParameter => ({
+  type,
+  help,
+  isOptional: true,
+});
 
 const ADDRESS = {
-  ip: { help: 'IP address' },
-  cidr_netmask: optional('length of the network part, such as 24'),
+  ip: required(types.ADDRESS, 'IP address, such as 192.0.2.9 or 192.0.2.9/24'),
+  cidr_netmask: optional(types.NETMASK, 'length of the network part, such as 24'),
 };
 
 /** `self-heal` stands on primitives only. On a group, it would also cover a file system that somebody adds later. */
@@ -49,9 +48,9 @@ const formatCarrierWatch = ({ id, resource }: { readonly id: string; readonly re
 clone ${id} ${id}-watch
 location ${id}-preferred ${resource} rule 10000: not_defined ${id} or ${id} ne 0`;
 
-/** The unit has no `self-heal`: only its owner can judge whether a start harms a repair of its data. */
+/** The unit has no `self-heal` by default: only its owner can judge whether a start harms a repair of its data. */
 const formatApplication = (members: string): string => `${OWN_ADDRESS}
-primitive {id}-unit systemd:{unit} meta verify-stop=true \\
+primitive {id}-unit systemd:{unit} meta verify-stop=true self-heal={self-heal} check-url={check-url} check-restart={check-restart} same-files={same-files} \\
   op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=30s
 group {id} ${members}
 ${formatCarrierWatch({ id: '{id}-carrier', resource: '{id}' })}`;
@@ -61,23 +60,46 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
     category: 'Basic',
     summary: 'your own systemd unit with an address, and optionally a file system',
     parameters: {
-      unit: { help: 'name of the unit, such as shop', pattern: /^[\w.@-]+$/ },
+      unit: required(types.UNIT, 'name of the unit, such as shop'),
       ...ADDRESS,
-      nic: optional('network interface'),
-      device: optional('shared disk with its file system, such as /dev/sdb1'),
-      directory: optional('mount point of that disk'),
-      fstype: optional('type of that file system, such as xfs or ext4'),
+      nic: optional(types.INTERFACE, 'network interface'),
+      device: {
+        ...optional(types.DEVICE, 'shared disk with its file system, such as /dev/sdb1'),
+        needs: ['directory', 'fstype'],
+      },
+      directory: { ...optional(types.MOUNT_POINT, 'mount point of that disk'), needs: ['device', 'fstype'] },
+      fstype: {
+        ...optional(types.FILE_SYSTEM_TYPE, 'type of that file system, such as xfs or ext4'),
+        needs: ['device', 'directory'],
+      },
+      'self-heal': {
+        ...optional(types.BOOLEAN, 'true: the cluster may start it again at any moment, on any node'),
+        noteWithoutValue:
+          'after failed starts on all nodes, {id} stays stopped until "crm resource retry {id}". If it may start at any moment on any node, declare that: crm resource meta {id}-unit set self-heal true',
+      },
+      'check-url': optional(
+        types.CHECK_URL,
+        'URL that shows whether it serves, such as http://localhost:8080/health',
+      ),
+      'check-restart': {
+        ...optional(types.CHECK_DURATION, 'restart it when that URL is silent for this long, such as 2min'),
+        needs: ['check-url'],
+      },
+      'same-files': optional(
+        types.PATHS,
+        'files and folders that must be equal on all nodes, such as /etc/shop',
+      ),
     },
     text: formatApplication('{id}-ip {id}-unit'),
     variant: {
-      parameters: ['device', 'directory', 'fstype'],
+      parameter: 'device',
       text: `${formatFileSystem('{id}-files')}\n${formatApplication('{id}-files {id}-ip {id}-unit')}`,
     },
   },
   'virtual-ip': {
     category: 'Basic',
     summary: 'an IP address that moves between the nodes',
-    parameters: { ...ADDRESS, nic: optional('network interface') },
+    parameters: { ...ADDRESS, nic: optional(types.INTERFACE, 'network interface') },
     text: `primitive {id} ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta verify-stop=true self-heal=true \\
   op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s`,
   },
@@ -85,9 +107,9 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
     category: 'Basic',
     summary: 'move a service off a host that has lost the cable for its address',
     parameters: {
-      ip: { help: 'address of the service' },
-      nic: optional('network interface'),
-      resource: optional('id of the service; without it, the health only reports the loss'),
+      ip: required(types.ADDRESS, 'address of the service'),
+      nic: optional(types.INTERFACE, 'network interface'),
+      resource: optional(types.ID, 'id of the service; without it, the health only reports the loss'),
     },
     text: formatCarrierWatch({ id: '{id}', resource: '{resource}' }),
   },
@@ -95,8 +117,8 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
     category: 'Basic',
     summary: 'keep a service on the nodes that reach their gateway',
     parameters: {
-      host_list: { help: 'addresses to ping; one that answers is enough' },
-      resource: { help: 'id of the service' },
+      host_list: required(types.HOSTS, 'addresses to ping; one that answers is enough'),
+      resource: required(types.ID, 'id of the service'),
     },
     text: `primitive {id}-ping ocf:pacemaker:ping params host_list={host_list} name={id} dampen=10s attempts=3 timeout=1 meta self-heal=true \\
   op start timeout=60s op stop timeout=20s op monitor interval=10s timeout=60s
@@ -106,18 +128,21 @@ location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} nu
   mailto: {
     category: 'Basic',
     summary: 'mail to the administrator when its group moves',
-    parameters: { email: { help: 'mail address' }, subject: optional('subject of the mails') },
+    parameters: {
+      email: required(types.MAIL_ADDRESSES, 'mail address'),
+      subject: optional(types.TEXT, 'subject of the mails'),
+    },
     text: 'primitive {id} ocf:heartbeat:MailTo params email={email} subject={subject} meta self-heal=true op monitor interval=10s timeout=10s',
   },
   filesystem: {
     category: 'Storage',
     summary: 'a file system that is mounted on one node',
     parameters: {
-      device: { help: 'device, such as /dev/sdb1' },
-      directory: { help: 'mount point' },
-      fstype: { help: 'type, such as xfs or ext4' },
-      options: optional('mount options'),
-      storage: optional('id of the resource that activates the volume group'),
+      device: required(types.DEVICE, 'device, such as /dev/sdb1'),
+      directory: required(types.MOUNT_POINT, 'mount point'),
+      fstype: required(types.FILE_SYSTEM_TYPE, 'type, such as xfs or ext4'),
+      options: optional(types.OPTION_LIST, 'mount options'),
+      storage: optional(types.ID, 'id of the resource that activates the volume group'),
     },
     text: `${formatFileSystem('{id}')}
 ${ON_STORAGE}`,
@@ -125,14 +150,14 @@ ${ON_STORAGE}`,
   lvm: {
     category: 'Storage',
     summary: 'a volume group that is active on one node',
-    parameters: { vgname: { help: 'name of the volume group' } },
+    parameters: { vgname: required(types.VOLUME_GROUP, 'name of the volume group') },
     text: `primitive {id} ocf:heartbeat:LVM-activate params vgname={vgname} vg_access_mode=system_id \\
   op start timeout=90s op stop timeout=90s op monitor interval=30s timeout=90s`,
   },
   drbd: {
     category: 'Storage',
     summary: 'a DRBD device, promoted on one of two nodes',
-    parameters: { drbd_resource: { help: 'name of the resource in the configuration of DRBD' } },
+    parameters: { drbd_resource: required(types.NAME, 'name of the resource in the configuration of DRBD') },
     text: `primitive {id} ocf:linbit:drbd params drbd_resource={drbd_resource} \\
   op start timeout=240s op stop timeout=100s op promote timeout=90s op demote timeout=90s op notify timeout=90s \\
   op monitor interval=29s role=Promoted timeout=20s op monitor interval=31s role=Unpromoted timeout=20s
@@ -142,14 +167,20 @@ clone {id}-clone {id} meta promotable=true promoted-max=1 clone-max=2 notify=tru
     category: 'Server',
     summary: 'an NFS server with an exported folder and an address',
     parameters: {
-      directory: { help: 'folder to export' },
-      clientspec: { help: 'clients that can mount it', default: '*' },
-      fsid: { help: 'number of the file system', default: '1' },
-      options: optional('export options; without rw, clients can only read'),
+      directory: required(types.PATH, 'folder to export'),
+      clientspec: { type: types.NFS_CLIENTS, help: 'clients that can mount it', default: '*' },
+      fsid: { type: types.NFS_ID, help: 'number of the file system', default: '1' },
+      options: optional(types.OPTION_LIST, 'export options; without rw, clients can only read'),
       ...ADDRESS,
-      storage: optional('id of the resource that mounts the file system'),
-      state: optional('folder on that file system, outside the export; without it, a move loses the locks'),
-      scope: optional('name of the server, the same on all nodes; without it, a move loses the locks'),
+      storage: optional(types.ID, 'id of the resource that mounts the file system'),
+      state: optional(
+        types.PATH,
+        'folder on that file system, outside the export; without it, a move loses the locks',
+      ),
+      scope: optional(
+        types.NAME,
+        'name of the server, the same on all nodes; without it, a move loses the locks',
+      ),
     },
     // The agent would write its backup as root into the exported folder, through any link that a client has put there.
     text: `primitive {id}-daemon ocf:heartbeat:nfsserver params nfs_shared_infodir={state} nfs_server_scope={scope} \\
@@ -163,7 +194,7 @@ ${ON_STORAGE}`,
   apache: {
     category: 'Server',
     summary: 'the Apache web server with an address',
-    parameters: { configfile: optional('path of httpd.conf'), ...ADDRESS },
+    parameters: { configfile: optional(types.PATH, 'path of httpd.conf'), ...ADDRESS },
     text: `${OWN_ADDRESS}
 primitive {id}-server ocf:heartbeat:apache params configfile={configfile} meta verify-stop=true self-heal=true \\
   op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=20s
@@ -172,7 +203,7 @@ group {id} {id}-ip {id}-server`,
   nginx: {
     category: 'Server',
     summary: 'the web server nginx with an address',
-    parameters: { configfile: optional('path of nginx.conf'), ...ADDRESS },
+    parameters: { configfile: optional(types.PATH, 'path of nginx.conf'), ...ADDRESS },
     text: `${OWN_ADDRESS}
 primitive {id}-server ocf:heartbeat:nginx params configfile={configfile} meta self-heal=true \\
   op start timeout=60s op stop timeout=60s op monitor interval=10s timeout=30s
@@ -191,10 +222,10 @@ group {id} {id}-ip {id}-server`,
     category: 'Database',
     summary: 'a MySQL or MariaDB server with an address',
     parameters: {
-      datadir: optional('folder of the data'),
-      config: optional('path of my.cnf'),
+      datadir: optional(types.PATH, 'folder of the data'),
+      config: optional(types.PATH, 'path of my.cnf'),
       // The default of Debian's agent is in a folder that Debian's MariaDB does not create.
-      log: { help: 'path of the error log', default: '/var/log/mysqld.log' },
+      log: { type: types.PATH, help: 'path of the error log', default: '/var/log/mysqld.log' },
       ...ADDRESS,
     },
     text: `${OWN_ADDRESS}
@@ -206,8 +237,11 @@ group {id} {id}-ip {id}-server`,
     category: 'Database',
     summary: 'MariaDB with Galera, writable on several nodes',
     parameters: {
-      wsrep_cluster_address: { help: 'the names of the nodes, as in gcomm://node1,node2,node3' },
-      count: { help: 'number of these nodes', default: '3' },
+      wsrep_cluster_address: required(
+        types.GALERA_ADDRESS,
+        'the names of the nodes, as in gcomm://node1,node2,node3',
+      ),
+      count: { type: types.COUNT, help: 'number of these nodes', default: '3' },
     },
     text: `primitive {id}-server ocf:heartbeat:galera params wsrep_cluster_address={wsrep_cluster_address} \\
   op start timeout=120s op stop timeout=120s op promote timeout=300s op demote timeout=120s \\
@@ -229,7 +263,7 @@ order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   libvirt: {
     category: 'Server',
     summary: 'a virtual machine of libvirt, with live migration',
-    parameters: { config: { help: 'path of the XML definition, the same on all nodes' } },
+    parameters: { config: required(types.PATH, 'path of the XML definition, the same on all nodes') },
     text: `primitive {id} ocf:heartbeat:VirtualDomain \\
   params config={config} hypervisor=qemu:///system migration_transport=ssh meta allow-migrate=true \\
   op start timeout=90s op stop timeout=90s op monitor interval=10s timeout=30s \\
@@ -237,44 +271,38 @@ order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   },
 };
 
-export type FilledTemplate = { readonly ok: true; readonly text: string } | Failure;
+/** The user should see the notes when the text is used. */
+export type FilledTemplate =
+  | { readonly ok: true; readonly text: string; readonly notes: readonly string[] }
+  | Failure;
 
-/** Replaces the parameters in the text. */
-export function fillTemplate(
-  name: string,
-  template: Template,
-  values: Readonly<Record<string, string>>,
-): FilledTemplate {
-  const { parameters } = template;
-  const variant = template.variant?.parameters.some(key => key in values) ? template.variant : undefined;
-  const { text } = variant ?? template;
-  const unknown = Object.keys(values).find(key => key !== 'id' && !Object.hasOwn(parameters, key));
-  if (unknown !== undefined) return failWith(`${name} has no parameter ${unknown}`);
-  const allValues = new Map<string, string>([['id', name]]);
-  for (const [key, parameter] of Object.entries(parameters))
-    if (parameter.default !== undefined) allValues.set(key, parameter.default);
-  for (const [key, value] of Object.entries(values)) allValues.set(key, value);
-  const missing = Object.entries(parameters).filter(
-    ([key, { isOptional }]) => (!isOptional || variant?.parameters.includes(key)) && !allValues.has(key),
-  );
-  if (missing.length > 0) {
-    const list = missing.map(([key, { help }]) => `${key} (${help})`).join(', ');
-    return failWith(`${name} needs values for: ${list}`);
-  }
-  for (const [key, value] of allValues)
-    if (parameters[key]?.pattern?.test(value) === false)
-      return failWith(`${name} cannot use "${value}" for ${key} (${parameters[key].help})`);
+/** Checks the values, and puts them into the text. */
+export function fillTemplate(name: string, template: Template, written: types.Values): FilledTemplate {
+  const { parameters, variant } = template;
+  const given = readValues(name, parameters, written);
+  if (isExpectedFailure(given)) return given;
+  const values = new Map([['id', name], ...given]);
+  const { text } = variant !== undefined && values.has(variant.parameter) ? variant : template;
   const filled = text
-    .replace(/ ?[\w-]+=\{(\w+)\}/g, (word, key: string) => (allValues.has(key) ? word : ''))
-    .replace(/\n.*/g, line => (listPlaceholders(line).every(key => allValues.has(key)) ? line : ''))
-    .replace(/(=?)\{(\w+)\}/g, (_, sign: string, key: string) => {
-      const value = allValues.get(key) ?? '';
-      return sign === '' ? value : `=${quoteValue(value)}`;
-    });
+    .replace(/ ?[\w-]+=\{([\w-]+)\}/g, (word, key: string) => (values.has(key) ? word : ''))
+    .replace(/\n.*/g, line => (listPlaceholders(line).every(key => values.has(key)) ? line : ''));
+  const notes = Object.entries(parameters).flatMap(([key, { noteWithoutValue }]) =>
+    noteWithoutValue === undefined || values.has(key) ? [] : insertValues(noteWithoutValue, values),
+  );
   // Without any value, `params` would have no meaning.
-  return { ok: true, text: `${filled.replace(/ params(?= \\\n| op | meta )/g, '')}\n` };
+  return {
+    ok: true,
+    text: `${insertValues(filled.replace(/ params(?= \\\n| op | meta )/g, ''), values)}\n`,
+    notes,
+  };
 }
 
-const listPlaceholders = (text: string): readonly string[] => text.match(/(?<=\{)\w+(?=\})/g) ?? [];
+const insertValues = (text: string, values: ReadonlyMap<string, string>): string =>
+  text.replace(/(=?)\{([\w-]+)\}/g, (_, sign: string, key: string) => {
+    const value = values.get(key) ?? '';
+    return sign === '' ? value : `=${quoteValue(value)}`;
+  });
 
-const quoteValue = (value: string): string => (/^[\w./:@-]+$/.test(value) ? value : JSON.stringify(value));
+const listPlaceholders = (text: string): readonly string[] => text.match(/(?<=\{)[\w-]+(?=\})/g) ?? [];
+
+const quoteValue = (value: string): string => (/^[\w./:@-]+$/.test(value) ? value : quote(value));

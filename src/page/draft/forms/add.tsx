@@ -71,7 +71,7 @@ function RecipeDialog({ name, template }: { readonly name: string; readonly temp
     <Dialog
       title={`Add ${template.summary}`}
       action="Add to draft"
-      onSubmit={() => filled.ok && addObjects(filled.text)}
+      onSubmit={() => (filled.ok ? addObjects(filled.text) : Promise.reject(new Error(filled.message)))}
     >
       <Field
         label="Name"
@@ -90,6 +90,12 @@ function RecipeDialog({ name, template }: { readonly name: string; readonly temp
         />
       ))}
       <pre>{filled.ok ? filled.text : template.text}</pre>
+      {filled.ok &&
+        filled.notes.map(note => (
+          <p key={note} className="hint">
+            Note: {note}
+          </p>
+        ))}
     </Dialog>
   );
 }

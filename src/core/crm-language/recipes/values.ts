@@ -1,0 +1,73 @@
+/** Checks the values that a user gives to a recipe. */
+import { type Failure, failWith, failWithAny } from '../../base/failure.ts';
+import { findSimilarName } from '../../base/similar-name.ts';
+import { ID, type ParameterType, TEXT, type Values } from './parameter-types.ts';
+
+export interface TemplateParameter {
+  readonly type?: ParameterType;
+  readonly help: string;
+  /** Without a default, the parameter is required, unless it is optional. */
+  readonly default?: string;
+  readonly isOptional?: true;
+  /** Optional parameters that become required with this one. */
+  readonly needs?: readonly string[];
+  /** What it means to leave this parameter out. `{name}` stands for a parameter. */
+  readonly noteWithoutValue?: string;
+}
+
+type Parameters = Readonly<Record<string, TemplateParameter>>;
+
+const ID_PARAMETER: TemplateParameter = { type: ID, help: 'id of the resource', isOptional: true };
+
+/** Returns the values in the spelling of the agents, with the defaults. */
+export function readValues(
+  recipe: string,
+  ownParameters: Parameters,
+  written: Values,
+): ReadonlyMap<string, string> | Failure {
+  const parameters: Parameters = { id: ID_PARAMETER, ...ownParameters };
+  const unknown = Object.keys(written).find(key => !Object.hasOwn(parameters, key));
+  if (unknown !== undefined) {
+    const similar = findSimilarName(unknown, Object.keys(parameters));
+    return failWith(`${recipe} has no parameter ${unknown}${similar ? `; did you mean ${similar}?` : ''}`);
+  }
+  const texts = dropEmptyValues(parameters, written);
+  const values = new Map<string, string>();
+  const problems: string[] = [];
+  const implied: Record<string, string> = {};
+  for (const [key, { type = TEXT, default: preset }] of Object.entries(parameters)) {
+    const text = texts[key] ?? implied[key] ?? preset;
+    if (text === undefined) continue;
+    const value = /\p{Cc}/u.test(text) ? undefined : type.read(text, texts);
+    if (value === undefined)
+      problems.push(
+        type.explain?.(text) ??
+          `${recipe} cannot use ${JSON.stringify(text)} for ${key}: expected ${type.expected}, such as ${type.example}`,
+      );
+    else {
+      values.set(key, value);
+      Object.assign(implied, type.imply?.(text));
+    }
+  }
+  return failWithAny(problems) ?? findMissingValues(recipe, parameters, values) ?? values;
+}
+
+/** A script passes `nic=$NIC` also without a value. An empty id is a mistake, which would drop a constraint. */
+const dropEmptyValues = (parameters: Parameters, written: Values): Values =>
+  Object.fromEntries(
+    Object.entries(written)
+      .map(([key, text]) => [key, text.trim()] as const)
+      .filter(([key, text]) => text !== '' || !parameters[key]?.isOptional || parameters[key].type === ID),
+  );
+
+function findMissingValues(
+  recipe: string,
+  parameters: Parameters,
+  values: ReadonlyMap<string, string>,
+): Failure | undefined {
+  const needed = [...values.keys()].flatMap(key => parameters[key]?.needs ?? []);
+  const missing = Object.entries(parameters)
+    .filter(([key, { isOptional }]) => (!isOptional || needed.includes(key)) && !values.has(key))
+    .map(([key, { help }]) => `${key} (${help})`);
+  return missing.length === 0 ? undefined : failWith(`${recipe} needs values for: ${missing.join(', ')}`);
+}

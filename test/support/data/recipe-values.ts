@@ -1,0 +1,10 @@
+/** For tests: valid values for the parameters of a recipe. Other resources are named `site`. */
+import type { Template } from '../../../src/core/crm-language/recipes/templates.ts';
+
+export const createExampleValues = ({ parameters }: Template): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(parameters).flatMap(([key, parameter]) => {
+      const value = parameter.default ?? parameter.type?.example;
+      return value === undefined ? [] : [[key, value]];
+    }),
+  );
