@@ -7,6 +7,7 @@ import { quoteForShell } from '../system/ssh/host-command.ts';
 import { runCommand } from '../system/ssh/run-command.ts';
 import { collectNodes, findReportNodes } from './report/collect-nodes.ts';
 import { definition } from './report/definition.ts';
+import { parseNamePattern } from './report/mask.ts';
 import { parseReportTime } from './report/report-time.ts';
 import { createReportFolder, packReport, summarizeReport } from './report/write-report.ts';
 import type { OptionValues } from './shared/command-line.ts';
@@ -37,6 +38,7 @@ export const tool: Tool<typeof definition.options> = {
     const [extra] = operands.slice(values.dest === undefined ? 1 : 0);
     if (extra !== undefined)
       throw new ToolError('usage', `extra word "${extra}"; put a value with blanks in quotes`);
+    const maskedNames = values.mask.map(readNamePattern);
     const folder = chooseFolder(values.dest ?? operands[0], invocation, now);
     report.line(`Collecting data from ${nodes.map(({ name }) => name).join(' ')}`);
     createReportFolder(folder);
@@ -44,7 +46,7 @@ export const tool: Tool<typeof definition.options> = {
       from,
       to,
       logFiles: values.logfile,
-      maskedNames: values.mask,
+      maskedNames,
       logPatterns: values.pattern,
       ...(values.rsh === undefined ? {} : { rsh: values.rsh }),
     });
@@ -63,6 +65,12 @@ async function readTime(text: string | undefined, now: Instant): Promise<Instant
   const { status, output } = await runCommand({ script: `date -d ${quoteForShell(text)} +%s` });
   if (status !== 0) throw failure(`"${text}" is not a time; use "YYYY-MM-DD HH:MM:SS"`);
   return instant(Number(output) * 1000);
+}
+
+function readNamePattern(text: string): string {
+  const pattern = parseNamePattern(text);
+  if (pattern === undefined) throw new ToolError('usage', `--mask: "${text}" is not a regular expression`);
+  return pattern;
 }
 
 function chooseFolder(name: string | undefined, { environment }: Invocation, now: Instant): string {

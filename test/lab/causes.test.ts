@@ -74,11 +74,14 @@ location only-node1 /^(shop|bad)/ resource-discovery=never -inf: node2`);
     );
     const health = await run('crm_mon -1 --exclude=all --include=health');
     const cib = await run('cibadmin -Q');
+    await run('crm_report --single-node --from "1 hour ago" --as-directory /root/report');
     await run(`crm -F configure delete bad-disk ${units.map((_, i) => `bad${i}`).join(' ')}`);
     for (const [i, [, cause]] of Object.values(UNITS).entries())
       assert.match(health, new RegExp(`bad${i} failed.*(?:${cause.source})`));
     assert.match(health, /Couldn't mount.*; mount: \/mnt: /);
     assert.doesNotMatch(cib, /swordfish/);
+    assert.match(await run('cat /root/report/node1/journal.log'), /sh\[\d+\]: cannot log in with \*{4}\n/);
+    assert.equal(await run('grep -rl swordfish /root/report /var/log/pacemaker || true'), '');
   });
 
   test('the command for a forgotten promotable=true starts the service that waits', async () => {

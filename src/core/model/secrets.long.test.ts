@@ -1,19 +1,18 @@
 /** The same secrets, through every output. */
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createProcedureBench, SERVICES } from '../../../test/support/clusters/procedure-fixture.ts';
 import { startServer } from '../../../test/support/clusters/simulated-server.ts';
 import { createBench } from '../../../test/support/data/shell-fixture.ts';
+import { maskFiles } from '../../../test/support/hosts/masked-report.ts';
 import { createSecretFilter } from '../../host/agents/secret-filter.ts';
 import { createRejection } from '../../planning/agents/changed-agents.ts';
 import { applyChange, formatText } from '../../planning/change.ts';
 import { readXml } from '../../planning/planner.ts';
 import { hideSecrets } from '../../planning/secrets.ts';
 import { createCib } from '../../playground/example.ts';
-import { createMask } from '../../tools/report/mask.ts';
 import { quote } from '../crm-language/words.ts';
 import { decodeEvents, encodeEvents } from '../messages/recorder.ts';
 import { formatXml } from '../xml/format.ts';
@@ -44,13 +43,6 @@ function assertHidden(output: unknown, name: string): void {
   assert.match(text, /visible/, name);
   assert.deepEqual(text.match(/.{0,20}plum\d+/g), null, name);
 }
-
-const mask = (input: string): string =>
-  execFileSync('sed', ['-E', createMask([])], {
-    input,
-    encoding: 'utf8',
-    env: { ...process.env, LC_ALL: 'C' },
-  });
 
 test('the plans, the history and the export of the shell have no secret', async context => {
   const { crm, cluster } = createProcedureBench(context, SERVICES);
@@ -92,12 +84,16 @@ test('the role view reads no secret, also not in a change that an older release 
   assertHidden(decodeEvents(encodeEvents([old])), 'an old event');
 });
 
-test('a report has no secret, and its files stay valid', () => {
-  assertHidden(formatText(readXml(mask(formatXml(createCib(TEXT), { pretty: true })))), 'the CIB');
-  assertHidden(JSON.parse(mask(JSON.stringify({ after: TEXT, summaries: PAIRS }))), 'an event');
-  assertHidden(mask(TEXT), 'a log');
-  const settings = 'totem {\n\ttoken: 3000\n\ttoken_coefficient: 650\n}\n';
-  assert.equal(mask(`${settings}password: plum1\n`), `${settings}password: ****\n`);
+test('a report has no secret, and its files stay valid', async context => {
+  const files = await maskFiles(context, {
+    'cib.xml': formatXml(createCib(TEXT), { pretty: true }),
+    'events.jsonl': JSON.stringify({ after: TEXT, summaries: PAIRS }),
+    'cib.txt': TEXT,
+    'pacemaker.log.extract.txt': `${TEXT}${JSON.stringify(TEXT)}\n${formatXml(createCib(TEXT))}`,
+  });
+  assertHidden(formatText(readXml(files['cib.xml'])), 'the CIB');
+  assertHidden(JSON.parse(files['events.jsonl']), 'an event');
+  for (const name of ['cib.txt', 'pacemaker.log.extract.txt']) assertHidden(files[name], name);
 });
 
 test('the output of an agent has no secret in a log, an alert or a warning', () => {

@@ -1,6 +1,5 @@
-/** The one definition of a secret. The exported patterns are also POSIX expressions, for the report of a host that has only `sed`. */
-import { lookUp } from '../base/table.ts';
-import { escapePattern } from '../base/text.ts';
+/** The one definition of a secret, and the one masker for the text of other programs: `createMasker`. */
+import { toValuePattern } from './value-spellings.ts';
 
 export const HIDDEN_VALUE = '******';
 
@@ -8,25 +7,25 @@ export const HIDDEN_VALUE = '******';
 export const SECRET_MARK = 'lrm://';
 
 /** A value is secret if its name contains one of these. */
-export const SECRET_WORDS =
-  'passw|passphrase|secret|token|community|authorization|webhook_header|(api|access|private|auth|shared)[_-]?key';
+const SECRET_WORDS =
+  'passw|passphrase|requirepass|masterauth|secret|token|community|authorization|webhook_header|(api|access|private|auth|shared)[_-]?key';
 /** Or if its last word is one of these. `hexadecimal_kg` is the key of IPMI. */
-export const SECRET_ENDINGS = 'pass|pwd|psk|kg';
+const SECRET_ENDINGS = 'pass|pwd|psk|kg';
 
 const KEY =
-  '(pass|password|passwd|passphrase|pwd|psk|secret|token|(api|access|private|auth|shared|secret)[_-]?key)';
+  '(pass|password|passwd|passphrase|requirepass|masterauth|pwd|psk|secret|token|(api|access|private|auth|shared|secret)[_-]?key)';
 
 /** The text before a password inside another value: in mount options, connection strings, arguments and HTTP headers. */
-export const SECRET_PREFIXES = [
+const SECRET_PREFIXES = [
   `${KEY}=`,
   `--${KEY} +`,
   'authorization: *((bearer|basic|token|apikey|splunk|geniekey|digest|negotiate|oauth) +(token=)?)?',
   '(-token|-secret|api-?key): +',
 ].join('|');
 /** The text before the password of a user in a URL, and the random part at the end of a webhook's URL. */
-export const URL_USER = '://[^ :/@"]*:';
-export const WEBHOOK_PATH = '://[^ "]*hook[^ "]*/';
-export const WEBHOOK_KEY = '[A-Za-z0-9_-]{20,}';
+const URL_USER = '://[^ :/@"]*:';
+const WEBHOOK_PATH = '://[^ "]*hook[^ "]*/';
+const WEBHOOK_KEY = '[A-Za-z0-9_-]{20,}';
 
 const SECRET_NAME = new RegExp(`${SECRET_WORDS}|(^|[_-])(${SECRET_ENDINGS})$`, 'i');
 
@@ -58,43 +57,15 @@ export const hideValue = (name: string, value: string): string =>
 
 const ASSIGNMENT = /(?<![\w.-])([\w.-]+)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+)/g;
 
-/** For crm syntax, commands and lines of a log. A text whose secrets are hidden stays the same. */
+const isHidden = (value: string): boolean => /^"?\*{6}/.test(value);
+
+/** For crm syntax and commands, which stay valid. A text whose secrets are hidden stays the same. */
 export function hideInText(text: string, mark = HIDDEN_VALUE): string {
-  const hide = (secret: string): string => (/^"?\*{6}/.test(secret) ? secret : mark);
+  const hide = (secret: string): string => (isHidden(secret) ? secret : mark);
   const named = text.replace(ASSIGNMENT, (whole, name: string, value: string) =>
     isSecret(name) ? `${name}=${hide(value)}` : whole,
   );
   return replaceEmbedded(named, hide);
-}
-
-/** A shorter value is hidden only as a whole word. */
-export const MIN_DISTINCT_LENGTH = 6;
-
-const ECHO_ESCAPES: Readonly<Record<string, string>> = {
-  a: '\x07',
-  b: '\b',
-  e: '\x1b',
-  f: '\f',
-  n: '\n',
-  r: '\r',
-  t: '\t',
-  v: '\v',
-  '\\': '\\',
-};
-
-/** The `echo` of dash replaces escape sequences, and `\c` ends its output. */
-const imitateEcho = (value: string): string =>
-  value.replace(/\\(?:c.*|(0?[0-7]{1,3})|(.))/gs, (whole, octal?: string, letter?: string) => {
-    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8));
-    return letter === undefined ? '' : (lookUp(ECHO_ESCAPES, letter) ?? whole);
-  });
-
-/** A value as agents print it: by `echo`, with its blanks squeezed, quoted by a shell or as JSON, and line by line. */
-function listSpellings(value: string): readonly string[] {
-  const wholes = [value, imitateEcho(value)].flatMap(text => [text, text.trim().replace(/\s+/g, ' ')]);
-  const quoted = [value.replaceAll("'", String.raw`'\''`), JSON.stringify(value).slice(1, -1)];
-  const lines = value.split('\n').filter(line => line.length >= MIN_DISTINCT_LENGTH);
-  return [...new Set([...wholes, ...quoted, ...lines])];
 }
 
 type ParameterEntries = Iterable<readonly [name: string, value: string | undefined]>;
@@ -104,23 +75,108 @@ export const listSecretValues = (parameters: ParameterEntries, isSecretName = is
     .flatMap(([name, value = '']) => [...(isSecretName(name) ? [value] : []), ...listSecrets(value)])
     .filter(value => value.trim() !== '');
 
+export interface MaskerOptions {
+  /** The secrets that the text can have. They are hidden at any place. */
+  readonly values?: readonly string[];
+  /** Patterns for further names of secrets. */
+  readonly names?: readonly string[];
+  readonly mark?: string;
+  /**
+   * The program has settings of its own, as a service has, so `values` are incomplete. Then the whole line after the name of a secret
+   * is hidden, and each word that looks random. In the lines of an agent or of the cluster, such words are ids that a reader needs.
+   */
+  readonly hasUnknownSecrets?: boolean;
+}
+
+export type Masker = (text: string) => string;
+
+/** In the quotes of a shell, also inside a string of JSON or XML. */
+const QUOTED = [
+  String.raw`"(?:[^"\\]|\\.)*"`,
+  String.raw`'[^'\n]*'`,
+  String.raw`\\"(?:[^"\\]|\\\\\\.|\\[^"\\])*\\"`,
+  String.raw`\\+"[^"\n]*"`,
+  '&quot;.*?&quot;',
+  '&apos;.*?&apos;',
+].join('|');
+const QUOTE = String.raw`(?:\\*["']|&quot;|&apos;)`;
+/** These continue a sentence about a secret, as in "enter password or password script", and in Corosync's "Token has not been received" and "token: 3000". */
+const PROSE = String.raw`(?:(?<=token:? +)\d+|a|and|are|as|at|authentication|because|but|by|can|cannot|empty|expired|failed|file|for|from|has|hold|in|incorrect|invalid|is|key|loss|lost|message|missing|must|not|of|on|or|parameter|required|retransmit|script|set|socket|timed|timeout|to|value|warning|was|will|with)\b`;
+
+/** Each pattern matches the text `before` a secret, and then the secret. `name` is the pattern for the name of a secret. */
+function listNameRules(name: string): readonly RegExp[] {
+  const bareName = String.raw`(?<![\w/.-])(?:\w{0,80}_)?(?:${KEY}|bearer)`;
+  const rules: readonly (readonly [before: string, secret: string])[] = [
+    // <nvpair name="passwd" value="x"/>, in both orders
+    [String.raw`name="${name}"[^>\n]{0,500} value="`, '[^"]+'],
+    [' value="', String.raw`[^"]+(?="[^>\n]{0,500} name="${name}")`],
+    // A line of a file with settings. The token of Corosync is a time.
+    [String.raw`^(?!\s*\w*token\w*: *(?:\d+|yes|no) *$)[ \t*]*${name}[ \t]*[:=] ?`, '.+'],
+    // --password "x y"
+    [`(?:${SECRET_PREFIXES})`, QUOTED],
+    // passwd=x
+    [String.raw`(?<![\w.#-])${name}=`, String.raw`${QUOTED}|[^\s"]*[^\s"']`],
+    // "password": "x", password: x, password => 'x'
+    [String.raw`(?<![\w/.-])${name}${QUOTE}[ \t]*(?:=>|[:=])[ \t]*`, String.raw`${QUOTED}|[^\s,}]+`],
+    [String.raw`${bareName}(?::|[ \t]+(?:=>|[:=]))[ \t]*`, String.raw`${QUOTED}|(?!${PROSE})\S+`],
+    // requirepass x, the password is x
+    [
+      String.raw`${bareName}${QUOTE}?(?: is:?)?[ \t]+`,
+      String.raw`${QUOTED}|(?!${PROSE}|[(:=-]|"?/[a-z]+/)\S+`,
+    ],
+  ];
+  return rules.map(([before, secret]) => new RegExp(`(?<before>${before})(?:${secret})`, 'gim'));
+}
+
+function createNameRules(otherNames: readonly string[]): { anyName: RegExp; rules: readonly RegExp[] } {
+  const words = [SECRET_WORDS, ...otherNames].join('|');
+  const part = String.raw`[\w.#-]{0,80}`;
+  return {
+    anyName: new RegExp(`${words}|${SECRET_ENDINGS}|bearer|://`, 'i'),
+    rules: listNameRules(`(?:${part}(?:${words})${part}|(?:${part}[_-])?(?:${SECRET_ENDINGS}))`),
+  };
+}
+
+const USUAL_NAME_RULES = createNameRules([]);
+
+/** Usual messages in which no value follows the name, and a path as in `cannot load certificate key "/etc/ssl/shop.key"`. */
+const NO_VALUE = ` authentication failed for user |: No such process$| (?:is |has )?(?:missing|not set|required|expired)$| (?:file )?["']?/[a-z]+/`;
+const REST_OF_LINE = new RegExp(
+  String.raw`(?<![\w/.-])([\w.-]*(?:${SECRET_WORDS}|credential)\w*|key|pass|pwd|pin|bearer)(?=[ \t:="'])(?!${NO_VALUE}).*`,
+  'gim',
+);
+/** A long word of letters and digits, unless it is part of a path or a file name. */
+const RANDOM_WORD = /(?<![\w/+-])(?=[\w+-]*\d)(?=[\w+-]*[a-z]{2})[\w+-]{12,}(?![\w+-]|\.\w)/gi;
+
+/** Apply it where the text of another program enters the cluster's records, logs or reports. */
+export function createMasker(options: MaskerOptions = {}): Masker {
+  const { values = [], names = [], mark = HIDDEN_VALUE, hasUnknownSecrets = false } = options;
+  const { anyName, rules } = names.length === 0 ? USUAL_NAME_RULES : createNameRules(names);
+  // The prefix of an exit reason stays, even if it contains the password.
+  const knownValue = new RegExp(`(ocf-exit-reason:)|${toValuePattern(values)}`, 'g');
+
+  const hideAfterName = (match: string, ...rest: readonly unknown[]): string => {
+    const { before } = rest.at(-1) as { readonly before: string };
+    return isHidden(match.slice(before.length)) ? match : `${before}${mark}`;
+  };
+  const hideNamed: Masker = text =>
+    hideInText(
+      rules.reduce((hidden, rule) => hidden.replace(rule, hideAfterName), text),
+      mark,
+    );
+  const hidePossible: Masker = text => text.replace(REST_OF_LINE, `$1 ${mark}`).replace(RANDOM_WORD, mark);
+
+  return text => {
+    let hidden = text.replace(knownValue, (_, prefix?: string) => prefix ?? mark);
+    // Few lines have a name, and this test is fast.
+    if (anyName.test(hidden)) hidden = hideNamed(hidden);
+    return hasUnknownSecrets ? hidePossible(hidden) : hidden;
+  };
+}
+
 /** For the output of an agent with these parameters. */
 export const hideInOutput = (output: string, parameters: ParameterEntries): string =>
-  hideSecretValues(output, listSecretValues(parameters));
-
-/** Hides these values, besides those of `hideInText`. The prefix of an exit reason stays, even if it contains the password. */
-export function hideSecretValues(output: string, values: readonly string[]): string {
-  const patterns = values
-    .flatMap(listSpellings)
-    .filter(value => value.trim() !== '')
-    .sort((left, right) => right.length - left.length)
-    .map(value => {
-      const escaped = escapePattern(value);
-      return value.length < MIN_DISTINCT_LENGTH ? `(?<!\\w)${escaped}(?!\\w)` : escaped;
-    });
-  const pattern = new RegExp(['(ocf-exit-reason:)', ...patterns].join('|'), 'g');
-  return hideInText(output.replace(pattern, (_, prefix?: string) => prefix ?? HIDDEN_VALUE));
-}
+  createMasker({ values: listSecretValues(parameters) })(output);
 
 /** The passwords inside a value. */
 export const listSecrets = (value: string): readonly string[] =>

@@ -3,7 +3,7 @@
  * disk, and follow a link as root. So the variable names a file under `/run`, and the executor moves its lines to the log.
  */
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { hideSecretValues } from '../../core/model/secrets.ts';
+import { createMasker } from '../../core/model/secrets.ts';
 import { findSystemError } from '../../core/model/system-errors.ts';
 import type { SecretFilter } from './secret-filter.ts';
 
@@ -75,7 +75,8 @@ export class AgentLog {
         const end = isOpen ? Math.max(this.#movedBytes, bytes.lastIndexOf('\n') + 1) : bytes.length;
         const text = bytes.toString('utf8', this.#movedBytes, end);
         this.#recordErrors(text);
-        if (text !== '') this.#append(`${hideSecretValues(text.replace(/\n$/, ''), this.#secrets)}\n`);
+        if (text !== '')
+          this.#append(`${createMasker({ values: this.#secrets })(text.replace(/\n$/, ''))}\n`);
         this.#movedBytes = end;
       }
       if (size < (isIdle ? 1 : MAX_BYTES)) return;

@@ -1,7 +1,7 @@
 /** Keeps passwords out of logs and exit reasons, which more people can read than the parameters of a resource. */
 
 import { basename } from 'node:path';
-import { hideSecretValues, isSecret, listSecretValues, SECRET_MARK } from '../../core/model/secrets.ts';
+import { createMasker, isSecret, listSecretValues, SECRET_MARK } from '../../core/model/secrets.ts';
 
 type Parameters = Readonly<Record<string, string>>;
 export type SecretFilter = (text: string) => string;
@@ -17,7 +17,7 @@ export function listAgentSecrets(configured: Parameters, resolved: Parameters): 
 export const createSecretFilter =
   (configured: Parameters, resolved: Parameters = configured): SecretFilter =>
   text =>
-    text && hideSecretValues(text, listAgentSecrets(configured, resolved));
+    text && createMasker({ values: listAgentSecrets(configured, resolved) })(text);
 
 /**
  * An agent can also pass a password that is in no parameter. So only the program, a subcommand or number directly after

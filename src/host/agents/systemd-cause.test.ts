@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeCause, dropClosingLines, selectCause } from './systemd-cause.ts';
+import { describeCause, selectCause } from './systemd-cause.ts';
 
 const toLine = (text: string, timeMs = 10_000) => ({
   text,
@@ -23,10 +23,9 @@ for (const [title, texts, position] of [
 test('an error that the service has survived is no cause', () =>
   assert.equal(selectCause([toLine('mail: Connection refused', 1000), END], 0), undefined));
 
-test('the last line of a program that ends at once is its cause, and its last message', () => {
+test('the last line of a program that ends at once is its cause', () => {
   const journal = [toLine('starting'), toLine('no database'), END];
   assert.equal(selectCause(journal, 9000), 'no database');
-  assert.equal(dropClosingLines(journal).at(-1).text, 'no database');
 });
 
 const createUnit = (failure: string, status: number) => ({

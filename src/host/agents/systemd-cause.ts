@@ -26,12 +26,6 @@ export function selectCause(journal: readonly JournalLine[], startedAtMs: number
   return lines.findLast(({ text, isFromSystemd }) => !isFromSystemd && text !== '')?.text;
 }
 
-/** After a cause, systemd only repeats that the unit has failed. */
-export function dropClosingLines(journal: readonly JournalLine[]): readonly JournalLine[] {
-  const last = journal.findLastIndex(({ text, isFromSystemd }) => !isFromSystemd || findSystemError(text));
-  return last < 0 ? journal : journal.slice(0, last + 1);
-}
-
 /** The required unit that has made a start fail with the result `dependency`. */
 export async function findFailedRequirement(unit: Unit, state: UnitState): Promise<Unit | undefined> {
   for (const property of ['Unit.Requires', 'Unit.BindsTo'] as const)

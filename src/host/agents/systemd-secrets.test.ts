@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hideUnitSecrets, listOptionValues, readPasswords } from './systemd-secrets.ts';
+import { hideUnitSecrets, listOptionValues } from './systemd-secrets.ts';
 
 for (const [line, assignments, expected] of [
   ['cannot log in with swordfish', ['LOGIN="swordfish"'], 'cannot log in with ******'],
@@ -19,6 +19,11 @@ for (const [line, assignments, expected] of [
     '/etc/shop/secret.key: Permission denied',
     ['FILE=/etc/shop/secret.key'],
     '/etc/shop/secret.key: Permission denied',
+  ],
+  [
+    'cannot load certificate key "/etc/ssl/shop.key": No such file or directory',
+    [],
+    'cannot load certificate key "/etc/ssl/shop.key": No such file or directory',
   ],
   ['swordfish: Permission denied', undefined, 'Permission denied'],
   ['cannot log in with swordfish', undefined, undefined],
@@ -39,16 +44,3 @@ for (const [words, line, expected = line] of [
 ])
   test(`the cause after "${words}" keeps no password`, () =>
     assert.equal(hideUnitSecrets(line, listOptionValues(words.split(' '))), expected));
-
-test('the log hides the passwords of a unit, and keeps its other values', async () => {
-  const properties = {
-    'Service.Environment': ['DB_PASS=Kirsch-6', 'MODE=production', 'PASSWORD_FILE=/etc/shop/login'],
-    'Service.ExecStart': [['/bin/shop', ['shop', '--token', 'abc'], false, 0n, 0n, 0n, 0n, 0, 0, 0]],
-  };
-  const unit = {
-    name: 'shop.service',
-    readState: async () => ({}),
-    readProperty: async (_, name) => properties[name] ?? [],
-  };
-  assert.deepEqual(await readPasswords(unit), ['Kirsch-6', 'Kirsch', 'abc']);
-});

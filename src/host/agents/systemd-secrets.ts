@@ -1,34 +1,17 @@
 /**
- * Hides the secrets of a unit in the lines of its journal. The error line goes into the CIB, which more people can read than the journal,
- * and the cluster does not know the secrets of a unit. So all that can be a secret is hidden there.
+ * The values of a unit that can be secrets. Its error line goes into the CIB, the log and reports, which more people can read than the
+ * journal, and no parameter of its resource names a secret.
  */
 import { readFile } from 'node:fs/promises';
-import {
-  HIDDEN_VALUE,
-  hideSecretValues,
-  isSecret,
-  listSecretValues,
-  MIN_DISTINCT_LENGTH,
-  SECRET_WORDS,
-} from '../../core/model/secrets.ts';
+import { createMasker, isSecret, listSecretValues } from '../../core/model/secrets.ts';
 import { findSystemError } from '../../core/model/system-errors.ts';
+import { MIN_DISTINCT_LENGTH } from '../../core/model/value-spellings.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
 import { readProgram } from './agent-files.ts';
 import { readCommands, START_SETTINGS, STOP_SETTINGS } from './systemd-commands.ts';
 import type { Unit, UnitState } from './systemd-unit.ts';
 
 const FILE_PATIENCE_MS = 500;
-
-/** Usual messages, in which no value follows the word. */
-const NO_VALUE =
-  ' authentication failed for user |: No such process$| (?:is |has )?(?:missing|not set|required|expired)$';
-/** In `password is x` and `"token": "x"`, but not in a path. */
-const AFTER_SECRET_WORD = new RegExp(
-  String.raw`(?<![\w/.-])([\w.-]*(?:${SECRET_WORDS}|credential)\w*|key|pass|pwd|pin|bearer)(?=[\s:="'])(?!${NO_VALUE}).*`,
-  'i',
-);
-/** A long word of letters and digits, unless it is part of a path or a file name. */
-const RANDOM_WORD = /(?<![\w/+-])(?=[\w+-]*\d)(?=[\w+-]*[a-z]{2})[\w+-]{12,}(?![\w+-]|\.\w)/gi;
 
 /** `assignments` are the variables and options of the unit, as `NAME=VALUE`. If they are unknown, only the message of the C library is safe. */
 export function hideUnitSecrets(
@@ -37,14 +20,14 @@ export function hideUnitSecrets(
 ): string | undefined {
   const systemError = findSystemError(line);
   if (assignments === undefined) return systemError;
-  const hidden = hideSecretValues(line, [
-    ...assignments.flatMap(listPrivateValues),
-    ...assignments.flatMap(listPasswords),
-  ])
-    .replace(AFTER_SECRET_WORD, `$1 ${HIDDEN_VALUE}`)
-    .replace(RANDOM_WORD, HIDDEN_VALUE);
+  const hidden = createMasker({ values: listUnitSecrets(assignments), hasUnknownSecrets: true })(line);
   return systemError === undefined || hidden.includes(systemError) ? hidden : `${hidden}: ${systemError}`;
 }
+
+export const listUnitSecrets = (assignments: readonly string[]): readonly string[] => [
+  ...assignments.flatMap(listPrivateValues),
+  ...assignments.flatMap(listPasswords),
+];
 
 /** A line without a name continues a value. */
 function parseAssignment(assignment: string): readonly [name: string, value: string] {
@@ -68,13 +51,6 @@ function listPasswords(assignment: string): readonly string[] {
   return listSecretValues([[name, value]])
     .concat(ofUrl)
     .flatMap(password => [password, ...(password.match(/[\p{L}\p{N}]{4,}/gu) ?? [])]);
-}
-
-/** For the log and the history, which keep the other values. */
-export async function readPasswords(unit: Unit): Promise<readonly string[]> {
-  const state = await unit.readState();
-  const assignments = state && (await readAssignments(unit, state));
-  return assignments?.flatMap(listPasswords) ?? [];
 }
 
 /** A script, a module, a file, an address or a number. A password can look like these, but they explain most failures. */

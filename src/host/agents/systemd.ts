@@ -14,13 +14,11 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { UnitTrait } from '../../core/model/known-agents.ts';
 import { JOURNAL_PREFIX } from '../../core/model/operation-status-text.ts';
-import { hideSecretValues } from '../../core/model/secrets.ts';
 import { formatServiceMetadata } from './lsb-metadata.ts';
-import { describeCause, dropClosingLines, findFailedRequirement } from './systemd-cause.ts';
+import { describeCause, findFailedRequirement } from './systemd-cause.ts';
 import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { type JournalLine, readJournal } from './systemd-journal.ts';
-import { readPasswords } from './systemd-secrets.ts';
 import { OutsideStops, openWatchRecords, type WatchRecords } from './systemd-stops.ts';
 import { UnitTraits } from './systemd-traits.ts';
 import {
@@ -66,7 +64,6 @@ const POLICY_TIMEOUT_MS = 3000;
 const DESCRIPTION_TIMEOUT_MS = 2000;
 /** The recovery waits for the journal. After a crash, a restart usually helps; a failed start needs its cause. */
 const JOURNAL_TIMEOUTS_MS = { monitor: 500, start: 2000 };
-const LOGGED_LINES = 10;
 
 const toResult = (status: number, reason?: string): SystemdResult => ({
   status,
@@ -203,26 +200,20 @@ function reportImpossibleUnit(action: string, reason: string): SystemdResult {
   return toResult(isQuery(action) ? STATUS.notInstalled : EXIT.notInstalled, reason);
 }
 
-/** The lines go to the log, and their cause becomes the error line. It is no part of the exit reason, which alerts send out. */
+/** Only the error line leaves the journal, because each line can have a secret. It is no part of the exit reason, which alerts send out. */
 async function addJournal(
   result: SystemdResult,
   unit: Unit,
   query: Parameters<typeof readJournal>[1],
 ): Promise<ActionResult> {
   const journal = await readJournal(unit.name, query);
-  const lines = journal ?? [];
   // The result holds with or without its explanation.
-  const [cause, passwords] = await Promise.all([
-    describeCause(unit, lines, query.sinceMs).catch(() => undefined),
-    lines.length === 0 ? [] : readPasswords(unit).catch(() => []),
-  ]);
+  const cause = await describeCause(unit, journal ?? [], query.sinceMs).catch(() => undefined);
+  const pointer = `see "journalctl -u ${unit.name}"`;
   return {
     ...result,
     journal,
-    stdout: (cause === undefined ? lines : dropClosingLines(lines))
-      .slice(-LOGGED_LINES)
-      .map(({ text }) => `${hideSecretValues(text, passwords)}\n`)
-      .join(''),
+    stdout: cause === undefined ? `${pointer}\n` : `${cause} (${pointer})\n`,
     stderr: cause === undefined ? result.stderr : `${result.stderr}${JOURNAL_PREFIX}${cause}\n`,
   };
 }

@@ -69,19 +69,22 @@ async function readCib(invocation: Invocation): Promise<XmlElement | undefined> 
 interface Collection extends Omit<CollectOptions, 'node' | 'paths'> {
   /** Command that runs commands on other nodes. Default: ssh. */
   readonly rsh?: string;
+  /** Patterns for names whose values are masked, besides the secrets. */
+  readonly maskedNames: readonly string[];
 }
 
 /** Collects from all nodes at the same time, a subfolder each. Returns the reasons for the nodes without data. */
 export async function collectNodes(
   nodes: readonly ReportNode[],
   folder: string,
-  { rsh, ...options }: Collection,
+  { rsh, maskedNames, ...options }: Collection,
 ): Promise<ReadonlyMap<string, string>> {
   const missing = new Map<string, string>();
   await Promise.all(
     nodes.map(async node => {
       const script = createCollectScript({ ...options, node: node.name, paths: pathsOf(node.folder) });
-      const reason = await unpackNode(folder, await runOnNode(node, script, rsh));
+      const result = await runOnNode(node, script, rsh);
+      const reason = await unpackNode(folder, result, { maskedNames, isHistory: options.isHistory });
       if (reason !== undefined) missing.set(node.name, reason);
     }),
   );

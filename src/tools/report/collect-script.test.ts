@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -9,6 +9,7 @@ import { pathsOf } from '../../core/model/node-paths.ts';
 import { SecretStore } from '../../system/secrets/secret-store.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
 import { createCollectScript } from './collect-script.ts';
+import { STORED_SECRETS } from './mask.ts';
 import { parseReportTime } from './report-time.ts';
 import { unpackNode } from './write-report.ts';
 
@@ -39,7 +40,6 @@ test('the report of a stopped node has its configuration without passwords, and 
     to: atTime('13:05:00'),
     paths,
     logFiles: [],
-    maskedNames: [],
     logPatterns: [],
   });
   // No cluster answers in a folder without nodes.
@@ -93,7 +93,6 @@ test('a report masks the values of cibsecret in logs, and in a CIB from before t
     node: 'n',
     paths,
     logFiles: [],
-    maskedNames: [],
     logPatterns: [],
   });
   const programs =
@@ -103,4 +102,5 @@ test('a report masks the values of cibsecret in logs, and in a CIB from before t
   assert.equal(read('cluster-log.txt'), 'Dec 17 13:00:00 late: **** **** **** **** **** ****\n****\n');
   assert.equal(read('cib.xml'), formatCib('****'));
   for (const name of ['sysstats.txt', 'journal.log']) assert.match(read(name), /admin:\*{4}\n/);
+  assert.ok(!existsSync(join(root, 'n', STORED_SECRETS)));
 });

@@ -1,12 +1,13 @@
 /**
  * The shell script that collects the files of one node. It runs on the node itself, and needs none of this project's
- * programs there: a node can run Pacemaker, or nothing at all. Its output is an archive as base64 text.
+ * programs there: a node can run Pacemaker, or nothing at all. Its output is an archive as base64 text, whose files
+ * still have their secrets: `unpackNode` masks them.
  */
 
 import type { Instant } from '../../core/base/time.ts';
 import type { NodePaths } from '../../core/model/node-paths.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
-import { createMask, STORED_VALUES_MASK } from './mask.ts';
+import { STORED_SECRETS } from './mask.ts';
 
 export interface CollectOptions {
   readonly node: string;
@@ -15,8 +16,6 @@ export interface CollectOptions {
   readonly paths: NodePaths;
   /** Log files besides those of the cluster. */
   readonly logFiles: readonly string[];
-  /** POSIX expressions for names whose values are masked, besides the secrets. */
-  readonly maskedNames: readonly string[];
   /** POSIX expressions for lines of the analysis. */
   readonly logPatterns: readonly string[];
   /** Collect only the files that the history of the cluster needs: logs and scheduler inputs. */
@@ -28,7 +27,7 @@ export interface CollectOptions {
 const toSeconds = (time: Instant): string => String(Math.floor(time / 1000));
 
 export function createCollectScript(options: CollectOptions): string {
-  const { node, from, to, paths, logFiles, maskedNames, logPatterns, isHistory = false } = options;
+  const { node, from, to, paths, logFiles, logPatterns, isHistory = false } = options;
   const logs = [`${paths.logFolder}/*.log`, `${paths.logFolder}/*.log[-.]*`];
   const variables = {
     node,
@@ -40,8 +39,7 @@ export function createCollectScript(options: CollectOptions): string {
     event_folder: paths.eventFolder,
     input_folder: paths.schedulerInputFolder,
     secret_folder: paths.secretFolder,
-    mask: createMask(maskedNames),
-    stored_values_mask: STORED_VALUES_MASK,
+    stored_secrets: STORED_SECRETS,
     analysis: ['[^a-z](crit|error|emerg|alert): ', ...logPatterns].join('|'),
   };
   const assignments = Object.entries(variables).map(([name, value]) => `${name}=${quoteForShell(value)}`);
@@ -49,31 +47,21 @@ export function createCollectScript(options: CollectOptions): string {
 }
 
 const SCRIPT = `
-sed --version 2>/dev/null | grep -q '(GNU sed)' || { echo "collecting the files of a node needs Linux with GNU's sed" >&2; exit 1; }
+date --version 2>/dev/null | grep -q coreutils || { echo "collecting the files of a node needs Linux with GNU's coreutils" >&2; exit 1; }
 umask 077
 folder=$(mktemp -d) || exit 1
 trap 'rm -rf "$folder"' EXIT
 mkdir "$folder/$node" && cd "$folder/$node" || exit 1
-# The values of cibsecret are in files outside the archive, because everybody can read the arguments of sed.
-print_mask() (
-  export LC_ALL=C
-  find -H "$secret_folder" -type f ! -name '*.sign' -exec awk -v is_text="$1" "$stored_values_mask" {} + 2>/dev/null | sort -rn | cut -d ' ' -f 2-
-)
-print_mask 0 >../.data-mask
-# The history parses the lines of the logs.
-if [ -z "$is_history" ]; then print_mask 1; fi >../.text-mask
-mask() { LC_ALL=C sed -E "$@" -f ../.data-mask -e "$mask"; }
-mask_text() { mask -f ../.text-mask; }
+cp -RL "$secret_folder" "$stored_secrets" 2>/dev/null
 # save FILE COMMAND...: the output of a command, if the host has it
 save() {
   file=$1; shift
-  if command -v "$1" >/dev/null 2>&1; then timeout 30 "$@" 2>&1 | mask >"$file"; fi
+  if command -v "$1" >/dev/null 2>&1; then timeout 30 "$@" >"$file" 2>&1; fi
 }
 
 collect_status() {
-  if timeout 30 cibadmin --query >cib.unmasked 2>/dev/null; then touch RUNNING
-  else touch STOPPED; cp "$cib_folder/cib.xml" cib.unmasked 2>/dev/null; fi
-  mask <cib.unmasked >cib.xml; rm -f cib.unmasked
+  if timeout 30 cibadmin --query >cib.xml 2>/dev/null; then touch RUNNING
+  else touch STOPPED; cp "$cib_folder/cib.xml" cib.xml 2>/dev/null; fi
   if [ -e RUNNING ]; then
     save crm_mon.txt crm_mon --one-shot --inactive --show-node-attributes --failcounts
     save members.txt crm_node -p
@@ -84,7 +72,7 @@ collect_status() {
     CIB_file=cib.xml save cib.txt crm configure show
   fi
   for file in /etc/corosync/corosync.conf /etc/default/pacemaker /etc/sysconfig/pacemaker /etc/default/sbd /etc/sysconfig/sbd; do
-    if [ -f "$file" ]; then mask <"$file" >"$(basename "$(dirname "$file")")-$(basename "$file")"; fi
+    if [ -f "$file" ]; then cat "$file" >"$(basename "$(dirname "$file")")-$(basename "$file")"; fi
   done
   if [ -f corosync-corosync.conf ]; then mv corosync-corosync.conf corosync.conf; fi
   save corosync.dump corosync-cmapctl
@@ -96,21 +84,15 @@ collect_status() {
 
 collect_inputs() {
   mkdir pengine
-  find "$input_folder" -type f -name 'pe-*-*' -newermt "@$from" ! -newermt "@$((to + 60))" 2>/dev/null | while read -r input; do
-    case $input in
-      *.bz2) bzip2 -dc "$input" 2>/dev/null | mask | bzip2 >"pengine/$(basename "$input")" ;;
-      *.xml) mask <"$input" >"pengine/$(basename "$input")" ;;
-      *) continue ;;
-    esac
-    touch -r "$input" "pengine/$(basename "$input")"
-  done
+  find "$input_folder" -type f '(' -name 'pe-*-*.bz2' -o -name 'pe-*-*.xml' ')' -newermt "@$from" ! -newermt "@$((to + 60))" \\
+    -exec cp --preserve=timestamps -t pengine {} + 2>/dev/null
   rmdir pengine 2>/dev/null
 }
 
 collect_events() {
   awk -v from="$from" -v to="$to" 'match($0, /"time":[0-9]+/) {
     time = substr($0, RSTART + 7, RLENGTH - 7) / 1000; if (time >= from && time < to + 1) print
-  }' "$event_folder/events.jsonl" 2>/dev/null | mask >events.jsonl
+  }' "$event_folder/events.jsonl" 2>/dev/null >events.jsonl
   [ -s events.jsonl ] || rm -f events.jsonl
 }
 
@@ -118,7 +100,7 @@ collect_host() {
   { date; uname -a; cat /etc/os-release; pacemakerd --features; corosync -v; } >sysinfo.txt 2>&1
   if command -v dpkg-query >/dev/null; then dpkg-query -W; else rpm -qa 2>/dev/null; fi |
     grep -E 'pacemaker|corosync|crmsh|pcs|agents|sbd|booth|dlm|drbd|kronosnet|libqb' >>sysinfo.txt
-  { uptime; free -m; df -h; ip address; ps axo pid,ppid,user,stat,start,time,rss,args; } 2>&1 | mask_text >sysstats.txt
+  { uptime; free -m; df -h; ip address; ps axo pid,ppid,user,stat,start,time,rss,args; } >sysstats.txt 2>&1
   ls -ld "$cib_folder" "$input_folder" "$cib_folder"/cib.xml /etc/corosync/* >permissions.txt 2>&1
 }
 
@@ -140,7 +122,7 @@ collect_logs() {
     if [ ! -f "$log" ] || [ "$(stat -c %Y "$log")" -lt "$from" ]; then continue; fi
     if [ -h "$log" ] && [ "$(stat -c %u "$log")" != 0 ] && [ "$(stat -c %u "$log")" != "$(stat -L -c %u "$log")" ]; then continue; fi
     name=$(basename "$log" .gz).extract.txt
-    case $log in *.gz) gzip -dc "$log" ;; *.xz) xz -dc "$log" ;; *.bz2) bzip2 -dc "$log" ;; *.zst) zstd -dc "$log" ;; *) cat "$log" ;; esac | select_lines | mask_text >"$name"
+    case $log in *.gz) gzip -dc "$log" ;; *.xz) xz -dc "$log" ;; *.bz2) bzip2 -dc "$log" ;; *.zst) zstd -dc "$log" ;; *) cat "$log" ;; esac | select_lines >"$name"
     if [ ! -s "$name" ]; then rm "$name"; continue; fi
     if [ ! -e cluster-log.txt ]; then
       case $name in pacemaker.log* | pacemakerd.log*) ln -s "$name" cluster-log.txt ;; esac
@@ -148,7 +130,7 @@ collect_logs() {
   done
   units=; if [ -n "$is_history" ]; then units='-u pacemaker -u corosync'; fi
   if command -v journalctl >/dev/null; then
-    timeout 60 journalctl --quiet $units --since "@$from" --until "@$to" 2>/dev/null | tail -n 200000 | mask_text >journal.log
+    timeout 60 journalctl --quiet $units --since "@$from" --until "@$to" 2>/dev/null | tail -n 200000 >journal.log
   fi
   cat ./*.extract.txt 2>/dev/null | grep -E '(notice|warning|error|crit): ' | sort -k1,1M -k2,2n -k3,3 >events.txt
   cat ./*.extract.txt 2>/dev/null | grep -E "$analysis" >analysis.txt

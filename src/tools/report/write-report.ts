@@ -1,18 +1,36 @@
 /** Puts the archives of all nodes into one folder, compares them, and packs the folder. */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { type Failure, failWith } from '../../core/base/failure.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
 import { describeFailure, type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
+import { type MaskOptions, maskNode } from './mask.ts';
 
-/** Unpacks the output of the collecting script. Returns the reason if the node did not deliver an archive. */
-export async function unpackNode(folder: string, result: HostResult): Promise<string | undefined> {
+/** Unpacks the output of the collecting script, and masks its secrets. Returns the reason if the node did not deliver an archive. */
+export async function unpackNode(
+  folder: string,
+  result: HostResult,
+  options: MaskOptions = {},
+): Promise<string | undefined> {
   if (result.status !== 0 || result.output.trim() === '') return describeFailure(result);
-  const input = Buffer.from(result.output, 'base64');
-  const unpacked = await runCommand({ script: `tar -xzf - -C ${quoteForShell(folder)}`, input });
-  return unpacked.status === 0 ? undefined : describeFailure(unpacked);
+  // No file with a secret gets into the report, even if this process is killed.
+  const unmasked = await mkdtemp(join(tmpdir(), 'crm-report-'));
+  try {
+    const input = Buffer.from(result.output, 'base64');
+    const unpacked = await runCommand({ script: `tar -xzf - -C ${quoteForShell(unmasked)}`, input });
+    if (unpacked.status !== 0) return describeFailure(unpacked);
+    for (const node of await readdir(unmasked))
+      await maskNode({ source: join(unmasked, node), target: join(folder, node) }, options);
+    return undefined;
+  } catch (error) {
+    return `cannot mask its files: ${(error as Error).message}`;
+  } finally {
+    await rm(unmasked, { recursive: true, force: true });
+  }
 }
 
 /** Files that should be the same on all nodes. */

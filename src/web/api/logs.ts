@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { instant } from '../../core/base/time.ts';
-import { hideInText } from '../../core/model/secrets.ts';
+import { createMasker } from '../../core/model/secrets.ts';
 import { type Caller, requireWriteAccess } from '../access.ts';
 import { ApiError } from '../errors.ts';
 import type { TimeSpan } from '../services.ts';
@@ -26,7 +26,7 @@ export const LOG_ROUTES = [
     handle: async (caller, span) => {
       const { node, ...times } = await admit(caller, span);
       const { lines, omitted } = await caller.files.readLog(times);
-      return { node, lines: lines.map(line => hideInText(line)), omitted };
+      return { node, lines: lines.map(createMasker()), omitted };
     },
   }),
   defineRoute({

@@ -1,0 +1,52 @@
+/** The forms in which programs print a value, for the search for a known secret. */
+import { lookUp } from '../base/table.ts';
+import { escapePattern } from '../base/text.ts';
+
+/** A shorter value is hidden only as a whole word. */
+export const MIN_DISTINCT_LENGTH = 6;
+
+const ECHO_ESCAPES: Readonly<Record<string, string>> = {
+  a: '\x07',
+  b: '\b',
+  e: '\x1b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  '\\': '\\',
+};
+
+/** The `echo` of dash replaces escape sequences, and `\c` ends its output. */
+const imitateEcho = (value: string): string =>
+  value.replace(/\\(?:c.*|(0?[0-7]{1,3})|(.))/gs, (whole, octal?: string, letter?: string) => {
+    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8));
+    return letter === undefined ? '' : (lookUp(ECHO_ESCAPES, letter) ?? whole);
+  });
+
+/** A value as agents print it: by `echo`, with its blanks squeezed, quoted by a shell or as JSON, and line by line. */
+function listSpellings(value: string): readonly string[] {
+  const wholes = [value, imitateEcho(value)].flatMap(text => [text, text.trim().replace(/\s+/g, ' ')]);
+  const quoted = [value.replaceAll("'", String.raw`'\''`), JSON.stringify(value).slice(1, -1)];
+  const lines = value.split('\n').filter(line => line.length >= MIN_DISTINCT_LENGTH);
+  return [...new Set([...wholes, ...quoted, ...lines])];
+}
+
+/** Also with other blanks, and with the escapes of XML or of nested JSON. */
+function toPattern(spelling: string): string {
+  const pattern = escapePattern(spelling)
+    .replace(/(?:\\\\)*([&<>"'])|(?:\\\\)+/g, (_, sign?: string) =>
+      sign === undefined ? String.raw`\\+` : String.raw`(?:&[a-z]+;|\\*${sign})`,
+    )
+    .replace(/[ \t]+/g, String.raw`[ \t]+`);
+  return spelling.length < MIN_DISTINCT_LENGTH ? `(?<!\\w)${pattern}(?!\\w)` : pattern;
+}
+
+/** Matches each of the values, and nothing if there is none. The longest comes first, because it can contain another. */
+export function toValuePattern(values: readonly string[]): string {
+  const spellings = values
+    .flatMap(listSpellings)
+    .filter(spelling => spelling.trim() !== '')
+    .sort((left, right) => right.length - left.length);
+  return spellings.length === 0 ? '(?!)' : spellings.map(toPattern).join('|');
+}
