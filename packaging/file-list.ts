@@ -245,7 +245,7 @@ function listClusterConfiguration({ pamRules }: HostFolders): readonly PackageFi
 
 /** Bundles start the daemon by its path. */
 const listRemoteFiles = (): readonly PackageFile[] => [
-  ...['pacemaker-check.service', 'pacemaker-check.timer'].map(name =>
+  ...['pacemaker-check.service', 'pacemaker-check.timer', 'pacemaker-first-check.timer'].map(name =>
     copyFile(`packaging/systemd/${name}`, `${UNIT_FOLDER}/${name}`),
   ),
   copyFile('packaging/remote/pacemaker_remote.service', `${UNIT_FOLDER}/pacemaker_remote.service`),
