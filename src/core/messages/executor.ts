@@ -7,6 +7,7 @@ import type { Duration, Instant } from '../base/time.ts';
 import type { ExecutorOptions, ExecutorOptionTable } from '../model/executor-options.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
+import type { CheckNote } from '../model/url-check.ts';
 import type { ConnectionPhase, ConnectionReply, ConnectionRequest } from './executor-remote.ts';
 import type { RemoteDaemon } from './remote.ts';
 
@@ -70,8 +71,8 @@ export type ExecutorRequest =
   /** Ends a running start as if its timeout had passed. There is no reply but its result. */
   | { readonly kind: 'interrupt-start'; readonly node?: string; readonly resource: string }
   | { readonly kind: 'acknowledge'; readonly result: number }
-  /** Requests the reply `listed`; sent after each connection. */
-  | { readonly kind: 'list' }
+  /** Requests the reply `listed`; sent after each connection. Only with `readsChecks` do replies `check` follow. */
+  | { readonly kind: 'list'; readonly readsChecks?: true }
   /** The first request to an executor that replaces an outdated one, with the last reply of that one. There is no reply. */
   | { readonly kind: 'take-over'; readonly listing: ExecutorListing }
   /** Requests the reply `pong`. Only for an executor whose reply `listed` has `answersPings`. */
@@ -145,6 +146,8 @@ export interface NearMiss
 export type ExecutorReply =
   /** Only for a `pacemakerd` that has sent `set-options`: one of an earlier release ends at a reply that it does not know. */
   | (NearMiss & { readonly kind: 'near-miss' })
+  /** The URL check of a resource has a new state. Without `note`, it has ended. */
+  | { readonly kind: 'check'; readonly node?: string; readonly resource: string; readonly note?: CheckNote }
   | ConnectionReply
   | { readonly kind: 'pong' }
   | { readonly kind: 'result'; readonly result: ExecutorResult }
@@ -206,6 +209,8 @@ export interface NodeListing {
   readonly begun: readonly ExecutorAction[];
   /** For the executor that takes over. Absent up to 0.5.0. */
   readonly stopped?: readonly (readonly [resource: string, proof: StopProof])[];
+  /** The URL checks that run. Absent if there is none. */
+  readonly checks?: readonly (readonly [resource: string, note: CheckNote])[];
 }
 
 /** A connection to a remote node, with the actions on that node since the connection was opened. */

@@ -2,6 +2,7 @@
 
 import { unreachable } from '../base/assert.ts';
 import { parseUnitTrait } from '../model/known-agents.ts';
+import { ANSWER_KINDS, type UrlAnswer } from '../model/url-check.ts';
 import { attribute, childrenNamed, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
@@ -63,7 +64,8 @@ function encodeContent(message: RemoteMessage): XmlElement {
   }
 }
 
-function encodeReply({ code, call, daemon, clientId, registered, recurring = [] }: RemoteReply): XmlElement {
+function encodeReply(reply: RemoteReply): XmlElement {
+  const { code, call, daemon, clientId, registered, answer, recurring = [] } = reply;
   const attributes = {
     lrmd_rc: code,
     lrmd_callid: call,
@@ -75,6 +77,9 @@ function encodeReply({ code, call, daemon, clientId, registered, recurring = [] 
     lrmd_keeps_results: daemon?.keepsResults,
     lrmd_supports_options: daemon?.supportsOptions,
     lrmd_verifies_stops: daemon?.verifiesStops,
+    lrmd_checks_urls: daemon?.checksUrls,
+    lrmd_url_outcome: answer?.kind,
+    lrmd_url_text: answer?.text,
     ...(registered && { lrmd_rsc_id: registered.resource, ...encodeAgent(registered.agent) }),
   };
   const resources = [...Map.groupBy(recurring, ({ resource }) => resource)].map(([resource, operations]) =>
@@ -162,9 +167,15 @@ function readReply(root: XmlElement): RemoteReply {
       daemon: attribute(root, 'lrmd_op') === 'register' ? readDaemon(root) : undefined,
       clientId: readOptionalName(root, 'lrmd_clientid'),
       registered: resource === undefined ? undefined : { resource, agent: readAgent(root) },
+      answer: readAnswer(root),
       recurring: recurring.length === 0 ? undefined : recurring,
     }),
   };
+}
+
+function readAnswer(root: XmlElement): UrlAnswer | undefined {
+  const kind = ANSWER_KINDS.find(name => name === attribute(root, 'lrmd_url_outcome'));
+  return kind && { kind, text: readName(root, 'lrmd_url_text') };
 }
 
 function readDaemon(root: XmlElement): RemoteDaemon {
@@ -177,6 +188,7 @@ function readDaemon(root: XmlElement): RemoteDaemon {
       keepsResults: readFlag(root, 'lrmd_keeps_results'),
       supportsOptions: readFlag(root, 'lrmd_supports_options'),
       verifiesStops: readFlag(root, 'lrmd_verifies_stops'),
+      checksUrls: readFlag(root, 'lrmd_checks_urls'),
     }),
   };
 }

@@ -78,6 +78,8 @@ function encodeCommand(command: RemoteCommand): XmlElement {
       return createCommand('lrmd_get_recurring', createResource({ lrmd_rsc_id: command.resource }));
     case 'poke':
       return createCommand('lrmd_rsc_poke', createResource());
+    case 'request-url':
+      return createCommand('lrmd_request_url', createResource({ lrmd_url: command.url }));
     case 'check':
       return createCommand('lrmd_check', element('lrmd_op', { lrmd_watchdog: command.watchdogTimeout }));
     case 'alert': {
@@ -158,6 +160,8 @@ function readCommand(root: XmlElement): RemoteCommand {
     }
     case 'lrmd_rsc_poke':
       return { kind: 'poke' };
+    case 'lrmd_request_url':
+      return { kind: 'request-url', url: readName(readData(), 'lrmd_url') };
     case 'lrmd_check':
       return {
         kind: 'check',

@@ -7,6 +7,7 @@
 import type { Duration } from '../base/time.ts';
 import type { ExecutorOptions } from '../model/executor-options.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
+import type { UrlAnswer } from '../model/url-check.ts';
 import type { XmlElement } from '../xml/element.ts';
 
 export const REMOTE_PORT = 3121;
@@ -35,7 +36,7 @@ export interface RemoteAction extends RemoteOperation {
   readonly userData?: string;
   readonly parameters: Readonly<Record<string, string>>;
   /** Not in Pacemaker. The holder repeats a monitor itself. */
-  readonly options?: Omit<ExecutorOptions, 'monitorRetries' | 'triesStop'>;
+  readonly options?: Pick<ExecutorOptions, 'monitorsEarly' | 'killsService' | 'verifiesStop'>;
   /** Not in Pacemaker. The probe follows a cleanup or a new connection, so the resource is no longer known to be stopped. */
   readonly isFirstProbe?: true;
 }
@@ -94,6 +95,8 @@ export type RemoteCommand =
   | ({ readonly kind: 'cancel' } & RemoteOperation)
   | { readonly kind: 'list-recurring'; readonly resource?: string }
   | { readonly kind: 'poke' }
+  /** Only for a daemon with `checksUrls`. The reply waits for the outcome, so later requests can overtake it. */
+  | { readonly kind: 'request-url'; readonly url: string }
   /** With a value other than 0, the daemon exits unless `sbd` runs. */
   | { readonly kind: 'check'; readonly watchdogTimeout?: string }
   | {
@@ -121,6 +124,8 @@ export interface RemoteDaemon {
   readonly supportsOptions?: true;
   /** Also on `verifiesStop`, which 0.3.0 ignores. */
   readonly verifiesStops?: true;
+  /** The daemon accepts `request-url`. */
+  readonly checksUrls?: true;
 }
 
 /** Not in Pacemaker: the name of a `notification` with a hint that its resource has failed. */
@@ -137,6 +142,8 @@ export interface RemoteReply {
   readonly clientId?: string;
   /** For `resource-info`. */
   readonly registered?: { readonly resource: string; readonly agent: RemoteAgent };
+  /** For `request-url`. */
+  readonly answer?: UrlAnswer;
   /** For `list-recurring`. */
   readonly recurring?: readonly (RemoteOperation & { readonly timeout: Duration })[];
 }

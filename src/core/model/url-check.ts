@@ -1,6 +1,32 @@
 /** The meta attributes `check-url` and `check-restart`, which ask whether a running service serves. */
 import { parseInterval } from './interval.ts';
 
+/**
+ * `error`: an HTTP status other than 2xx and 3xx. `silent`: no status in time, also after a refusal or an error of TLS.
+ * `unsent`: the host has not sent the request, so the service is not to blame.
+ */
+export const ANSWER_KINDS = ['serves', 'error', 'silent', 'unsent'] as const;
+
+/** The outcome of one request. */
+export interface UrlAnswer {
+  readonly kind: (typeof ANSWER_KINDS)[number];
+  /** With the address, and without the path, which can have a secret: `127.0.0.1:8080 answers with the status 503`. */
+  readonly text: string;
+}
+
+/** `starting`: the service has neither served yet, nor had three bad outcomes that count. */
+export const CHECK_STATES = ['starting', 'serves', 'not-serving'] as const;
+
+/** The state of the check of one resource on one node. */
+export interface CheckNote {
+  readonly state: (typeof CHECK_STATES)[number];
+  /** For `serves`: the call of the recurring monitor during which the service has last served. */
+  readonly call?: number;
+  /** For `not-serving`: the text of the last outcome, and the time of the first bad one in seconds since 1970. */
+  readonly reason?: string;
+  readonly since?: number;
+}
+
 export interface CheckTarget {
   readonly scheme: 'http' | 'https' | 'tcp';
   /** A name, or an address without brackets. */

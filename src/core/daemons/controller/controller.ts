@@ -373,6 +373,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'certificates':
     case 'channel':
     case 'near-miss':
+    case 'check':
       return;
     default:
       unreachable(reply);

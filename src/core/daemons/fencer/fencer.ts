@@ -250,6 +250,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'nothing-to-cancel':
     case 'forgotten':
     case 'near-miss':
+    case 'check':
     case 'pong':
     case 'connection':
     case 'certificates':

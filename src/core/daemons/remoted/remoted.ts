@@ -314,6 +314,7 @@ function performRequest(
       return { code: CODES.ok };
     // The alerts of a remote node run on its holder.
     case 'alert':
+    case 'request-url':
     case 'unknown':
       return { code: CODES.unsupported };
     default:

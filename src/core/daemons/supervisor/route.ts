@@ -123,6 +123,7 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
     case 'nothing-to-cancel':
     case 'forgotten':
     case 'pong':
+    case 'check':
     case 'connection':
     case 'certificates':
       return [{ to: 'controller', event }];
