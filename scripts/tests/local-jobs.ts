@@ -39,7 +39,7 @@ const SERVER_PARTS = [
   /^src\/crmsh\/requirements\/check-(?:node|services)\./,
   /^src\/host\/(?:libqb|sbd|tls|watch)\//,
   /^src\/host\/(?:process|service)\/(?!daemon-service\.)/,
-  /^src\/host\/agents\/(?:carrier-agent|flight-recorder|posix-spawn|process-records|read-output|unit-scripts)\./,
+  /^src\/host\/agents\/(?:carrier-agent|flight-recorder|posix-spawn|process-records|read-output)\./,
   /^src\/host\/executor\/replacement\./,
   /^src\/postgresql\//,
   /^src\/programs\/pacemaker-login\./,

@@ -1,8 +1,8 @@
-/** Which units `self-heal` moves when they end again and again. */
+/** The decisions of `self-heal` for units: they follow from the CIB and from the results, whatever the file of a unit contains. */
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
-import { waitUntil } from './hosts.ts';
+import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 
 /** Runs on node2, unless its second argument is `everywhere`. Its first argument is its end. */
@@ -12,93 +12,117 @@ sleep \${LIFE:-1}
 eval "$1"
 `;
 const run = (words: string) => `ExecStart=/usr/local/bin/shop ${words}`;
-const UNITS = {
+const OWN_UNITS = {
   failing: `${run('false')}\nPrivateTmp=yes\n[Unit]\nWants=network-online.target`,
   ending: run('true'),
-  stopping: `${run('false')}\nExecStop=/bin/echo quit\nRestart=always`,
+  stopping: `${run('false')}\nExecStop=/bin/echo quit\nRestart=always\nRestartSec=5`,
   forking: 'Type=forking\nExecStart=sh -c "shop true &"',
   notifying:
     'Type=notify\nNotifyAccess=all\nExecStart=sh -c "sleep 3; systemd-notify --ready; exec shop false"',
+  trapping: run('"trap : EXIT; false podman mount"'),
   chosen: `${run('false')}\nEnvironment=LIFE=4`,
   working: `${run('true')}\nEnvironment=LIFE=4`,
   broken: run('false everywhere'),
-  halted: run('"systemctl stop halted"'),
-  java: run('"trap \'exit 143\' TERM; systemctl stop java"'),
-  container: `${run('false')}\nExecStop=systemctl stop worker`,
-  mounting: 'ExecStart=/usr/local/bin/mounting',
-  requiring: `${run('false')}\n[Unit]\nRequires=volume.service`,
-  wanting: `${run('false')}\n[Unit]\nWants=volume.service`,
-  listening: `${run('false')}\n[Unit]\nRequires=listening.socket`,
-  saved: run('false'),
 };
 
+/** They differ in `Restart=`, `KillMode=`, their stop commands and their scripts. Each is copied, because the names of some are covered. */
+const PACKAGE_UNITS = ['cron', 'haproxy', 'nginx', 'mariadb', 'redis-server', 'prometheus', 'rsync'];
+const COPIES = PACKAGE_UNITS.map(name => `copy-${name}`);
+
+/** The program is replaced. So are the settings without which it could not run. */
+const REPLACEMENT = `[Unit]
+ConditionPathExists=
+[Service]
+Type=exec
+User=root
+PIDFile=
+NoExecPaths=
+ExecStartPre=
+ExecStartPre=+test ! -e /run/refuse
+ExecStartPost=
+ExecStart=
+${run('false')}
+`;
+
+const countTries = (name: string): string =>
+  `[Unit]\nStartLimitBurst=0\n[Service]\nExecCondition=+sh -c 'echo >>/run/${name}.starts'\n`;
+
+async function installUnits(hosts: Hosts): Promise<void> {
+  const folder = '/etc/systemd/system';
+  await hosts.writeFile('/usr/local/bin/shop', PROGRAM);
+  for (const [name, text] of Object.entries(OWN_UNITS))
+    await hosts.writeFile(`${folder}/${name}.service`, `${countTries(name)}${text}\n`);
+  for (const name of PACKAGE_UNITS) {
+    const copy = `${folder}/copy-${name}.service`;
+    await hosts.executeOnAll(`cp /lib/systemd/system/${name}.service ${copy}; mkdir ${copy}.d`);
+    await hosts.writeFile(`${copy}.d/lab.conf`, REPLACEMENT + countTries(`copy-${name}`));
+  }
+  await hosts.executeOnAll('chmod +x /usr/local/bin/shop; systemctl daemon-reload');
+}
+
+const define = (name: string): string =>
+  `primitive ${name} systemd:${name} op monitor interval=2s timeout=100s${name === 'chosen' ? ' meta self-heal=true' : ''}
+location ${name}-home ${name} 100: node1`;
+
 testOnHosts(
-  'a unit that ends just after each start moves, unless a person stops it, or the move would leave or kill something',
+  'self-heal decides on a unit by the CIB and by its results',
   2,
-  async hosts => {
+  async (hosts, context) => {
     await new Cluster(hosts).start(buildPresentPackage(hosts));
-    await hosts.writeFile('/usr/local/bin/shop', PROGRAM);
-    await hosts.writeFile('/usr/local/bin/mounting', '#!/bin/sh\nmount -t tmpfs data /mnt\nshop false\n');
-    for (const [name, text] of Object.entries({ ...UNITS, volume: 'ExecStart=sleep infinity' }))
-      await hosts.writeFile(
-        `/etc/systemd/system/${name}.service`,
-        `[Unit]\nStartLimitBurst=0\n[Service]\nExecStartPost=sh -c 'echo >>/run/${name}.starts'\n${text}\n`,
-      );
-    await hosts.writeFile('/etc/systemd/system/listening.socket', '[Socket]\nListenStream=/run/listening\n');
-    await hosts.execute(
-      'node1',
-      'mkdir /srv/data && mount -t tmpfs data /srv/data && systemd-run -u backup -p WorkingDirectory=/srv/data sleep infinity',
-    );
-    await hosts.executeOnAll('chmod +x /usr/local/bin/shop /usr/local/bin/mounting; systemctl daemon-reload');
-    const statements = Object.keys(UNITS).map(
-      name =>
-        `primitive ${name} systemd:${name} op monitor interval=2s timeout=100s${name === 'chosen' ? ' meta self-heal=true' : ''}\nlocation ${name}-home ${name} 100: node1`,
-    );
-    statements.push(
-      'primitive files Filesystem device=data directory=/srv/data fstype=tmpfs op monitor interval=60s\ngroup store files saved',
-    );
-    await hosts.execute(
-      'node1',
-      `/usr/bin/crm -F configure load update - <<END\nproperty stonith-enabled=false\nrsc_defaults self-heal=true resource-stickiness=1\n${statements.join('\n')}\nEND`,
-    );
-    const countStarts = async (host, name) =>
+    await installUnits(hosts);
+    const names = [...Object.keys(OWN_UNITS), ...COPIES];
+    const crm = (words: string) => hosts.execute('node1', `/usr/bin/crm ${words}`);
+    const countStarts = async (host: string, name: string) =>
       Number(await hosts.execute(host, `cat /run/${name}.starts 2>/dev/null | wc -l`));
-    for (const name of Object.keys(UNITS).slice(Object.keys(UNITS).indexOf('working'))) {
-      await waitUntil(
-        `${name} is restarted on node1`,
-        async () => (await countStarts('node1', name)) >= 6 || wait(2000, false),
+    const awaitStarts = (host: string, name: string, count: number) =>
+      waitUntil(
+        `${name} has had ${count} starts on ${host}`,
+        async () => (await countStarts(host, name)) >= count || wait(2000, false),
         240_000,
       );
-      // A node runs only a few operations at a time, so its restarts would delay those of the later units.
-      if (name !== 'saved')
-        await hosts.execute('node1', `crm_resource -r ${name} --meta -p target-role -v Stopped`);
-    }
-    const starts = await Promise.all(
-      Object.keys(UNITS).map(async name => [name, await countStarts('node2', name)]),
-    );
-    assert.deepEqual(Object.fromEntries(starts), {
-      failing: 1,
-      ending: 1,
-      stopping: 1,
-      forking: 1,
-      notifying: 1,
-      chosen: 1,
-      working: 0,
-      broken: 2,
-      halted: 0,
-      java: 0,
-      container: 0,
-      mounting: 0,
-      requiring: 0,
-      wanting: 0,
-      listening: 0,
-      saved: 0,
+    await crm(`-F configure load update - <<END
+property stonith-enabled=false
+rsc_defaults self-heal=true resource-stickiness=1
+${names.map(define).join('\n')}
+END`);
+
+    await context.test('each unit that ends just after its start moves once', async () => {
+      for (const name of ['working', 'broken']) {
+        await awaitStarts('node1', name, 6);
+        await crm(`resource stop ${name}`);
+      }
+      const moving = names.filter(name => name !== 'working' && name !== 'broken');
+      for (const name of moving) await awaitStarts('node2', name, 1);
+      const starts = await Promise.all(names.map(async name => [name, await countStarts('node2', name)]));
+      assert.deepEqual(Object.fromEntries(starts), {
+        ...Object.fromEntries(moving.map(name => [name, 1])),
+        working: 0,
+        broken: 2,
+      });
     });
-    await hosts.execute('node1', 'systemctl is-active backup && systemctl stop backup');
-    await waitUntil(
-      'saved moves after its backup',
-      async () => (await countStarts('node2', 'saved')) > 0 || wait(2000, false),
-      240_000,
+
+    await context.test(
+      'no unit of a package is tried again without its own setting, and each is with it',
+      async () => {
+        await hosts.executeOnAll('touch /run/refuse');
+        await hosts.execute('node2', `systemctl kill --signal=KILL ${COPIES.join(' ')}`);
+        for (const name of COPIES)
+          await waitUntil(
+            `${name} waits for a command`,
+            async () =>
+              (await hosts.execute('node1', 'crm_mon -1')).includes(
+                `${name} is not tried again, because ${name} may hold data`,
+              ) || wait(2000, false),
+            240_000,
+          );
+        await hosts.executeOnAll('rm /run/refuse /run/*.starts');
+        // The first attempt would be due after 10 s.
+        await wait(25_000);
+        assert.equal((await hosts.executeOnAll('ls /run')).join().includes('.starts'), false);
+        for (const name of COPIES) await crm(`resource meta ${name} set self-heal true`);
+        for (const name of COPIES) await awaitStarts('node2', name, 1);
+      },
     );
   },
+  PACKAGE_UNITS.map(name => `/lib/systemd/system/${name}.service`),
 );

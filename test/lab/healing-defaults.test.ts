@@ -107,18 +107,15 @@ testOnHosts(
     await addServices(hosts, nodes);
     await causeOutage(nodes, replica);
 
+    await context.test('a replica returns', async () => {
+      await wait(PAUSE_MS);
+      assert.deepEqual(await site.expectWhole(), [primary, replica]);
+    });
     await context.test(
-      'a unit that systemd would restart without end returns, and so does a replica',
-      async () => {
-        await Promise.all([awaitService(nodes, 'shop'), wait(PAUSE_MS)]);
-        assert.deepEqual(await site.expectWhole(), [primary, replica]);
-      },
-    );
-    await context.test(
-      "Debian's unit of Redis, and MariaDB on a file system, return only with their own setting",
+      "a unit with Restart=always, Debian's unit of Redis, and MariaDB on a file system, return only with their own setting",
       async () => {
         assert.match(await site.run('node1', 'crm_mon -1'), /cache.*self-heal/);
-        for (const name of ['cache', 'database'] as const) {
+        for (const name of ['shop', 'cache', 'database'] as const) {
           assert.equal(await isRunning(nodes, name), false, name);
           await site.run('node1', `crm resource meta ${name} set self-heal true`);
           await awaitService(nodes, name);

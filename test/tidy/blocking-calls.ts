@@ -40,7 +40,6 @@ export const NEVER_BLOCKED: Declarations = {
   'host/process/oom-score.ts': '*',
   'host/watch/host-changes.ts': 'watchMounts',
   'host/watch/host-objects.ts': 'readMounts',
-  'host/watch/storage-users.ts': 'isUsedByKernel listDescriptors readLink readTable',
   'system/process-table.ts': '*',
   'system/restart-mark.ts': '*',
 

@@ -35,8 +35,8 @@ export type HoldKind = (typeof HOLDS)[number];
 
 /** The harm that a rehearsal has found. */
 export type Objection =
-  /** The resources that need `self-heal` on themselves. `halt` names a unit and the node on which somebody has stopped it. */
-  | { readonly kind: 'no-setting'; readonly resources: readonly string[]; readonly halt?: string }
+  /** The resources that need `self-heal` on themselves. */
+  | { readonly kind: 'no-setting'; readonly resources: readonly string[] }
   | { readonly kind: 'interruption'; readonly victimList: string };
 
 type DetailedHold =
@@ -173,11 +173,6 @@ function parseScope(text: string): Scope {
   return text === WIDE_SCOPES.cluster ? { kind: 'cluster' } : { kind: 'node', node: text };
 }
 
-function readHalt(xml: XmlElement, name: string): { readonly halt?: string } {
-  const halt = attribute(xml, name);
-  return halt ? { halt } : {};
-}
-
 function readHold(xml: XmlElement): Hold | undefined {
   const kind = HOLDS.find(hold => hold === attribute(xml, 'hold'));
   const subject = readText(xml, 'subject');
@@ -194,7 +189,7 @@ function readHold(xml: XmlElement): Hold | undefined {
     case 'procedure':
       return { kind, command: subject };
     case 'no-setting':
-      return { kind, resources: readNames(xml, 'unset'), ...readHalt(xml, 'halt') };
+      return { kind, resources: readNames(xml, 'unset') };
     case 'interruption':
       return { kind, victimList: subject };
     default:
@@ -204,7 +199,7 @@ function readHold(xml: XmlElement): Hold | undefined {
 
 function readObjection(xml: XmlElement): Objection | undefined {
   const resources = readNames(xml, 'uncovered');
-  if (resources.length > 0) return { kind: 'no-setting', resources, ...readHalt(xml, 'uncovered-halt') };
+  if (resources.length > 0) return { kind: 'no-setting', resources };
   // Release 0.5.0 has these names in the subject of a note without a hold.
   const victimList =
     readText(xml, 'victims') || (attribute(xml, 'hold') === undefined && readText(xml, 'subject'));
@@ -235,7 +230,7 @@ function formatHoldDetails(hold: Hold): AttributeValues {
       return { subject: hold.command };
     case 'no-setting':
       // The tools of 0.5.0 send a request only in this state, in which they read a subject as an interruption.
-      return { state: 'waiting', unset: hold.resources.join(' '), halt: hold.halt };
+      return { state: 'waiting', unset: hold.resources.join(' ') };
     case 'interruption':
       return { subject: hold.victimList };
     default:
@@ -304,7 +299,6 @@ const formatOpenFields = ({ spares, isRequested, unmet, objection }: OpenOutage)
   'unmet-until': unmet?.until,
   'unmet-failed-at': unmet?.failedAt,
   uncovered: objection?.kind === 'no-setting' ? objection.resources.join(' ') : undefined,
-  'uncovered-halt': objection?.kind === 'no-setting' ? objection.halt : undefined,
   victims: objection?.kind === 'interruption' ? objection.victimList : undefined,
 });
 

@@ -253,8 +253,6 @@ export type ExecutorEvent =
       readonly stderr: string;
       /** For a stopped unit. */
       readonly unitTrait?: UnitTrait;
-      /** For a probe: when a command outside of the cluster has stopped the unit, in seconds. */
-      readonly haltedAt?: number;
       /** For `listsParts`: `process 812 (nginx)`, `address 10.0.0.1 on eth0`, `mount /srv`. */
       readonly parts?: readonly string[];
       /** For a verified stop: the late processes and the killed processes, in the form of `parts`. */

@@ -20,7 +20,7 @@ import {
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isLastChoice, listAttemptClearings, listChoices } from './choices.ts';
-import { awaitsAnswer, findMissingSetting, isDisruptive, isUnexamined } from './coverage.ts';
+import { findMissingSetting } from './coverage.ts';
 import { digestSituation } from './pauses.ts';
 import { hasMissedCopy, listOutstanding, listPlaces } from './probes.ts';
 import { isUndoneByRepeatedStop, type Rehearsal, rehearseRetry } from './rehearse.ts';
@@ -152,7 +152,7 @@ export function rehearseOutage(plan: Schedule, retry: Waiting): ClusterStatus | 
 
 type Verdict =
   | { readonly isHarmless: true; readonly rehearsal: Rehearsal; readonly clearings: readonly Clearing[] }
-  /** Without an objection, the attempt would start nothing that lasts, a second copy, or a unit outside of the cluster. */
+  /** Without an objection, the attempt would start nothing that lasts, or a second copy. */
   | { readonly isHarmless: false; readonly objection?: Objection };
 
 function judgeWave(
@@ -164,13 +164,7 @@ function judgeWave(
   if (candidates.some(({ retry }) => retry.state === 'probing' && hasMissedCopy(status, retry)))
     return { isHarmless: false };
   const clearings = candidates
-    .flatMap(({ service, scope, retry }) =>
-      listAttemptClearings(plan, service, scope, retry).filter(
-        place =>
-          !(isProbed && awaitsAnswer(status, place)) ||
-          (retry.isRequested && service.failures.some(own => isSamePlace(own, place))),
-      ),
-    )
+    .flatMap(({ service, scope, retry }) => listAttemptClearings(plan, service, scope, retry))
     .filter(place => !(isProbed && endsWithFault(status, place)));
   if (clearings.length === 0) return { isHarmless: false };
   const rehearsal = rehearseRetry(plan, clearings);
@@ -191,10 +185,6 @@ function judgeWave(
     );
   const unasked = candidates.filter(candidate => !candidate.retry.isRequested && liftsBar(candidate));
   const starts = unasked.flatMap(candidate => selectStarts(status, rehearsal, candidate, candidates));
-  if (isProbed && starts.some(place => isDisruptive(status, place))) return { isHarmless: false };
-  // The probes of a forecast are on paper, and examine no unit.
-  const hasRealProbes = candidates.some(({ retry }) => retry.state === 'probing');
-  if (hasRealProbes && starts.some(place => isUnexamined(status, place))) return { isHarmless: false };
   const objection = findMissingSetting(plan, starts);
   return objection === undefined
     ? { isHarmless: true, rehearsal, clearings }

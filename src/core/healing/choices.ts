@@ -4,7 +4,7 @@ import { memoize } from '../base/memoize.ts';
 import type { Clearing } from '../cib/healing-notes.ts';
 import { formatScope, type OpenRetry, type Scope } from '../cib/retry-note.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
-import { listHalts, mayClearUnasked } from './coverage.ts';
+import { mayClearUnasked } from './coverage.ts';
 import { type Consent, expiresByItself, findHold, isBrakedAt } from './holds.ts';
 import {
   type Failure,
@@ -70,11 +70,8 @@ export function listAttemptClearings(
 export const isLastChoice = (plan: Schedule, { kind }: Scope): boolean =>
   kind === 'cluster' || (kind === 'family' && listClearingsOfRunning(plan).length === 0);
 
-/** A person repairs a service where they have stopped its unit, or else where it has failed first. */
-function guessRepairedNode(plan: Schedule, obstacles: readonly Failure[]): string | undefined {
-  const sorted = obstacles.toSorted((left, right) => left.time - right.time);
-  return (sorted.find(failure => listHalts(plan, failure).includes(failure.node)) ?? sorted[0])?.node;
-}
+const findFirstFailedNode = (obstacles: readonly Failure[]): string | undefined =>
+  obstacles.toSorted((left, right) => left.time - right.time)[0]?.node;
 
 /**
  * The nodes in turn: those after the node of the last attempt come first. A request follows a repair on an unknown node, and may be
@@ -86,7 +83,7 @@ export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry)
   const obstacles = listObstacles(service).filter(failure => mayBeCleared(plan, failure, retry ?? UNASKED));
   const isFatal = obstacles.some(failure => failure.isFatal);
   const findIndex = (node: string | undefined): number => status.nodes.findIndex(({ name }) => name === node);
-  const next = retry?.isRequested ? findIndex(guessRepairedNode(plan, obstacles)) : findIndex(last) + 1;
+  const next = retry?.isRequested ? findIndex(findFirstFailedNode(obstacles)) : findIndex(last) + 1;
   const nodes = [...status.nodes.slice(next), ...status.nodes.slice(0, next)].filter(
     node =>
       obstacles.some(({ host }) => host === node) ||

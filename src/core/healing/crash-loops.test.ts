@@ -12,7 +12,7 @@ import {
 import { readHealingNotes } from '../cib/healing-notes.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { rewrite } from '../scheduler/explain/edit-parts.ts';
-import { attribute, withAttribute } from '../xml/element.ts';
+import { withAttribute } from '../xml/element.ts';
 import { clearOnPaper } from './rehearse.ts';
 
 const start = (text = '', agent = 'ocf:heartbeat:anything', meta = 'meta self-heal=true') =>
@@ -79,16 +79,13 @@ const WITH_FILES = '; primitive files ocf:heartbeat:Filesystem; group all files 
 
 for (const [trait, node, text = ''] of [
   ['plain', 'b'],
-  ['endless', 'b'],
-  ['storage', 'a'],
-  ['lingering', 'a'],
-  ['halted', 'a'],
-  ['unknown', 'a'],
-  ['beside-used-storage', 'b'],
-  ['beside-used-storage', 'a', WITH_FILES],
-  ['plain', 'b', WITH_FILES],
+  [undefined, 'b'],
+  // Release 0.6.0 has kept these on their node.
+  ['storage', 'b'],
+  ['lingering', 'b'],
+  ['halted', 'b'],
+  ['beside-used-storage', 'b', WITH_FILES],
   ['short-lived', 'b', WITH_FILES],
-  ['short-lived-beside-used-storage', 'a', WITH_FILES],
   ['short-lived', 'a', WITH_FILES.replace('Filesystem', 'Filesystem params force_unmount=false')],
   [
     'short-lived',
@@ -107,7 +104,6 @@ for (const [traits, nodes, lifeMs = 10_000] of [
   [['plain', SHORT, SHORT], 'aab'],
   [[SHORT, 'plain', SHORT], 'aaa'],
   [[SHORT, SHORT], 'ab', 120_000],
-  [[SHORT, 'short-lived-beside-used-storage'], 'ab'],
 ])
   test(`as a default, the crashes ${traits} with a monitor after ${lifeMs} ms lead to ${nodes}`, () =>
     assert.equal(
@@ -123,20 +119,11 @@ test('an agent moves only with a setting of its own or of its group', () =>
     ['aaa', 'aaa', 'aab'],
   ));
 
-test('monitors that time out move no file system, because nothing has looked for its users', () => {
-  const timeOut = xml =>
-    attribute(xml, 'id') === 'shop_last_failure_0' || attribute(xml, 'id') === 'shop_monitor_10000'
-      ? withAttribute(xml, 'op-status', '2')
-      : xml;
-  const hang = cib =>
-    step(run(step(rewrite(reportCrash(cib, { resource: 'shop', node: 'a' }, 1000), timeOut))));
-  assert.deepEqual(
-    ['', WITH_FILES].map(text => locate(THREE.reduce(hang, start(text)))),
-    ['b', 'a'],
-  );
+test('a dying init script stays, also in the class service', () => {
+  assert.equal(crash(start('', 'lsb:shop'), THREE).nodes, 'aaa');
+  assert.equal(crash(start('', 'service:shop'), THREE).nodes, 'aaa');
+  assert.equal(crash(start('', 'service:shop'), THREE, Array(3).fill('plain')).nodes, 'aab');
 });
-
-test('a dying init script stays', () => assert.equal(crash(start('', 'lsb:shop'), THREE).nodes, 'aaa'));
 
 test('a dying service neither moves to a node without its gateway, nor stays there', () => {
   const watch = id =>

@@ -14,14 +14,7 @@
 import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
 import { isTrue } from '../model/boolean.ts';
-import {
-  classifyAgent,
-  EARLY_CRASH_MS,
-  isBesideUsedStorage,
-  isShortLived,
-  permitsMove,
-} from '../model/known-agents.ts';
-import { EXECUTION } from '../model/operation-status.ts';
+import { classifyAgent } from '../model/known-agents.ts';
 import { INFINITY } from '../model/score.ts';
 import { isFailure, isPending, type OperationRecord } from '../operation-history/operation-record.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
@@ -32,13 +25,14 @@ import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { findPlacedResource, getServiceId, hasOwnSetting, healsItself } from '../status/healing-settings.ts';
 import { readOnFail } from '../status/history/apply-record.ts';
 import { findLastRecord } from '../status/place-records.ts';
-import { mayUseStorage } from './coverage.ts';
 import { findClusterHold } from './holds.ts';
 import { isWorseConnected } from './lost-connections.ts';
 import { rehearse } from './rehearse.ts';
 import { countCopies, findFamily, listPrimitives } from './services.ts';
 import { followSpares, listUntouchedNodes } from './spare-nodes.ts';
 
+/** A crash within this time after a start counts towards the move. */
+const EARLY_CRASH_MS = 60_000;
 const MAX_CRASHES = 3;
 /** Each can take an interval of the monitor. A single one may be chance. */
 const MAX_SHORT_LIVES = 2;
@@ -119,29 +113,22 @@ function readCrash(
   const resource = status.resourceById.get(id);
   if (resource === undefined || !resource.flags.failed || record.interval === 0 || !isMovable(resource))
     return undefined;
-  if (!isSafeToLeave(status, resource, record)) return undefined;
+  if (isInitScript(resource, record)) return undefined;
   const start = findLastRecord(status, { resource: id, node: node.name });
   if (start?.operation !== 'start' || isPending(start) || isFailure(start) || start.call > record.call)
     return undefined;
   const run = { resource, node: node.name, call: start.call };
   // The node has measured that life, however late the monitor was.
-  if (isShortLived(record.unitTrait)) return { ...run, isEarly: true, limit: MAX_SHORT_LIVES };
+  if (record.unitTrait === 'short-lived') return { ...run, isEarly: true, limit: MAX_SHORT_LIVES };
   // Both times are from the clock of that node.
   const lifeMs = ((record.lastChange ?? 0) - (start.lastChange ?? 0)) * 1000 - (start.executionTime ?? 0);
   const limit = hasOwnSetting(status, resource) ? MAX_CRASHES : undefined;
   return { ...run, isEarly: lifeMs <= EARLY_CRASH_MS, limit };
 }
 
-function isSafeToLeave(
-  status: ClusterStatus,
-  { id, agent }: ResourceStatus,
-  record: OperationRecord,
-): boolean {
-  if (agent === undefined || !permitsMove(agent, record.unitTrait)) return false;
-  // The unmount would kill a backup or a restore, or leave the disk mounted in a container. After a timeout, the host was not searched for these.
-  const mayBeInUse = isBesideUsedStorage(record.unitTrait) || record.executionStatus !== EXECUTION.done;
-  return !mayBeInUse || !mayUseStorage(status, id);
-}
+/** Many init scripts skip their stop after a crash, and so leave their workers. In the class `service`, only a unit has a trait. */
+const isInitScript = ({ agent }: ResourceStatus, { unitTrait }: OperationRecord): boolean =>
+  unitTrait === undefined && !['ocf', 'stonith', 'systemd'].includes(agent?.standard ?? '');
 
 /** An instance of a clone has its peers on the other nodes. With a threshold, a person has decided when failures move the resource. */
 const isMovable = (resource: ResourceStatus): boolean =>

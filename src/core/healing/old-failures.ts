@@ -6,7 +6,7 @@ import { formatPlace } from '../cib/note-fields.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { findLastRecord } from '../status/place-records.ts';
-import { mayClearUnprobed } from './coverage.ts';
+import { mayClearUnasked } from './coverage.ts';
 import { findHold } from './holds.ts';
 import { rehearseClearing } from './rehearse.ts';
 import {
@@ -59,7 +59,7 @@ export function clearOldFailures(
       const since = findGoodSince(status, service, failure);
       if (since === undefined || findHold(status, service, [failure]) !== undefined) return [];
       // A person may be repairing the data on that node, and the next failover would start the service there.
-      if (!mayClearUnprobed(plan, failure)) return [];
+      if (!mayClearUnasked(plan, failure)) return [];
       const { resource, node } = failure;
       return {
         resource,

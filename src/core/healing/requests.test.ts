@@ -86,13 +86,6 @@ test('a maintenance withdraws a request that waits', () => {
   assert.match(describe(step(endObstacle(withdrawn))), /ended at 00:00:00.* it is in maintenance/);
 });
 
-test('a stop of the unit withdraws a request that waits, unless it was before the request', () => {
-  const halt = seconds => healAfter(setAll(PROBED, 'lrm_rsc_op', 'halted-at', now / 1000 + seconds), 60_000);
-  assert.equal(halt(-1).clearings.length, 3);
-  assert.deepEqual(halt(1).clearings, []);
-  assert.match(formatUnmetRequest(halt(1).notes.retries[0], 0), /ended .* has stopped db on a/);
-});
-
 test('a start or a new failure uses a request up', () => {
   assert.equal(readRetry(apply(PROBED, 60_000)).unmet, undefined);
   const { state, unmet } = readRetry(step(setAll(endObstacle(KEPT), 'retry', 'unmet-failed-at', now - 1000)));

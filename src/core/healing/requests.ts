@@ -4,7 +4,7 @@
  * 1. No request ends in silence: the note keeps the reason until the next start, failure or request.
  * 2. A request outlasts a fencing, a lost quorum, a procedure and the join of a node, but for five minutes at most.
  *    Later, another repair may have begun.
- * 3. Any other hold ends it, so a maintenance withdraws it. So does a stop of its unit while it waits.
+ * 3. Any other hold ends it, so a maintenance withdraws it.
  */
 
 import { formatList } from '../base/text.ts';
@@ -21,7 +21,6 @@ import {
 } from '../cib/retry-note.ts';
 import { formatHold } from '../report/status/retries.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
-import { findLastRecord } from '../status/place-records.ts';
 import { findAttemptHold } from './holds.ts';
 import { listOutstanding } from './probes.ts';
 import { endRequest, renewRequest } from './retry-states.ts';
@@ -47,20 +46,6 @@ function findJoin({ status }: Schedule): Obstacle | undefined {
   return { reason: `${formatList(names)} must join the cluster first`, isKept: true };
 }
 
-/** The probes of the renewed request report such a stop. */
-function findLaterHalt(
-  { status }: Schedule,
-  service: Service,
-  { until }: UnmetRequest,
-): Obstacle | undefined {
-  const place = service.failures.find(
-    failure => (findLastRecord(status, failure)?.haltedAt ?? 0) * 1000 > until - MAX_WAIT_MS,
-  );
-  if (place === undefined) return undefined;
-  const halt = `${place.resource} on ${place.node}`;
-  return { reason: formatHold({ kind: 'no-setting', resources: [], halt }), isKept: false };
-}
-
 /** The second limit is for a clock that was set back. */
 const isInTime = ({ until }: UnmetRequest, now: number): boolean =>
   now < until && until - now <= 2 * MAX_WAIT_MS;
@@ -79,8 +64,6 @@ export function reviewRequest(plan: Schedule, retry: Retry): Retry {
   if (service === undefined || findLastFailure(service) > unmet.failedAt)
     return { ...retry, unmet: undefined };
   if (!unmet.isKept) return retry;
-  const halt = findLaterHalt(plan, service, unmet);
-  if (halt !== undefined) return { ...endRequest(retry, now), unmet: withObstacle(unmet, halt, now) };
   if (retry.isRequested) return retry;
   const isUnchanged = !isInTime(unmet, now) || findJoin(plan)?.reason === unmet.reason;
   const obstacle = findHoldingObstacle(plan, service) ?? (isUnchanged ? unmet : undefined);

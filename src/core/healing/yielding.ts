@@ -5,17 +5,24 @@ import { findAttempt, readHealingNotes } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
 import { type Attempt, isAttempting, type Trying } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
+import { mayBeStorage } from '../model/known-agents.ts';
 import { executeWithFailures } from '../rehearsal/paper-transition.ts';
 import { type FoundCopy, listFoundCopies } from '../report/status/found-copies.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
 import { getPlaceId } from '../status/healing-settings.ts';
 import { findLastRecord } from '../status/place-records.ts';
 import { isProbe, toPlace } from '../transition/actions.ts';
 import type { GraphAction } from '../transition/graph.ts';
-import { mayUseStorage } from './coverage.ts';
 import { toInput } from './rehearse.ts';
-import { findActiveAt, findFamily, listExecutedActions, listFailedServices } from './services.ts';
+import {
+  findActiveAt,
+  findFamily,
+  listExecutedActions,
+  listFailedServices,
+  listPrimitives,
+} from './services.ts';
 import { hasLostTicket, needsTicket } from './tickets.ts';
 
 /** Whether a person or a ticket demands the end of the resource at this place. */
@@ -117,6 +124,16 @@ function hasOutdatedProbe(plan: Schedule, copy: FoundCopy): boolean {
     );
   });
 }
+
+const listFamiliesWithStorage = memoize((status: ClusterStatus): ReadonlySet<string> => {
+  const storage = status.resources
+    .flatMap(listPrimitives)
+    .filter(({ agent }) => agent && mayBeStorage(agent));
+  return new Set(storage.map(({ id }) => findFamily(status, id)));
+});
+
+const mayUseStorage = (status: ClusterStatus, id: string): boolean =>
+  listFamiliesWithStorage(status).has(findFamily(status, id));
 
 export interface StandIn extends Place {
   /** The resource can start elsewhere, so a new probe decides about this copy. */

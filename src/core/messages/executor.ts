@@ -121,7 +121,6 @@ export interface ExecutorResult {
   readonly errorLine?: string;
   /** For a stopped unit. */
   readonly unitTrait?: UnitTrait;
-  readonly haltedAt?: number;
 
   readonly queuedAt: Instant;
   readonly startedAt: Instant;

@@ -112,7 +112,6 @@ const encodeResult = (result: RemoteResult): XmlElement =>
       lrmd_queue_time: result.queueTime,
       lrmd_result_id: result.resultId,
       lrmd_unit_trait: result.unitTrait,
-      lrmd_halted_at: result.haltedAt,
       lrmd_resent: result.isResent,
       lrmd_op: 'lrmd_rsc_exec',
       ...encodeAction(result.action),
@@ -221,7 +220,6 @@ const readResult = (root: XmlElement): RemoteResult => ({
     resultId:
       attribute(root, 'lrmd_result_id') === undefined ? undefined : readInteger(root, 'lrmd_result_id'),
     unitTrait: parseUnitTrait(attribute(root, 'lrmd_unit_trait')),
-    haltedAt: readInteger(root, 'lrmd_halted_at', 0) || undefined,
     isResent: readFlag(root, 'lrmd_resent'),
   }),
   isResourceDeleted: readInteger(root, 'lrmd_rsc_deleted', 0) !== 0,

@@ -168,7 +168,6 @@ export interface RemoteResult {
   readonly isResent?: true;
   /** Not in Pacemaker; see `ExecutorResult`. */
   readonly unitTrait?: UnitTrait;
-  readonly haltedAt?: number;
 }
 
 /** From the daemon to the holder. Every connection gets all results. */

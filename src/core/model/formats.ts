@@ -8,7 +8,6 @@ export const FORMAT_VERSIONS = {
   'saved status': 1,
   'active resource': 1,
   'running agent': 2,
-  'watched unit': 1,
   'service processes': 1,
   events: 1,
   journal: 1,

@@ -9,53 +9,20 @@ interface Agent {
 }
 
 /**
- * `endless`: systemd alone would restart the unit without end. `storage`: its start may attach a disk. `lingering`: its stop leaves its workers.
- * `halted`: a command outside of the cluster has stopped it. `beside-used-storage`: a process outside of the cluster uses a
- * file system of the cluster on its host. `plain`: none of these. A unit without a trait was not examined.
- * `disruptive`: a web server or an endless unit whose start would now start or stop another unit.
- * `short-lived`: it has ended so soon that Pacemaker would count its start as failed. `short-lived-beside-used-storage`: both.
- * `unanswered`: systemd has not supplied the trait in time, so a later probe must read it.
- * `run-by-hand`: the host has a copy that the probe has missed. An OCF agent has no other trait, except after an early crash.
+ * What the executor has seen beyond the exit status. Release 0.6.0 has written further traits, which count as none.
+ *
+ * - `short-lived`: the unit has ended within `SHORT_RUN_MS` of its start.
+ * - `plain`: any other inactive unit. A DC of 0.6.0 tries a web server again only with this trait.
+ * - `run-by-hand`: the host has a copy that the cluster cannot take over.
  */
-const UNIT_TRAITS = [
-  'endless',
-  'storage',
-  'lingering',
-  'halted',
-  'beside-used-storage',
-  'run-by-hand',
-  'disruptive',
-  'short-lived',
-  'short-lived-beside-used-storage',
-  'plain',
-  'unanswered',
-] as const;
+const UNIT_TRAITS = ['short-lived', 'plain', 'run-by-hand'] as const;
 export type UnitTrait = (typeof UNIT_TRAITS)[number];
 
 export const parseUnitTrait = (text: string | undefined): UnitTrait | undefined =>
   UNIT_TRAITS.find(trait => trait === text);
 
-export const isShortLived = (trait: UnitTrait | undefined): boolean =>
-  trait === 'short-lived' || trait === 'short-lived-beside-used-storage';
-
-export const isBesideUsedStorage = (trait: UnitTrait | undefined): boolean =>
-  trait === 'beside-used-storage' || trait === 'short-lived-beside-used-storage';
-
-/** A crash within this time after a start counts towards the move of a service that keeps dying. */
-export const EARLY_CRASH_MS = 60_000;
-
-/** Whether a service with this trait can leave its node after a crash. */
-export function permitsMove({ standard }: Agent, trait: UnitTrait | undefined): boolean {
-  // After a crash, systemd can skip the command that releases the disk, and the next node would mount it a second time.
-  if (trait === 'storage') return false;
-  // Its workers would run on both nodes.
-  if (trait === 'lingering') return false;
-  // A person has stopped it, and may be working on its file system.
-  if (trait === 'halted') return false;
-  if (trait === 'unanswered') return false;
-  // Without a trait, the journal was not read, or the node has an older daemon. Many init scripts skip their stop after a crash.
-  return trait !== undefined || standard === 'ocf' || standard === 'stonith';
-}
+/** Pacemaker 2.1 checks a unit this long after its start, and counts an earlier end as a failed start. */
+export const SHORT_RUN_MS = 2000;
 
 type AgentKind =
   | 'address'
@@ -82,10 +49,8 @@ const OCF_TYPES: Readonly<Record<string, Partial<Record<AgentKind, string>>>> = 
   ceph: { storage: 'rbd' },
 };
 
-const HARMLESS_UNITS = /^(nginx|apache2|httpd|lighttpd|caddy|haproxy|pound|squid|varnish)(?:@.*|\.service)?$/;
-
-/** The beginning of the name of its processes, for the unit of a web server or a proxy. */
-export const findServerName = (unit: string): string | undefined => HARMLESS_UNITS.exec(unit)?.[1];
+const HARMLESS_UNITS =
+  /^(?:nginx|apache2|httpd|lighttpd|caddy|haproxy|pound|squid|varnish)(?:@.*|\.service)?$/;
 
 const KINDS: readonly AgentKind[] = ['address', 'route', 'harmless', 'storage'];
 

@@ -25,7 +25,6 @@ export interface OperationResult {
   readonly exitReason?: string;
   readonly errorLine?: string | undefined;
   readonly unitTrait?: UnitTrait | undefined;
-  readonly haltedAt?: number | undefined;
   /** Start of the operation; for a recurring one the time of its last change of result. */
   readonly changedAt?: Instant;
   readonly executionTime?: Duration;
@@ -144,7 +143,6 @@ export function formatRecord(id: string, result: OperationResult): XmlElement {
     'hint-age': result.hintAge === undefined ? undefined : Math.ceil(result.hintAge),
     'error-line': result.errorLine,
     'unit-trait': result.unitTrait,
-    'halted-at': result.haltedAt,
     ...migrationAttributes(result),
     ...digestAttributes(result),
   });

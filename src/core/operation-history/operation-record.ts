@@ -129,11 +129,6 @@ export class OperationRecord {
     return parseUnitTrait(attribute(this.xml, 'unit-trait'));
   }
 
-  /** For a probe: when a command outside of the cluster has stopped the unit, in seconds. Pacemaker has no such attribute. */
-  get haltedAt(): number | undefined {
-    return parseInteger(attribute(this.xml, 'halted-at'));
-  }
-
   /** `op-digest`: of all parameters. */
   get digest(): string | undefined {
     return attribute(this.xml, 'op-digest');

@@ -51,8 +51,6 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   readonly secretFolder: string;
   /** Folder for records of running agents: see `process-records.ts`. Not needed for a single run of an agent. */
   readonly processRecordFolder?: string;
-  /** For the executor: see `systemd-stops.ts`. */
-  readonly watchRecordFolder?: string;
   /** For the executor: the folder for flight records. Secrets are then hidden in the output, which goes to the log. */
   readonly logFolder?: string;
   readonly agentLog?: AgentLog | undefined;
@@ -121,7 +119,6 @@ export class AgentRunner {
       }, AGENT_LOG_INTERVAL_MS).unref();
     this.#processRecords =
       processRecordFolder === undefined ? undefined : new ProcessRecords(processRecordFolder);
-    if (options.watchRecordFolder !== undefined) this.#systemd.resumeWatches(options.watchRecordFolder);
   }
 
   /** Kills agents of the previous executor, and returns their number. Call it before `spawn`, until it returns 0. */
@@ -359,16 +356,12 @@ export class AgentRunner {
       end.abort();
     };
     this.#running.set(effect, { kill: () => end.abort(), killAfterRecord });
-    const isRecurring = Number(call.parameters.CRM_meta_interval) > 0;
-    const watchesStops = this.#options.logFolder !== undefined;
-    void this.#systemd
-      .run({ agent: unit, action, isRecurring, watchesStops }, end.signal)
-      .then(async result => {
-        this.#running.delete(effect);
-        if (!end.signal.aborted) this.#recorder.recordEnd(call);
-        await recording;
-        this.#options.post({ kind: 'exited', effect, ...this.#hideSecrets(call, result) });
-      });
+    void this.#systemd.run({ agent: unit, action }, end.signal).then(async result => {
+      this.#running.delete(effect);
+      if (!end.signal.aborted) this.#recorder.recordEnd(call);
+      await recording;
+      this.#options.post({ kind: 'exited', effect, ...this.#hideSecrets(call, result) });
+    });
   }
 
   #postOutput({ effect }: Spawn, stdout: string): void {

@@ -52,7 +52,6 @@ export class SystemdConnection {
   readonly #jobResults = new Map<string, string>();
   /** Emits the path of each job that ends. */
   readonly #jobEnds = new EventEmitter().setMaxListeners(0);
-  readonly #listeners: ((message: Message) => void)[] = [];
   #channel: Promise<Channel> | undefined;
   #users = 0;
   #runningReload: Promise<unknown> | undefined;
@@ -76,11 +75,6 @@ export class SystemdConnection {
         this.#channel = undefined;
       }
     }
-  }
-
-  /** Messages arrive only during `use`. */
-  listen(listener: (message: Message) => void): void {
-    this.#listeners.push(listener);
   }
 
   /** Repeats the call until systemd answers. Sends nothing after `signal` has aborted. Rejects with a `Refusal`. */
@@ -149,7 +143,6 @@ export class SystemdConnection {
     this.#jobResults.clear();
     return new Channel(library, this.#address, message => {
       const { interface: name, member, body } = message;
-      for (const listener of this.#listeners) listener(message);
       if (name === MANAGER.interface && member === 'JobRemoved')
         this.#recordJobResult(String(body[1]), String(body[3]));
     });

@@ -11,20 +11,17 @@ export interface JournalLine {
   readonly timeMs: number;
   /** It is about the unit, and not from its program. */
   readonly isFromSystemd: boolean;
-  /** Of a line about a job, such as `stop`. */
-  readonly jobType?: string | undefined;
 }
 
 function parseEntry(json: string): readonly JournalLine[] {
   try {
-    const { MESSAGE, UNIT, JOB_TYPE, __REALTIME_TIMESTAMP: microseconds } = JSON.parse(json);
+    const { MESSAGE, UNIT, __REALTIME_TIMESTAMP: microseconds } = JSON.parse(json);
     // A message with control characters is an array of bytes.
     const lines = stripVTControlCharacters(Buffer.from(MESSAGE).toString()).split('\n');
     return lines.map(text => ({
       text,
       timeMs: Number(microseconds) / 1000,
       isFromSystemd: UNIT !== undefined,
-      jobType: JOB_TYPE,
     }));
   } catch {
     // The output was cut, or the message is too long for `journalctl`.
@@ -43,7 +40,7 @@ export async function readJournal(
     `--lines=${LINES}`,
     '--boot',
     '--output=json',
-    '--output-fields=MESSAGE,UNIT,JOB_TYPE',
+    '--output-fields=MESSAGE,UNIT',
     '--quiet',
     '--no-pager',
   ];

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -312,63 +312,25 @@ test('a start clears the count of the start limit, and a refusal by that limit i
   }
 });
 
-test('a stop reports the restart policy that the override hides, and reloads only after a failed start', {
+test('a unit that has ended within 2 s of its start is short-lived, until its stop', {
   skip,
 }, async context => {
-  let hangs = false;
-  const { run, unit, changes } = await startFake(context, ({ member }) => hangs && member === 'StartUnit');
-  unit.restart = 'always';
-  assert.equal((await run('status')).unitTrait, 'endless');
+  const { run, unit } = await startFake(context);
+  const endAfter = lengthMs => {
+    unit.state = 'inactive';
+    unit.properties.ActiveEnterTimestampMonotonic = new Variant('t', 1000n);
+    unit.properties.ActiveExitTimestampMonotonic = new Variant('t', BigInt(1000 + lengthMs * 1000));
+  };
+  endAfter(500);
+  assert.equal((await run('status')).unitTrait, 'plain', 'the cluster has not started that run');
   await run('start');
-  assert.equal((await run('stop')).unitTrait, 'endless');
-  assert.deepEqual(changes, ['Reload', 'StartUnit', 'StopUnit']);
-  unit.restart = 'no';
-  unit.properties.NeedDaemonReload = new Variant('b', false);
-  hangs = true;
-  await run('start', AbortSignal.timeout(300));
+  assert.equal((await run('status')).unitTrait, undefined);
+  endAfter(2001);
+  assert.equal((await run('status')).unitTrait, 'plain');
+  endAfter(2000);
+  assert.equal((await run('status')).unitTrait, 'short-lived');
   assert.equal((await run('stop')).unitTrait, 'plain');
-});
-
-test('a unit attaches storage if it requires a mount or a service that the boot does not', {
-  skip,
-}, async context => {
-  const { run, unit } = await startFake(context);
-  unit.properties.Requires = new Variant('as', ['-.mount', 'srv.mount']);
-  assert.equal((await run('status')).unitTrait, 'storage');
-  unit.properties.Requires = new Variant('as', ['volume.service']);
-  assert.equal((await run('status')).unitTrait, 'storage');
-  unit.properties.RequiredBy = new Variant('as', ['local-fs.target']);
   assert.equal((await run('status')).unitTrait, 'plain');
-});
-
-test('if systemd is slow, only a stop reports the last restart policy', { skip }, async context => {
-  let isSlow = false;
-  const { run, unit } = await startFake(context, ({ body }) => isSlow && body[1] === 'BindsTo');
-  unit.restart = 'always';
-  await run('status');
-  isSlow = true;
-  assert.equal((await run('stop')).unitTrait, 'endless');
-  assert.equal((await run('status')).unitTrait, 'unanswered');
-});
-
-test('a unit with KillMode=process leaves its workers', { skip }, async context => {
-  const { run, unit } = await startFake(context);
-  unit.properties.KillMode = new Variant('s', 'process');
-  assert.equal((await run('status')).unitTrait, 'lingering');
-});
-
-test('the script of a unit is read after its start, and may attach storage', { skip }, async context => {
-  const { run, unit } = await startFake(context);
-  const folder = mkdtempSync(join(tmpdir(), 'unit-script-'));
-  context.after(() => rmSync(folder, { recursive: true }));
-  const script = join(folder, 'run');
-  writeFileSync(script, '#!/bin/sh\nmount /dev/shared /srv\n');
-  unit.properties.ExecStart = new Variant('a(sasbttttuii)', [
-    [script, [script], false, 0n, 0n, 0n, 0n, 0, 0, 0],
-  ]);
-  assert.equal((await run('status')).unitTrait, 'plain');
-  await run('start');
-  assert.equal((await run('stop')).unitTrait, 'storage');
 });
 
 test('a stop that times out names the unit that has held up its job', { skip }, async context => {

@@ -12,15 +12,14 @@
  */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import type { UnitTrait } from '../../core/model/known-agents.ts';
+import { SHORT_RUN_MS, type UnitTrait } from '../../core/model/known-agents.ts';
 import { JOURNAL_PREFIX } from '../../core/model/operation-status-text.ts';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { describeCause, findFailedRequirement } from './systemd-cause.ts';
 import { describeStopFailure } from './systemd-commands.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { type JournalLine, readJournal } from './systemd-journal.ts';
-import { OutsideStops, openWatchRecords, type WatchRecords } from './systemd-stops.ts';
-import { UnitTraits } from './systemd-traits.ts';
+import { measureRunMs } from './systemd-runs.ts';
 import {
   hasOverride,
   isRunning,
@@ -37,15 +36,11 @@ export interface SystemdResult {
   readonly stdout: string;
   readonly stderr: string;
   readonly unitTrait?: UnitTrait;
-  readonly haltedAt?: number;
 }
 
 interface UnitCall {
   readonly agent: string;
   readonly action: string;
-  readonly isRecurring?: boolean;
-  /** The watch keeps the process alive, so a tool has none. */
-  readonly watchesStops?: boolean;
 }
 
 /** `journal`: the lines since the unit's last start, if the action has read them. */
@@ -59,8 +54,8 @@ const QUEUED_POLLS = 8;
 /** The start of a recovery follows its stop within this time. */
 const LATE_RELOAD_MS = 1000;
 const LATE_RELOAD_TIMEOUT_MS = 30_000;
-/** The result of a stop or a monitor waits this long at most for the unit's restart policy. */
-const POLICY_TIMEOUT_MS = 3000;
+/** The result of a monitor waits this long at most for the length of the unit's run. */
+const RUN_TIMEOUT_MS = 3000;
 const DESCRIPTION_TIMEOUT_MS = 2000;
 /** The recovery waits for the journal. After a crash, a restart usually helps; a failed start needs its cause. */
 const JOURNAL_TIMEOUTS_MS = { monitor: 500, start: 2000 };
@@ -83,9 +78,8 @@ export interface SystemdOptions {
 export class Systemd {
   readonly #connection: SystemdConnection | undefined;
   readonly #overrideFolder: string;
-  readonly #traits: UnitTraits | undefined;
-  readonly #stops = new Map<string, OutsideStops>();
-  #watchRecords: WatchRecords | undefined;
+  /** The times of the starts that no stop has followed, by unit. */
+  readonly #startTimesMs = new Map<string, number>();
 
   constructor(
     { address, overrideFolder }: SystemdOptions = {
@@ -94,61 +88,20 @@ export class Systemd {
     },
   ) {
     this.#connection = address === undefined ? undefined : new SystemdConnection(address);
-    this.#traits = this.#connection && new UnitTraits(this.#connection);
     this.#overrideFolder = overrideFolder;
   }
 
-  /** Continues the watches of the previous executor, and records them in this folder for the next one. */
-  resumeWatches(folder: string): void {
-    if (this.#connection === undefined) return;
-    this.#watchRecords = openWatchRecords(folder);
-    for (const name of this.#watchRecords.list()) this.#addWatch(name)?.watch();
-  }
-
   /** Never rejects. Resolves at once when `signal` aborts; systemd then continues a job that it has begun. */
-  async run(call: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
-    const { agent, action, isRecurring, watchesStops } = call;
-    if (!watchesStops) return this.#runAction(call, signal);
-    const name = toUnitName(agent);
-    if (action === 'start') this.#watchStops(name);
-    const result = await this.#runAction(call, signal);
-    const isDown = isQuery(action) && result.status === STATUS.stopped;
-    if (isDown || action === 'start' || action === 'stop') this.#watchStops(name);
-    const stops = this.#stops.get(name);
-    // A unit that has run for long is not watched, but its stop is in the journal.
-    if (result.unitTrait === 'halted') stops?.recordStop();
-    const isProbe = isQuery(action) && !isRecurring;
-    const haltedAt = isProbe || action === 'stop' ? stops?.reportLastTime({ isProbe }) : undefined;
-    if ((isProbe || action === 'start') && result.status === EXIT.ok) stops?.recordRunning();
-    else if (haltedAt !== undefined) return { ...result, haltedAt };
-    return result;
-  }
-
-  #watchStops(name: string): void {
-    if (!this.#stops.has(name) && this.#traits?.recallTrait(name) === 'endless') this.#addWatch(name);
-    this.#stops.get(name)?.watch({ hasFailed: this.#traits?.hasFailedStart(name) });
-  }
-
-  #addWatch(name: string): OutsideStops | undefined {
-    const stops = this.#connection && new OutsideStops(this.#connection, name, this.#watchRecords);
-    if (stops !== undefined) this.#stops.set(name, stops);
-    return stops;
-  }
-
-  async #runAction({ agent, action }: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
+  async run({ agent, action }: UnitCall, signal: AbortSignal): Promise<SystemdResult> {
     if (action === 'meta-data') return this.#readMetadata(agent);
     const connection = this.#connection;
     if (connection === undefined) return reportImpossibleUnit(action, 'this host does not run systemd');
-    if (action === 'start') this.#traits?.recordStart(toUnitName(agent), { hasSucceeded: false });
-    const run = new UnitAction(connection, {
-      name: toUnitName(agent),
-      overrideFolder: this.#overrideFolder,
-      stops: this.#stops.get(toUnitName(agent)),
-      signal,
-    });
+    const name = toUnitName(agent);
+    const run = new UnitAction(connection, { name, overrideFolder: this.#overrideFolder, signal });
+    if (action === 'stop') this.#startTimesMs.delete(name);
     try {
       return await rejectOnAbort(
-        connection.use(async () => this.#addTrait(toUnitName(agent), action, await run.perform(action))),
+        connection.use(async () => this.#addTrait(connection, { name, action }, await run.perform(action))),
         signal,
       );
     } catch (error) {
@@ -158,19 +111,20 @@ export class Systemd {
   }
 
   async #addTrait(
-    name: string,
-    action: string,
+    connection: SystemdConnection,
+    { name, action }: { readonly name: string; readonly action: string },
     { journal, ...result }: ActionResult,
   ): Promise<SystemdResult> {
-    if (action === 'start') this.#traits?.recordStart(name, { hasSucceeded: result.status === EXIT.ok });
+    if (action === 'start' && result.status === EXIT.ok) this.#startTimesMs.set(name, Date.now());
     const hasStopped = action === 'stop' && result.status === EXIT.ok;
     const isInactive = hasStopped || (isQuery(action) && result.status === STATUS.stopped);
-    if (!isInactive || this.#traits === undefined) return result;
-    const signal = AbortSignal.timeout(POLICY_TIMEOUT_MS);
-    const reading = this.#traits.readTrait(name, { hasStopped, journal }, signal);
-    const fallback = (hasStopped && this.#traits.recallTrait(name)) || 'unanswered';
-    const unitTrait = await rejectOnAbort(reading, signal).catch(() => fallback);
-    return unitTrait ? { ...result, unitTrait } : result;
+    if (!isInactive) return result;
+    const startedAtMs = this.#startTimesMs.get(name);
+    if (startedAtMs === undefined) return { ...result, unitTrait: 'plain' };
+    const signal = AbortSignal.timeout(RUN_TIMEOUT_MS);
+    const measuring = measureRunMs(new Unit(connection, name, signal), { startedAtMs, journal });
+    const runMs = await rejectOnAbort(measuring, signal).catch(() => Number.POSITIVE_INFINITY);
+    return { ...result, unitTrait: runMs <= SHORT_RUN_MS ? 'short-lived' : 'plain' };
   }
 
   async #readMetadata(agent: string): Promise<SystemdResult> {
@@ -221,7 +175,6 @@ async function addJournal(
 interface UnitActionOptions {
   readonly name: string;
   readonly overrideFolder: string;
-  readonly stops: OutsideStops | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -400,7 +353,6 @@ class UnitAction {
       if (!(error instanceof Refusal)) throw error;
       return { state: await this.#readState(), refusal: error };
     }
-    this.#options.stops?.recordOwnJob(job);
     const hasFailed = (): boolean =>
       member !== 'StopUnit' && !['done', 'canceled'].includes(this.#systemd.getJobResult(job) ?? 'done');
     const state = await this.#waitUntil(

@@ -46,7 +46,6 @@ export function createRunners(
           ? undefined
           : new SecretLogs(stateFolder, lines => writeAgentLines(system, lines)),
         processRecordFolder: join(stateFolder, 'actions'),
-        watchRecordFolder: join(stateFolder, 'watched-units'),
         post,
       }),
     alerts: post => new AlertRunner({ ...settings, ...account, inherited: process.env, ocfRoot }, post),

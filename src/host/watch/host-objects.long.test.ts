@@ -11,7 +11,6 @@ const ADD_LINK = 'ip link add front type veth peer name port';
 const IFUP = 'ip address add 10.9.9.1/24 dev front; ip link set front up';
 const ADD = 'ip address add 10.9.9.9/24 dev front';
 const DELETE = 'ip address del 10.9.9.9/24 dev front';
-const STAY = 'echo $$ >pid; exec sleep 100';
 const ADDRESS = 'address 10.9.9.9 on front';
 const address = service('web', { ip: '10.9.9.9' }, 'IPaddr2');
 const isInside = process.argv.includes('--in-namespaces');
@@ -36,33 +35,6 @@ async function expectHint(host, script, reason) {
   await until(() => host.hints.length > 0);
   assert.deepEqual(host.hints.splice(0), [reason]);
 }
-
-const inNamespace = (propagation, script = ':') =>
-  `unshare -m --propagation ${propagation} sh -c '${script}; ${STAY}' &`;
-for (const [user, script, trait, isOfService] of [
-  ['a shell', `sh -c 'cd data; ${STAY.replace('pid', '../pid')}' &`, 'beside-used-storage'],
-  ['a backup', `sh -c '${STAY}' 3>data/archive &`, 'beside-used-storage'],
-  ['a private namespace', inNamespace('private'), 'beside-used-storage'],
-  ['a container', inNamespace('slave', 'mount --bind data volume; umount data'), 'beside-used-storage'],
-  [
-    'a socket',
-    `${process.execPath} -e 'net.createServer().listen(process.cwd() + "/data/socket", () => fs.writeFileSync("pid", String(process.pid)))' &`,
-    'beside-used-storage',
-  ],
-  ['the sandbox of a unit', inNamespace('slave'), undefined],
-  ['a file beside it', `sh -c '${STAY}' 3>database &`, undefined],
-  ['another resource', `sh -c '${STAY}' 3>data/rows &`, undefined, true],
-])
-  testInside(`after an early crash, ${user} is ${trait ? 'a' : 'no'} user of a file system`, async host => {
-    const files = service('files', { directory: `${host.folder}/data` }, 'Filesystem');
-    await host.act('start', files, 'mkdir data volume; mount -t tmpfs --make-shared none data');
-    await (isOfService ? host.act('start', service('mail'), script) : host.run(script));
-    await host.find('pid');
-    await host.act('start', service('web'));
-    await host.act('monitor', service('web'), 'true', 7);
-    await host.run('umount -l data');
-    assert.equal(host.lastEvent.unitTrait, trait);
-  });
 
 testInside(
   'a probe reports an address that its agent has missed, unless its link is lo or down',

@@ -81,43 +81,25 @@ const isInNetwork = ({ bytes }: HostObject, of: HostObject): boolean =>
 export const listPeers = (all: readonly HostObject[], address: HostObject): readonly HostObject[] =>
   all.filter(peer => peer.link === address.link && peer.name !== address.name && isInNetwork(address, peer));
 
-export interface MountEntry {
-  readonly name: string;
-  readonly type: string;
-  readonly source: string;
-  /** `8:1` */
-  readonly deviceNumber: string;
-  /** The folder of the file system that a bind mount shows; else `/`. */
-  readonly root: string;
-  /** It follows the mounts and unmounts of other namespaces. */
-  readonly isPropagated: boolean;
-}
-
 const splitFields = (text = ''): readonly string[] =>
   text
     .split(' ')
     .map(field => field.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8))));
 
-export const parseMountTable = (text: string): readonly MountEntry[] =>
-  text
-    .trimEnd()
-    .split('\n')
-    .map(line => {
-      const [head, tail] = line.split(' - ');
-      const [, , deviceNumber = '', root = '', name = '', ...options] = splitFields(head);
-      const [type = '', source = ''] = splitFields(tail);
-      const isPropagated = options.some(option => /^(?:shared|master):/.test(option));
-      return { name, type, source, deviceNumber, root, isPropagated };
-    });
-
 export function readMounts(): readonly HostObject[] {
-  return parseMountTable(readFileSync(MOUNTS, 'utf8')).map(({ name, type, source }) => ({
-    key: `mount ${name}`,
-    name,
-    // A word such as `tmpfs` is no device.
-    ...(source.includes('/') && { device: source }),
-    ...(type === 'autofs' && { isAutofs: true }),
-  }));
+  const lines = readFileSync(MOUNTS, 'utf8').trimEnd().split('\n');
+  return lines.map(line => {
+    const [head, tail] = line.split(' - ');
+    const name = splitFields(head)[4] ?? '';
+    const [type, source = ''] = splitFields(tail);
+    return {
+      key: `mount ${name}`,
+      name,
+      // A word such as `tmpfs` is no device.
+      ...(source.includes('/') && { device: source }),
+      ...(type === 'autofs' && { isAutofs: true }),
+    };
+  });
 }
 
 /** The values of a resource in the spelling of the kernel: `10.0.0.1/24` and `/srv//data/` name `10.0.0.1` and `/srv/data`. */

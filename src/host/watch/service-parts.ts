@@ -8,8 +8,7 @@ import { describeNeedOfLinux, platform } from '../../system/platform/platform.ts
 import type { ProcessEntry } from '../../system/process-table.ts';
 import type { AgentEvent } from '../agents/agent-runner.ts';
 import type { Log } from '../log.ts';
-import { isAddressAgent, isObjectAgent } from './host-objects.ts';
-import { type HostTraitOptions, HostTraits } from './host-traits.ts';
+import { isAddressAgent, isAddressInUse, isObjectAgent } from './host-objects.ts';
 import { deleteAddresses } from './left-addresses.ts';
 import { waitUntilSettled } from './pid-files.ts';
 import { describeProcess, readUptimeTicks } from './process-handle.ts';
@@ -24,7 +23,9 @@ type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 
 type RunningAgent = Spawn & { readonly stop: VerifiedStop | undefined };
 
-export interface ServicePartsOptions extends HostTraitOptions {
+export interface ServicePartsOptions {
+  /** The name of the systemd unit, if the agent is one. */
+  readonly findUnit: (agent: Service['agent']) => string | undefined;
   /** `HA_RSCTMP` of the agents. */
   readonly stateFolder: string;
   /** Replaces `stateFolder` for the records. */
@@ -36,13 +37,16 @@ interface RunningStart extends Start {
   readonly neighbours: Service[];
 }
 
+const isProbe = ({ action, parameters }: Spawn): boolean =>
+  action === 'monitor' && !(Number(parameters.CRM_meta_interval) > 0);
+
 export class ServiceParts {
   readonly processes: ServiceProcesses;
   readonly units = new ServiceUnits();
   readonly #options: ServicePartsOptions;
   readonly #objects: ServiceObjects;
-  readonly #traits: HostTraits;
   readonly #agents = new Map<EffectId, RunningAgent>();
+  readonly #addressProbes = new Map<EffectId, Service>();
   readonly #starts = new Map<EffectId, RunningStart>();
   #listings = 0;
 
@@ -53,7 +57,6 @@ export class ServiceParts {
     );
     this.processes = new ServiceProcesses(options.stateFolder, records);
     this.#objects = new ServiceObjects(records);
-    this.#traits = new HostTraits(this.processes, options);
   }
 
   /** Whether the result of an agent waits for the list of parts. */
@@ -67,8 +70,8 @@ export class ServiceParts {
     if (!platform.isLinux) return create();
     if (agent.listsParts || agent.action === 'stop')
       this.#agents.set(agent.effect, { ...agent, stop: this.#beginStop(agent) });
+    if (isAddressAgent(agent) && isProbe(agent)) this.#addressProbes.set(agent.effect, agent);
     try {
-      this.#traits.beginAgent(agent);
       if (agent.stopsService) this.processes.recordBeforeStop(agent.resource);
       if (agent.stopsService) this.#objects.recordBeforeStop(agent);
       if (agent.startsService && agent.agent.standard !== 'systemd') this.#beginStart(agent);
@@ -107,20 +110,26 @@ export class ServiceParts {
     return (level, text) => this.#options.log(level, `stop of ${resource} ${text}`);
   }
 
-  /** Called with each event of an agent. Posts it at once, or with the parts for `listsParts`, or with a trait for `self-heal`. */
-  passEvent(event: AgentEvent, post: (event: AgentEvent) => void): void {
-    const listing = event.kind === 'recorded' ? undefined : this.#addTrait(event, this.#endAgent(event));
+  /** Called with each event of an agent. Posts it at once, or with the parts for `listsParts`. */
+  passEvent(agentEvent: AgentEvent, post: (event: AgentEvent) => void): void {
+    const event = agentEvent.kind === 'recorded' ? agentEvent : this.#markMissedAddress(agentEvent);
+    const listing = event.kind === 'recorded' ? undefined : this.#endAgent(event);
     if (listing === undefined) post(event);
     else void listing.then(post);
   }
 
-  #addTrait(event: AgentEvent, listing: Promise<AgentEvent> | undefined): Promise<AgentEvent> | undefined {
-    const search = this.#traits.endAgent(event);
-    if (search === undefined) return listing;
-    return this.#countListing(Promise.all([listing ?? event, search])).then(([end, unitTrait]) => ({
-      ...end,
-      ...(unitTrait && { unitTrait }),
-    }));
+  /** The agent looks at one link only. If a person has put the address on another, an attempt of `self-heal` would start a second copy. */
+  #markMissedAddress(event: AgentEvent): AgentEvent {
+    const probe = this.#addressProbes.get(event.effect);
+    this.#addressProbes.delete(event.effect);
+    if (probe === undefined || event.kind !== 'exited') return event;
+    if (event.status === undefined || REGULAR_STATUSES.includes(event.status)) return event;
+    try {
+      return isAddressInUse(probe) ? { ...event, unitTrait: 'run-by-hand' } : event;
+    } catch (error) {
+      this.#warn(probe, error);
+      return event;
+    }
   }
 
   #endAgent(event: AgentEvent): Promise<AgentEvent> | undefined {

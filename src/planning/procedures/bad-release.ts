@@ -13,8 +13,6 @@ import { classifyAgent, mayBeStorage } from '../../core/model/known-agents.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
-import { getPlaceId } from '../../core/status/healing-settings.ts';
-import { listRecordsAt } from '../../core/status/place-records.ts';
 import { attribute, element, idOf, type XmlElement } from '../../core/xml/element.ts';
 import { formatNames } from '../names.ts';
 import { type Write, writeChange } from './aftermath.ts';
@@ -52,14 +50,11 @@ function isStorage(status: ClusterStatus, part: ResourceStatus): boolean {
   if (part.agent === undefined) return false;
   if (classifyAgent(part.agent) === 'storage') return true;
   // The agent of a vendor is either the application itself, or a disk on which one depends.
-  if (mayBeStorage(part.agent))
-    return listTies(status).some(({ required, dependent }) => {
-      const agent = indexResources(status).get(dependent)?.agent;
-      return required === getDisplayId(part) && agent !== undefined && classifyAgent(agent) !== 'address';
-    });
-  return status.nodes
-    .flatMap(({ name }) => listRecordsAt(status, { resource: getPlaceId(part), node: name }))
-    .some(({ unitTrait }) => unitTrait === 'storage');
+  if (!mayBeStorage(part.agent)) return false;
+  return listTies(status).some(({ required, dependent }) => {
+    const agent = indexResources(status).get(dependent)?.agent;
+    return required === getDisplayId(part) && agent !== undefined && classifyAgent(agent) !== 'address';
+  });
 }
 
 /** With those that a constraint connects to them: an application also migrates the tables of its database. */

@@ -102,7 +102,7 @@ export class ServiceHost {
         if (level !== 'info') this.signals.push(text);
       },
     };
-    this.parts = new ServiceParts({ ...options, stateFolder: this.folder, searchMs: 60_000 });
+    this.parts = new ServiceParts({ ...options, stateFolder: this.folder });
     this.watches = new ServiceWatch({
       ...options,
       parts: this.parts,

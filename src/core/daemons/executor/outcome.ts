@@ -21,7 +21,6 @@ export interface Outcome {
   readonly errorOutput?: string;
   readonly errorLine?: string;
   readonly unitTrait?: UnitTrait;
-  readonly haltedAt?: number;
 }
 
 type AgentOperation = Pick<ExecutorAction, 'agent' | 'operation' | 'asker'>;
@@ -32,7 +31,6 @@ export interface AgentExit {
   readonly stdout: string;
   readonly stderr: string;
   readonly unitTrait?: UnitTrait;
-  readonly haltedAt?: number;
 }
 
 /** Standards with the exit statuses of init scripts. */
@@ -70,7 +68,6 @@ export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome 
     ...exitReason,
     ...output,
     ...(exit.unitTrait && { unitTrait: exit.unitTrait }),
-    ...(exit.haltedAt && { haltedAt: exit.haltedAt }),
   };
 }
 

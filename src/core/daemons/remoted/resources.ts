@@ -132,7 +132,6 @@ function convertResult({ state }: Turn, result: ExecutorResult): RemoteResult {
     ...(exitReason === undefined ? {} : { exitReason }),
     ...(output === undefined ? {} : { output }),
     ...(result.unitTrait && { unitTrait: result.unitTrait }),
-    ...(result.haltedAt && { haltedAt: result.haltedAt }),
     isResourceDeleted: !state.resources.has(resource),
     startedAtSeconds: Math.floor(startedAt / 1000),
     changedAtSeconds: Math.floor((changedAt ?? startedAt) / 1000),

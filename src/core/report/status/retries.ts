@@ -21,14 +21,8 @@ import { stripInstanceNumber } from '../../model/names.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
 import type { ClusterStatus, ResourceStatus } from '../../status/cluster-status.ts';
 import { isBraked, listFencedFailures } from '../../status/fenced-failures.ts';
-import {
-  findPlacedResource,
-  getPlaceId,
-  getServiceId,
-  hasOwnSetting,
-} from '../../status/healing-settings.ts';
+import { findPlacedResource, getPlaceId, getServiceId } from '../../status/healing-settings.ts';
 import { listRecordsAt } from '../../status/place-records.ts';
-import { hasOldStop } from '../../status/unexamined-units.ts';
 import { readFamilies } from '../../transition/families.ts';
 import { type Outline, section } from '../outline.ts';
 import { describeFoundCopy, listFoundCopies } from './found-copies.ts';
@@ -58,7 +52,6 @@ export function formatHold(hold: Hold): string {
     case 'procedure':
       return `"${hold.command}" is running`;
     case 'no-setting':
-      if (hold.halt !== undefined) return `a command outside of the cluster has stopped ${hold.halt}`;
       return `${formatList(hold.resources)} may hold data or need a ticket, and self-heal=true is not set there`;
     case 'interruption':
       return `that would interrupt ${hold.victimList}`;
@@ -221,23 +214,11 @@ function listStopsWithoutOutage(status: ClusterStatus): readonly Place[] {
   });
 }
 
-const hasWaitingOutage = (status: ClusterStatus, part: ResourceStatus): boolean =>
-  listOutages(status).some(({ id, state }) => id === getServiceId(part) && state === 'waiting');
-
 function describeProbeFinding(status: ClusterStatus, part: ResourceStatus, node: string): readonly string[] {
   const resource = getPlaceId(part);
-  const records = listRecordsAt(status, { resource, node });
-  if (records.some(({ unitTrait }) => unitTrait === 'run-by-hand'))
-    return [`No attempt starts ${resource} while ${node} has a copy that the cluster cannot take over.`];
-  const isWaiting = part.activeOn.length === 0 && !hasOwnSetting(status, part);
-  if (isWaiting && hasOldStop(status, { resource, node }) && hasWaitingOutage(status, part))
-    return [
-      `The next attempt first examines the unit of ${resource}, and starts it only if systemd would restart it without end.`,
-    ];
-  if (!isWaiting || !records.some(({ unitTrait }) => unitTrait === 'disruptive')) return [];
-  return [
-    `No attempt starts ${resource} on ${node} while that would start or stop another unit there. "crm resource retry ${getServiceId(part)}" accepts that.`,
-  ];
+  return listRecordsAt(status, { resource, node }).some(({ unitTrait }) => unitTrait === 'run-by-hand')
+    ? [`No attempt starts ${resource} while ${node} has a copy that the cluster cannot take over.`]
+    : [];
 }
 
 /** The attempts end after their probes while this lasts. */

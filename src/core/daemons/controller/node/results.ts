@@ -206,7 +206,6 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     ...(exitReason === undefined ? {} : { exitReason }),
     errorLine: result.errorLine,
     unitTrait: result.unitTrait,
-    haltedAt: result.haltedAt,
     changedAt:
       action.interval > 0
         ? changeTimeAfterEarlierRuns(turn, result)

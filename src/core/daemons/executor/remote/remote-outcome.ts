@@ -31,7 +31,6 @@ export function readOutcome(result: RemoteResult): {
       exitStatus,
       ...(exitReason === '' ? {} : { exitReason }),
       ...(result.unitTrait && { unitTrait: result.unitTrait }),
-      ...(result.haltedAt && { haltedAt: result.haltedAt }),
       ...(output === '' || !isRegular ? {} : { output }),
     },
     // The daemon sends standard error if there is any, and otherwise standard output.
