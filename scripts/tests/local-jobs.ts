@@ -10,7 +10,7 @@ import type { Job, Phase } from './jobs.ts';
  */
 const SHARED_PROCESSES = [
   // These start hundreds of programs, and the cost of each fork grows with the memory of the process.
-  ['src/crmsh/agents', 'src/crmsh/hosts', 'src/crmsh/requirements', 'src/crmsh/setup'],
+  ['src/crmsh/agents', 'src/crmsh/hosts', 'src/node-check', 'src/observation', 'src/crmsh/setup'],
   ['src/core', 'src/sim'],
   ['src/crmsh', 'src/planning', 'src/page', 'src/playground', 'src/tools', 'src/client'],
   ['src/web'],
@@ -36,7 +36,7 @@ const OWN_PROCESS = /\/(?:ipc-service|native-md5|pacemaker-login|posix-spawn|sbd
 const SERVER_PARTS = [
   /^packaging\/(?!launch\.)/,
   /^src\/crmsh\/hosts\/scripts\//,
-  /^src\/crmsh\/requirements\/check-(?:node|services)\./,
+  /^src\/node-check\/check-(?:node|services)\./,
   /^src\/host\/(?:libqb|sbd|tls|watch)\//,
   /^src\/host\/(?:process|service)\/(?!daemon-service\.)/,
   /^src\/host\/agents\/(?:carrier-agent|flight-recorder|posix-spawn|process-records|read-output)\./,

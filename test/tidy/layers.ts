@@ -156,7 +156,9 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   sim: ['core/*', 'client'],
   postgresql: ['core/*', 'system', 'client'],
   tools: ['core/*', 'system', 'client', 'host', 'postgresql'],
-  crmsh: ['core/*', 'system', 'client', 'planning', 'postgresql', 'tools'],
+  observation: ['core/*', 'system', 'planning'],
+  'node-check': ['core/*', 'system', 'planning', 'tools', 'observation'],
+  crmsh: ['core/*', 'system', 'client', 'planning', 'observation', 'node-check', 'postgresql', 'tools'],
   web: ['core/*', 'system', 'client', 'planning'],
   page: ['core/*', 'planning'],
   playground: ['core/*', 'client', 'planning', 'page', 'sim'],
@@ -194,7 +196,6 @@ export const SCHEDULER_PARTS: readonly string[] = [
 export const SHELL_FOLDERS: readonly string[] = [
   'session',
   'hosts',
-  'requirements',
   'agents',
   'history',
   'cib',

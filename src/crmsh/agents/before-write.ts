@@ -15,8 +15,8 @@ import { hostTime } from '../../system/clock.ts';
 import { isProgram } from '../../system/program-file.ts';
 import type { HostResult } from '../../system/ssh/host-command.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
-import { checkChangedServices } from '../requirements/check-change.ts';
 import type { Session } from '../session/session.ts';
+import { checkChangedServices } from './check-change.ts';
 import { formatOutput, runAction, THIS_HOST, type Trial } from './run-action.ts';
 
 /** The running and the new services whose agents reject their parameters, or cannot run on some node. Also warns of missing alert agents, and of mistakes on the hosts. */

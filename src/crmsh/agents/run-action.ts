@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
+import { runOnHost } from '../../observation/host-access.ts';
 import { getName, getTimeout, type Primitive } from '../../planning/agents/primitives.ts';
 import { findCommandFolder } from '../../system/project-folder.ts';
 import { type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../session/session.ts';
 
 export interface Trial {

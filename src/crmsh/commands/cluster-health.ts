@@ -21,13 +21,13 @@ import { adviseOnQuorumWait } from '../../core/report/explanation/quorum-text.ts
 import { type FencingEvent, readFencingHistory } from '../../core/report/status/fencing-history.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { queryStatus } from '../../node-check/check-node.ts';
 import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { verifyDraft } from '../cib/commit.ts';
 import { formatLocalTime } from '../history/local-time.ts';
 import { getCorosyncPath } from '../hosts/cluster-hosts.ts';
-import { queryStatus } from '../requirements/check-node.ts';
 import type { Session } from '../session/session.ts';
 import { reportTiming } from './cluster-timing.ts';
 import { checkHosts } from './host-health.ts';

@@ -17,9 +17,9 @@ import {
 } from '../../core/corosync/links.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import { normalizeAddress } from '../../observation/addresses.ts';
 import type { Facts } from '../../planning/procedures/setup/facts.ts';
 import { applyChange, revertChange } from '../../planning/procedures/setup/reconfigure.ts';
-import { normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { runOnEach } from '../hosts/operations.ts';

@@ -6,10 +6,10 @@ import { listHostNodes } from '../../core/health/node-checks.ts';
 import type { Pause } from '../../core/health/recommendations.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { MEMBER_UNITS } from '../../planning/procedures/setup/operations.ts';
-import { findClockDifference } from '../hosts/clock-offset.ts';
-import { findClusterHosts } from '../hosts/cluster-hosts.ts';
-import { COROSYNC_PAUSES } from '../hosts/corosync-pauses.ts';
+import { queryStatus } from '../../node-check/check-node.ts';
+import { judgeStartAtBoot } from '../../node-check/node.ts';
+import { describeBrokenLinks, findMember, judgeNode, NODE_PROBES } from '../../node-check/node-findings.ts';
+import { findClockDifference } from '../../observation/clock-offset.ts';
 import {
   type Observation,
   observeHost,
@@ -17,15 +17,15 @@ import {
   probeLines,
   probeTest,
   probeText,
-} from '../hosts/observe.ts';
-import { selectProbes } from '../hosts/probes.ts';
-import { getWatchdog } from '../hosts/settings-file.ts';
+} from '../../observation/observe.ts';
+import { selectProbes } from '../../observation/probes.ts';
+import { getWatchdog } from '../../observation/settings-file.ts';
+import { MEMBER_UNITS } from '../../planning/procedures/setup/operations.ts';
+import { findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { COROSYNC_PAUSES } from '../hosts/corosync-pauses.ts';
+import { findRemoteHosts, printFindings } from '../hosts/node-hosts.ts';
+import { type Cause, findSeparationCauses } from '../hosts/separation.ts';
 import { auditDatabases } from '../postgresql/audits.ts';
-import { queryStatus } from '../requirements/check-node.ts';
-import { judgeStartAtBoot } from '../requirements/node.ts';
-import { describeBrokenLinks, findMember, judgeNode, NODE_PROBES } from '../requirements/node-findings.ts';
-import { findRemoteHosts, printFindings } from '../requirements/node-hosts.ts';
-import { type Cause, findSeparationCauses } from '../requirements/separation.ts';
 import type { Session } from '../session/session.ts';
 import { createFencingTest, reportFencingTest } from './fencing-test.ts';
 import { checkNodes } from './node-checks.ts';

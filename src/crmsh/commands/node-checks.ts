@@ -13,10 +13,10 @@ import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { element } from '../../core/xml/element.ts';
+import { checkNode, pause, requestAcrossRestart, storeCheck } from '../../node-check/check-node.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { checkNode, pause, requestAcrossRestart, storeCheck } from '../requirements/check-node.ts';
-import { printFindings } from '../requirements/node-hosts.ts';
+import { printFindings } from '../hosts/node-hosts.ts';
 import type { Session } from '../session/session.ts';
 
 const JOIN_POLLS = 24;

@@ -1,5 +1,5 @@
 /** The pauses that Corosync has noticed on a host. */
-import { probeLines } from './observe.ts';
+import { probeLines } from '../../observation/observe.ts';
 
 const WEEK_SECONDS = 7 * 24 * 3600;
 

@@ -4,6 +4,7 @@
  */
 
 import { expectDefined } from '../../core/base/assert.ts';
+import { runOnHost } from '../../observation/host-access.ts';
 import {
   type ClusterHost,
   COROSYNC_CONF,
@@ -13,7 +14,6 @@ import {
 import type { HostCommand, HostResult, Script } from '../../system/ssh/host-command.ts';
 import type { Session } from '../session/session.ts';
 import { judgeResults, type Outcome } from './outcome.ts';
-import { runOnHost } from './run-on-hosts.ts';
 import { BACKUP_SCRIPTS } from './scripts/backup.ts';
 import { CIB_SCRIPTS } from './scripts/cib.ts';
 import { COROSYNC_SCRIPTS } from './scripts/corosync.ts';

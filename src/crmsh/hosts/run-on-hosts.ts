@@ -1,10 +1,8 @@
 import { type Failure, failWithAny } from '../../core/base/failure.ts';
+import { runOnHost } from '../../observation/host-access.ts';
 import { describeFailure, type HostResult, type Script } from '../../system/ssh/host-command.ts';
 import type { Session } from '../session/session.ts';
 import type { ClusterHost } from './cluster-hosts.ts';
-
-export const runOnHost = ({ io }: Session, { host }: ClusterHost, command: Script): Promise<HostResult> =>
-  io.runCommand(host === undefined ? command : { ...command, host });
 
 /** Executes a command on all hosts at the same time. The results have the order of the hosts. */
 export const runOnHosts = (

@@ -6,11 +6,11 @@ import { AGENT } from '../../core/postgresql/attributes.ts';
 import { formatScript } from '../../core/postgresql/restore-ban.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { GLANCE } from '../../observation/observe.ts';
 import type { HostFacts } from '../../postgresql/setup.ts';
 import type { Starter } from '../../postgresql/units.ts';
 import { hostTime } from '../../system/clock.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
-import { GLANCE } from '../hosts/observe.ts';
 import type { Session } from '../session/session.ts';
 import { type Copy, readPairs, runSetup } from './database.ts';
 

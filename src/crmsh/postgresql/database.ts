@@ -10,13 +10,14 @@ import { createRecordWrite, type DatabaseRecord, readRecord } from '../../core/p
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, child, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
+import { runOnHost } from '../../observation/host-access.ts';
+import type { GLANCE } from '../../observation/observe.ts';
 import type { HostFacts, SetupJob } from '../../postgresql/setup.ts';
 import { hostTime } from '../../system/clock.ts';
 import { findProjectFolder } from '../../system/project-folder.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
-import type { GLANCE } from '../hosts/observe.ts';
-import { findHostFailure, runOnHost } from '../hosts/run-on-hosts.ts';
+import { findHostFailure } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../session/session.ts';
 
 export type Values = Readonly<Record<string, string>>;

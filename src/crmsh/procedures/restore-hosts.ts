@@ -8,11 +8,11 @@ import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import { observeHosts } from '../../observation/observe.ts';
+import { selectProbes } from '../../observation/probes.ts';
 import type { RestoredHost } from '../../planning/procedures/setup/install-steps.ts';
 import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
-import { observeHosts } from '../hosts/observe.ts';
 import { printOutcome } from '../hosts/outcome.ts';
-import { selectProbes } from '../hosts/probes.ts';
 import type { Session } from '../session/session.ts';
 import { type CandidateHost, checkHosts, inspectHosts } from '../setup/candidates.ts';
 import { selectLinks } from '../setup/links.ts';

@@ -4,6 +4,7 @@ import { readNodes } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument } from '../../core/corosync/document.ts';
 import { readSbdSettings } from '../../core/model/sbd-settings.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { getWatchdog, parseVariables } from '../../observation/settings-file.ts';
 import { OK } from '../../planning/procedures/decision.ts';
 import { RESTORE_ADVICE } from '../../planning/procedures/restore-steps.ts';
 import {
@@ -15,7 +16,6 @@ import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { performOnNodes, performOperation } from '../hosts/operations.ts';
 import { combineOutcomes, type Outcome, performInTurn, printNotes } from '../hosts/outcome.ts';
 import { AUTHKEY } from '../hosts/scripts/nodes.ts';
-import { getWatchdog, parseVariables } from '../hosts/settings-file.ts';
 import type { Session } from '../session/session.ts';
 import type { CandidateHost } from '../setup/candidates.ts';
 import { readDiskHeader } from '../setup/sbd/hosts.ts';

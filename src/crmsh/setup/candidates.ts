@@ -4,12 +4,12 @@ import { type Failure, failWithAny } from '../../core/base/failure.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import { isLoopback } from '../../observation/addresses.ts';
+import { type ClockOffset, findClockDifference } from '../../observation/clock-offset.ts';
+import { type FactsOf, observeHost } from '../../observation/observe.ts';
+import { selectProbes } from '../../observation/probes.ts';
 import { type Facts, isOnline, listNames } from '../../planning/procedures/setup/facts.ts';
-import { isLoopback } from '../hosts/addresses.ts';
-import { type ClockOffset, findClockDifference } from '../hosts/clock-offset.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { type FactsOf, observeHost } from '../hosts/observe.ts';
-import { selectProbes } from '../hosts/probes.ts';
 import type { Session } from '../session/session.ts';
 
 const PROBES = selectProbes(

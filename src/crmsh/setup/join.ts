@@ -15,6 +15,7 @@ import {
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import { isInNetwork, normalizeAddress } from '../../observation/addresses.ts';
 import type { Task } from '../../planning/procedures/setup/actions.ts';
 import { type Facts, findErasureProblem, selectStates } from '../../planning/procedures/setup/facts.ts';
 import {
@@ -31,7 +32,6 @@ import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { findUser, splitDestination, USERS_FILE } from '../../system/ssh/logins.ts';
 import { withRunContext } from '../cib/client.ts';
-import { isInNetwork, normalizeAddress } from '../hosts/addresses.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
 import { runOperation, toHost } from '../hosts/operations.ts';

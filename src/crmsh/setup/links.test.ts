@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAddresses } from '../hosts/addresses.ts';
+import { parseAddresses } from '../../observation/addresses.ts';
 import { selectLinks } from './links.ts';
 
 /** Creates a host with addresses such as `eth0 10.0.0.1/24`. `client`: the address of the first host in the ssh connection. */

@@ -2,6 +2,8 @@
 
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { parseXml } from '../../core/xml/parse.ts';
+import { observeHost } from '../../observation/observe.ts';
+import { selectProbes } from '../../observation/probes.ts';
 import {
   type Facts,
   type HostState,
@@ -11,9 +13,7 @@ import {
 } from '../../planning/procedures/setup/facts.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { observeHost } from '../hosts/observe.ts';
 import { runOperation } from '../hosts/operations.ts';
-import { selectProbes } from '../hosts/probes.ts';
 import type { Session } from '../session/session.ts';
 
 const PROBES = selectProbes('units', 'hasDlm', 'hasResources', 'votes', 'loadedAddresses', 'configuration');

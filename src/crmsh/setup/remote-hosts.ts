@@ -9,6 +9,8 @@ import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { observeHost, observeHosts, probeText } from '../../observation/observe.ts';
+import { selectProbes } from '../../observation/probes.ts';
 import {
   addRemoteNode,
   findRemoteNode,
@@ -18,10 +20,8 @@ import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
-import { observeHost, observeHosts, probeText } from '../hosts/observe.ts';
 import { LOCAL_HOST, runOnEach, runOperation, toHost } from '../hosts/operations.ts';
 import { printOutcome } from '../hosts/outcome.ts';
-import { selectProbes } from '../hosts/probes.ts';
 import { CERTIFICATE, FIND_KEY, REMOTE_UNIT } from '../hosts/scripts/remote.ts';
 import type { Session } from '../session/session.ts';
 import { readKey, shareKey, writeKey } from './remote-key.ts';

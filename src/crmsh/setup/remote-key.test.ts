@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { needsLinux } from '../../../test/support/hosts/needs-linux.ts';
+import { parseVariables } from '../../observation/settings-file.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { FIND_KEY } from '../hosts/scripts/remote.ts';
-import { parseVariables } from '../hosts/settings-file.ts';
 
 /** The value that systemd gives to the variable `K`. */
 const FILES = [

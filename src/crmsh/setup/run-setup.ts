@@ -25,7 +25,7 @@ import {
 import { AWAIT_ONLINE } from '../../planning/procedures/setup/units.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { printNotes } from '../hosts/outcome.ts';
-import type { Cause } from '../requirements/separation.ts';
+import type { Cause } from '../hosts/separation.ts';
 import type { Session } from '../session/session.ts';
 import { withMarkOnHosts } from './marks.ts';
 import { observeCluster } from './observation.ts';

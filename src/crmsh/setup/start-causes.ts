@@ -6,7 +6,7 @@ import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import { type Facts, hasQuorum } from '../../planning/procedures/setup/facts.ts';
 import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
-import { type Cause, findSeparationCauses } from '../requirements/separation.ts';
+import { type Cause, findSeparationCauses } from '../hosts/separation.ts';
 import type { Session } from '../session/session.ts';
 
 const MIN_PATIENCE_MS = 15_000;

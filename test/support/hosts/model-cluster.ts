@@ -8,7 +8,7 @@ import {
 import { hasQuorumDevice, setQuorumDevice } from '../../../src/core/corosync/quorum-device.ts';
 import { readSbdSettings } from '../../../src/core/model/sbd-settings.ts';
 import { COROSYNC_CONF } from '../../../src/crmsh/hosts/cluster-hosts.ts';
-import { parseVariables } from '../../../src/crmsh/hosts/settings-file.ts';
+import { parseVariables } from '../../../src/observation/settings-file.ts';
 import { FakeHost, FakeHosts } from './fake-hosts.ts';
 import { type Answer, type ClusterOperation, SBD_FILE } from './fake-operations.ts';
 import { answerOnModel } from './model-answers.ts';

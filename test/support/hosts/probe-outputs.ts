@@ -1,6 +1,6 @@
 /** The answer of a simulated host to an observation. */
 import assert from 'node:assert/strict';
-import { formatHeading } from '../../../src/crmsh/hosts/observe.ts';
+import { formatHeading } from '../../../src/observation/observe.ts';
 
 /** What the script of each probe prints. A function is called only if its probe runs. */
 export type ProbeOutputs = Readonly<Record<string, string | (() => string)>>;

@@ -4,7 +4,7 @@ import { formatCall } from '../../../../test/support/hosts/fake-hosts.ts';
 import { SBD_FILE } from '../../../../test/support/hosts/fake-operations.ts';
 import { ModelCluster } from '../../../../test/support/hosts/model-cluster.ts';
 import { createModelShell } from '../../../../test/support/hosts/model-shell.ts';
-import { parseVariables, setVariables } from '../../hosts/settings-file.ts';
+import { parseVariables, setVariables } from '../../../observation/settings-file.ts';
 import { Shell } from '../../shell/shell.ts';
 import { copySbdSettings } from './tasks.ts';
 

@@ -1,13 +1,13 @@
 /** The state of `sbd` on hosts and disks. */
 
 import type { Failure } from '../../../core/base/failure.ts';
+import { findHiddenProcesses, findSbdProblems, SBD_PROBES } from '../../../node-check/node.ts';
+import { GLANCE, observeHosts } from '../../../observation/observe.ts';
+import { type SbdFile, selectProbes } from '../../../observation/probes.ts';
 import type { DiskTimeouts } from '../../../planning/procedures/setup/actions.ts';
 import type { ClusterHost } from '../../hosts/cluster-hosts.ts';
-import { GLANCE, observeHosts } from '../../hosts/observe.ts';
 import { runOperation } from '../../hosts/operations.ts';
-import { type SbdFile, selectProbes } from '../../hosts/probes.ts';
 import { findHostFailure } from '../../hosts/run-on-hosts.ts';
-import { findHiddenProcesses, findSbdProblems, SBD_PROBES } from '../../requirements/node.ts';
 import type { Session } from '../../session/session.ts';
 
 export interface SbdHost extends ClusterHost, SbdFile {

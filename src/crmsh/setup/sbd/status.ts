@@ -1,8 +1,8 @@
 /** `crm sbd status` and `crm sbd configure show`. */
 
+import { getWatchdog } from '../../../observation/settings-file.ts';
 import { selectHosts } from '../../hosts/cluster-hosts.ts';
 import { runOperation } from '../../hosts/operations.ts';
-import { getWatchdog } from '../../hosts/settings-file.ts';
 import type { Session } from '../../session/session.ts';
 import { listDiskDevices, readSbdCluster } from './cluster.ts';
 import {

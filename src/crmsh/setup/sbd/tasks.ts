@@ -1,12 +1,12 @@
 /** Checks and changes the devices and the settings of `sbd`. */
 
 import { isExpectedFailure } from '../../../core/base/failure.ts';
+import { getWatchdog, setVariables } from '../../../observation/settings-file.ts';
 import { OK } from '../../../planning/procedures/decision.ts';
 import type { DiskTimeouts, SbdSetup, Task } from '../../../planning/procedures/setup/actions.ts';
 import type { ClusterHost } from '../../hosts/cluster-hosts.ts';
 import { performOnNodes, performOperation } from '../../hosts/operations.ts';
 import { failAction, type Outcome, performInTurn } from '../../hosts/outcome.ts';
-import { getWatchdog, setVariables } from '../../hosts/settings-file.ts';
 import { parseStartDelay } from '../../hosts/start-delay.ts';
 import type { Session } from '../../session/session.ts';
 import type { Way } from '../secrets.ts';

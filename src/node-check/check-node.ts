@@ -1,0 +1,313 @@
+/**
+ * The one check of a node: its timer runs it on this host, and `crm cluster health` over ssh. docs/reference/requirements.md has the list.
+ * A false alarm would stay for an hour, so:
+ *
+ * 1. A finding counts only if a second look, some seconds later, has it too.
+ * 2. A service that has started or stopped anywhere meanwhile keeps its previous result.
+ * 3. A peer that has left meanwhile is no finding.
+ * 4. A service in maintenance gets no new finding about its start. An earlier one stays until its repair.
+ */
+import { setTimeout as wait } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { readAlerts } from '../core/cib/alerts.ts';
+import {
+  formatNodeCheck,
+  type HostFinding,
+  MISSING,
+  type NodeCheck,
+  PASSED,
+  readNodeChecks,
+  type ServiceCheck,
+} from '../core/cib/node-checks.ts';
+import { digestService, hasPeerLeft, readIncarnation } from '../core/health/node-checks.ts';
+import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
+import { stripInstanceNumber } from '../core/model/names.ts';
+import { isPending } from '../core/operation-history/operation-record.ts';
+import type { ClusterStatus, NodeStatus } from '../core/status/cluster-status.ts';
+import { createRuleContext } from '../core/status/configuration/attribute-sets.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { element } from '../core/xml/element.ts';
+import type { HostAccess } from '../observation/host-access.ts';
+import { observeHost, probeTest, probeText } from '../observation/observe.ts';
+import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
+import { hostTime } from '../system/clock.ts';
+import { examineAlertAgent } from './agent-programs.ts';
+import { observeServices } from './check-services.ts';
+import { Inquiry } from './inquiry.ts';
+import { judgeNode, NODE_PROBES } from './node-findings.ts';
+import { examineReadiness, type Readiness } from './readiness.ts';
+import { listServices, listStorageFolders, type Service } from './services.ts';
+import { findStray } from './strays.ts';
+import { readUnits } from './units.ts';
+
+const PAUSE_MS = 3000;
+const MAX_PAUSES = 60;
+const MAX_RECONNECTIONS = 20;
+const MAX_TEXT_LENGTH = 500;
+
+const ACCESS_PROBES = {
+  account: probeText('id -u'),
+  hasTimer: probeTest('[ "$(systemctl show -P LoadState pacemaker-check.timer)" = loaded ]'),
+};
+
+/** The hosts and the cluster. A session of the shell is one. */
+export interface CheckSession extends HostAccess {
+  readonly io: HostAccess['io'] & {
+    readonly clock?: { readonly sleep: (milliseconds: number) => Promise<void> };
+  };
+  readonly usesCibFile: boolean;
+  /** With `cannotConnect`, no daemon on this host has got the request. */
+  request(
+    request: ClientRequest,
+    options: { mayBeLost: boolean },
+  ): Promise<ClientReply & { readonly cannotConnect?: true }>;
+  close(): Promise<void>;
+}
+
+export interface CheckTarget {
+  readonly status: ClusterStatus;
+  readonly node: NodeStatus;
+  readonly host: ClusterHost;
+  /** For the digests of hosts without a key of Corosync. */
+  readonly key?: string;
+}
+
+export interface CheckOutcome {
+  readonly check: NodeCheck;
+  /** Only root sees all files, and only the running cluster knows where its services are. No other result may be stored. */
+  readonly isFull: boolean;
+}
+
+type Look = Pick<NodeCheck, 'findings' | 'services' | 'keyId'>;
+
+export const pause = ({ io }: CheckSession, milliseconds: number): Promise<void> =>
+  (io.clock?.sleep ?? wait)(milliseconds);
+
+export async function checkNode(session: CheckSession, target: CheckTarget): Promise<CheckOutcome> {
+  const { status, node, host } = target;
+  const access = await observeHost(session, host, ACCESS_PROBES);
+  const { account, hasTimer } = access.facts;
+  const gap = Number(account) > 0 ? 'it needs root' : access.failure;
+  const isFull = account === '0' && !session.usesCibFile;
+  const services = listServices(status, node);
+  let look = await lookAtHost(session, target, { services, isFull });
+  const suspects = new Set(look.services.filter(isSuspect).map(({ id }) => id));
+  const hasFindings = suspects.size > 0 || look.findings.some(({ level }) => level !== 'advice');
+  if (hasFindings || listMissingFiles(look).length > 0) await waitForPackages(session, host);
+  look = await confirmMissingFiles(session, target, look);
+  if (hasFindings) {
+    // It is unknown for which service an answer was missing.
+    const isIncomplete = look.findings.some(isGap);
+    const repeated = services.filter(({ id }) => isIncomplete || suspects.has(id));
+    look = confirm(look, await lookAtHost(session, target, { services: repeated, isFull }));
+  }
+  const later = (await queryStatus(session)) ?? status;
+  const moving = listMovingServices(status, later);
+  const previous = readNodeChecks(later.cib).get(node.name)?.services ?? [];
+  const check = {
+    time: Math.floor(status.now),
+    incarnation: readIncarnation(status, node),
+    hasTimer,
+    keyId: look.keyId,
+    findings: [...look.findings, ...(gap === undefined ? [] : [describeGap(gap)])].map(cleanFinding),
+    services: [
+      ...look.services.filter(({ id }) => !moving.has(id)),
+      ...previous.filter(({ id }) => moving.has(id)).map(keepLasting),
+    ].map(service => ({
+      ...service,
+      findings: service.findings.filter(finding => !hasPeerLeft(later, finding)),
+    })),
+  };
+  return { check, isFull };
+}
+
+/** Between its steps, an upgrade leaves a package without its account or its settings for much longer than one pause. */
+async function waitForPackages(session: CheckSession, host: ClusterHost): Promise<void> {
+  const probes = { isInstalling: probeTest('pidof -x apt apt-get dpkg dnf yum rpm zypper') };
+  for (let count = 0; count < MAX_PAUSES; count += 1) {
+    await pause(session, PAUSE_MS);
+    if (!(await observeHost(session, host, probes)).facts.isInstalling) return;
+  }
+}
+
+const INCOMPLETE = 'the check is incomplete';
+const isGap = ({ text }: HostFinding): boolean => text.startsWith(INCOMPLETE);
+const describeGap = (reason: string): HostFinding => ({ level: 'warning', text: `${INCOMPLETE}: ${reason}` });
+
+/** The texts have names from the host, and become a part of the CIB and of a line for Nagios. */
+function cleanFinding(finding: HostFinding): HostFinding {
+  const clean = (text: string) => text.replace(/[\p{C}|]/gu, '?').slice(0, MAX_TEXT_LENGTH);
+  return {
+    ...finding,
+    text: clean(finding.text),
+    ...(finding.obstacle && { obstacle: clean(finding.obstacle) }),
+  };
+}
+
+async function lookAtHost(
+  session: CheckSession,
+  { status, node, host, key }: CheckTarget,
+  { services, isFull }: { readonly services: readonly Service[]; readonly isFull: boolean },
+): Promise<Look> {
+  const inquiry = new Inquiry(session, host, { storage: listStorageFolders(status, node), key });
+  const isMember = node.kind === 'cluster';
+  const ofNode = isMember ? await observeHost(session, host, NODE_PROBES) : undefined;
+  const units = isFull ? await readUnits(inquiry, services) : undefined;
+  const ofServices = await observeServices(session, host, services, units);
+  const neighbours = listServices(status, node);
+  const previous = readNodeChecks(status.cib).get(node.name)?.services ?? [];
+  const examineStart = async (service: Service): Promise<Readiness | undefined> => {
+    const look = async (): Promise<Readiness> => {
+      const [{ findings, facts }, strays] = await Promise.all([
+        examineReadiness(inquiry, service),
+        findStray(inquiry, service, neighbours),
+      ]);
+      return { findings: [...strays, ...findings], facts };
+    };
+    if (service.resource.flags.managed && !node.maintenance) return look();
+    const known = previous.find(({ id }) => id === service.id);
+    return known && keepCommon(known, await look());
+  };
+  const examine = async (service: Service): Promise<ServiceCheck> => {
+    const { id, resource } = service;
+    const readiness = isFull ? await examineStart(service) : undefined;
+    const observed = ofServices.select(service);
+    return {
+      id,
+      definition: digestService(status, resource, node),
+      findings: [...observed.findings, ...(readiness?.findings ?? [])].map(cleanFinding),
+      facts: [...observed.facts, ...(readiness?.facts ?? [])],
+    };
+  };
+  const alerts = isMember && isFull ? readAlerts(status.cib, createRuleContext(status.rules, {})) : [];
+  const [keyId, ofAlerts, results] = await Promise.all([
+    isFull ? inquiry.ask('key') : '',
+    Promise.all([...new Set(alerts.map(({ path }) => path))].map(path => examineAlertAgent(inquiry, path))),
+    Promise.all(services.map(examine)),
+  ]);
+  const failure = [ofNode?.failure, ofServices.failure, ...inquiry.failures].find(Boolean);
+  const findings = [
+    ...(failure === undefined ? [] : [describeGap(failure)]),
+    ...(ofNode === undefined || ofNode.failure !== undefined ? [] : judgeNode(ofNode.facts, status)),
+    ...ofAlerts.flat(),
+  ];
+  return { keyId, findings, services: results };
+}
+
+const isSuspect = ({ findings, facts }: ServiceCheck): boolean =>
+  findings.length > 0 || facts.some(({ kind, value }) => kind === 'test' && value !== PASSED);
+
+const listMissingFiles = ({ services }: Look): readonly string[] =>
+  services.flatMap(({ facts }) => facts.flatMap(({ name, value }) => (value === MISSING ? name : [])));
+
+/** Many units name an optional file. A whole second look at each would double the cost of a sound host. */
+async function confirmMissingFiles(
+  session: CheckSession,
+  { status, node, host }: CheckTarget,
+  look: Look,
+): Promise<Look> {
+  const inquiry = new Inquiry(session, host, { storage: listStorageFolders(status, node) });
+  const answers = new Map(
+    await Promise.all(
+      listMissingFiles(look).map(async path => [path, await inquiry.ask('locate', path)] as const),
+    ),
+  );
+  const services = look.services.map(service => ({
+    ...service,
+    facts: service.facts.filter(({ name, value }) => value !== MISSING || answers.get(name) === MISSING),
+  }));
+  return { ...look, services };
+}
+
+/** A disk can fill between the looks. */
+const identify = ({ text }: HostFinding): string => text.replace(/\d+ %/, '');
+
+const intersect = (left: readonly HostFinding[], right: readonly HostFinding[]) =>
+  right.filter(finding => left.some(other => identify(other) === identify(finding)));
+
+const keepCommon = (earlier: Readiness, { findings, facts }: Readiness): Readiness => ({
+  findings: intersect(earlier.findings, findings),
+  facts: facts.filter(fact => earlier.facts.some(other => isDeepStrictEqual(other, fact))),
+});
+
+function confirm(first: Look, second: Look): Look {
+  const repetitions = new Map(second.services.map(service => [service.id, service]));
+  const services = first.services.map(service => ({
+    ...service,
+    ...keepCommon(service, repetitions.get(service.id) ?? service),
+  }));
+  // If only the second look is complete, nothing confirms its findings. The host must not count as well then.
+  const isOpen = second.services.some(({ findings }) => findings.length > 0);
+  const gap = second.findings.find(isGap) ?? (isOpen ? first.findings.find(isGap) : undefined);
+  const findings = intersect(first.findings, second.findings).filter(finding => !isGap(finding));
+  return { keyId: first.keyId, findings: gap === undefined ? findings : [gap, ...findings], services };
+}
+
+/** A second copy and a digest are true only with the time and the key of their own check. */
+const keepLasting = (service: ServiceCheck): ServiceCheck => ({
+  ...service,
+  findings: service.findings.filter(({ isStray }) => !isStray),
+  facts: service.facts.filter(({ kind }) => kind !== 'file'),
+});
+
+/** Those with a running or a new action. A probe changes nothing, and a failure alone neither. */
+function listMovingServices(before: ClusterStatus, after: ClusterStatus): ReadonlySet<string> {
+  const listActions = ({ nodeHistories }: ClusterStatus) =>
+    [...nodeHistories.values()]
+      .flatMap(({ resources }) => resources)
+      .flatMap(({ id, records }) =>
+        records.flatMap(record => (record.operation === 'monitor' ? [] : { id, record })),
+      );
+  const identifyAction = ({ record }: ReturnType<typeof listActions>[number]) =>
+    `${record.operationKey} ${record.node} ${record.call} ${record.transitionMagic}`;
+  const finished = new Set(
+    listActions(before)
+      .filter(({ record }) => !isPending(record))
+      .map(identifyAction),
+  );
+  return new Set(
+    listActions(after).flatMap(action =>
+      finished.has(identifyAction(action)) ? [] : stripInstanceNumber(action.id),
+    ),
+  );
+}
+
+/**
+ * An upgrade can replace `pacemakerd` during a check. A remote node is then without its cluster for some seconds, as during a move of its
+ * connection, and the next check would come only in an hour. There is no wait on a host without a daemon.
+ */
+export async function requestAcrossRestart(
+  session: CheckSession,
+  request: ClientRequest,
+): Promise<ClientReply> {
+  for (let count = 0; ; count += 1) {
+    const reply = await session.request(request, { mayBeLost: true });
+    if (reply.ok || reply.refusal !== 'not-connected' || reply.cannotConnect || count === MAX_RECONNECTIONS)
+      return reply;
+    await session.close();
+    await pause(session, PAUSE_MS);
+  }
+}
+
+export async function queryStatus(session: CheckSession): Promise<ClusterStatus | undefined> {
+  const reply = await requestAcrossRestart(session, { kind: 'cib', operation: 'query' });
+  return reply.ok && reply.output !== undefined
+    ? readClusterStatus({ cib: reply.output, ...hostTime() })
+    : undefined;
+}
+
+/** Returns the reason for a refusal. */
+export async function storeCheck(
+  session: CheckSession,
+  { name }: NodeStatus,
+  check: NodeCheck,
+): Promise<string | undefined> {
+  const input = element('status', {}, [formatNodeCheck(name, check)]);
+  const reply = await requestAcrossRestart(session, {
+    kind: 'cib',
+    operation: 'modify',
+    section: 'status',
+    input,
+  });
+  return reply.ok ? undefined : reply.message;
+}

@@ -1,0 +1,361 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { test } from 'node:test';
+import { startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
+import { answerProbes, NEW_HOST } from '../../test/support/hosts/probe-outputs.ts';
+import { SimulatedHosts } from '../../test/support/hosts/simulated-hosts.ts';
+import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
+import { createTestSession } from '../../test/support/hosts/test-session.ts';
+import { listRejections } from '../crmsh/agents/before-write.ts';
+import { checkNodes } from '../crmsh/commands/node-checks.ts';
+import { COROSYNC_CONF } from '../planning/procedures/setup/operations.ts';
+import { hostTime } from '../system/clock.ts';
+
+/** The services run on node1. */
+const start = (text: string) =>
+  startOnPaper(
+    `node 1: node1\nnode 2: node2\nproperty stonith-enabled=false cluster-infrastructure=corosync\n${text}\nlocation home /.*/ 1: node1`,
+    hostTime().now,
+  );
+
+const PROGRAMS = `timeout() { shift; "$@"; }; env() { shift 2; "$@"; }; ssh() { :; }; getent() { echo mysql:x:105:110; }
+systemctl() {
+  [ $1 = show ] || return
+  shift 6
+  for unit; do case $unit in
+    mysql*) printf 'Id=mariadb.service\\nLoadState=loaded\\n\\n' ;;
+    *) printf 'Id=%s\\nLoadState=%s\\n\\n' "$unit" "\${state:-loaded}" ;;
+  esac; done
+}
+ip() {
+  case $2 in
+    link) echo "2: eth0@if7: <\${flags:-BROADCAST,UP,LOWER_UP}> mtu 1500"; echo '3: eth1: <NO-CARRIER,BROADCAST,UP> mtu 1500' ;;
+    addr) echo '2: eth0    inet 10.0.0.1/24 scope global'; echo '2: eth0    inet6 fd00::1/64 scope global' ;;
+    route) echo 'default via 10.0.0.254 dev eth0'; echo '10.5.0.9 dev eth0 scope link' ;;
+  esac
+}`;
+
+/** The real scripts run in a folder with these files, where `->` makes a link. `shell` changes the programs. */
+function createHosts(context, { shell = '', ...files }) {
+  const root = createTestFolder(context);
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(root + path), { recursive: true });
+    if (text.startsWith('->')) symlinkSync(text.slice(2), root + path);
+    else writeFileSync(root + path, text.replaceAll('/dev/', `${root}/dev/`));
+  }
+  const answer = (host, { script, operation: { probes } }) => {
+    // The other parts of the check have their own tests.
+    if (probes === undefined) return '';
+    if (probes.every(name => name in NEW_HOST) && !probes.includes('names'))
+      return answerProbes(probes, { ...NEW_HOST, units: 'enabled corosync\nenabled pacemaker' });
+    const text = script.replace(/\/(?:etc|run|dev)\/(?!null)/g, `${root}$&`);
+    const { status, stdout, stderr } = spawnSync(
+      'sh',
+      ['-c', `host=${host} root=${root}\n${PROGRAMS}\n${shell}\n${text}`],
+      { encoding: 'utf8' },
+    );
+    return { status, output: stdout.replaceAll(root, ''), errors: stderr };
+  };
+  const hosts = new SimulatedHosts('node1', answer);
+  hosts.files.set(
+    `node1:${COROSYNC_CONF}`,
+    'nodelist {\nnode {\nname: node1\n}\nnode {\nname: node2\n}\n}\n',
+  );
+  return {
+    ...createTestSession(hosts.runCommand, { clock: { sleep: async () => {} } }),
+    commands: hosts.commands,
+  };
+}
+
+const enable = (unit, target = 'multi-user', folder = '/etc/systemd/system') => ({
+  [`${folder}/${target}.target.wants/${unit}`]: '->unit',
+});
+const SHOP = 'primitive shop systemd:shop';
+const ENABLED = enable('shop.service');
+const FILES = 'primitive files Filesystem device=/dev/sdb directory=/srv/data';
+const VIP = 'primitive vip IPaddr2 ip=10.0.0.100';
+const NO_CABLE = { shell: 'flags=NO-CARRIER,BROADCAST,UP' };
+const MACHINE =
+  'primitive vm VirtualDomain config=/etc/vm.xml migration_transport=ssh meta allow-migrate=true';
+const autostart = name => ({
+  '/etc/vm.xml': '<domain>\n <name>mail</name>',
+  [`/etc/libvirt/qemu/autostart/${name}.xml`]: '',
+});
+const DATABASE = 'primitive db ocf:pacemaker:PostgreSQL pgdata=/data';
+const postgresql = mode => ({
+  ...enable('postgresql.service'),
+  '/etc/postgresql/15/main/start.conf': `# auto: start it\n${mode}\n`,
+  '/etc/postgresql/15/main/postgresql.conf': "data_directory = '/data'\t# comment\n",
+});
+const OTHER_NUMBERS = { shell: 'getent() { echo mysql:x:10$(echo $host | tr -dc 0-9):110; }' };
+const NFS = 'primitive nfs nfsserver nfs_shared_infodir=/srv/state';
+const initScript = (mode, partOf = '') => ({
+  '/etc/init.d/nfs': '',
+  shell: `chmod ${mode} "$root/etc/init.d/nfs"; systemctl() { [ $3 = LoadState ] && echo loaded || echo ${partOf}; }`,
+});
+/** `starters` has the units that systemd names as wanting or triggering each one. */
+const mountUnit = (what, where, starters, state = 'static') => ({
+  shell: `systemctl() { case "$*" in
+    list-unit-files*) echo 'data.mount ${state} -' ;;
+    *What*) printf '%s\\n' LoadState=loaded "What=${what.replace('/dev', '$root/dev')}" 'Where=${where}' ;;
+    ${Object.entries(starters)
+      .map(([unit, others]) => `*' ${unit}') printf '%s\\n' '${others}' ;;`)
+      .join('\n')}
+  esac; }`,
+});
+const AT_BOOT = { 'data.mount': 'multi-user.target' };
+const NONE = /^$/;
+
+for (const [title, configuration, host, expected] of [
+  [
+    'an enabled unit',
+    SHOP,
+    ENABLED,
+    /^WARNING: node1, node2: shop.service is enabled.*"systemctl disable shop.service"/,
+  ],
+  ['a disabled unit', SHOP, enable('other.service'), NONE],
+  ['an enabled socket', SHOP, enable('shop.socket', 'sockets'), /shop.socket is enabled/],
+  [
+    'an enabled init script',
+    'primitive shop lsb:shop',
+    enable('shop.service', 'graphical', '/run/systemd/generator.late'),
+    /is enabled/,
+  ],
+  [
+    'a mount unit from fstab',
+    'primitive srv systemd:srv.mount',
+    enable('srv.mount', 'local-fs', '/run/systemd/generator'),
+    /noauto/,
+  ],
+  ['a unit that only its own target wants', SHOP, enable('shop.service', 'app'), NONE],
+  [
+    'an enabled unit under another name',
+    'primitive db systemd:mysql',
+    enable('mariadb.service'),
+    /mariadb.service is enabled/,
+  ],
+  ['the unit of an OCF agent', 'primitive web nginx', enable('nginx.service'), /a boot can start web/],
+  [
+    'a second server beside that unit',
+    'primitive web nginx configfile=/srv/nginx.conf',
+    enable('nginx.service'),
+    NONE,
+  ],
+  ['the unit of a clone on all nodes', `${SHOP}\nclone shops shop`, ENABLED, NONE],
+  [
+    'the unit of a promotable clone',
+    'primitive db galera\nclone dbs db meta promotable=true',
+    enable('mariadb.service'),
+    /^.*is enabled.*\n$/,
+  ],
+  ['a unit that the cluster only watches', `${SHOP} meta is-managed=false`, ENABLED, NONE],
+  ['a unit in the maintenance mode', `${SHOP}\nproperty maintenance-mode=true`, ENABLED, /is enabled/],
+  [
+    'an enabled unit on a banned node',
+    `${SHOP}\nlocation ban shop -inf: node2`,
+    ENABLED,
+    /node1, node2: shop.service is enabled/,
+  ],
+  [
+    'a unit on a node without probes',
+    `${SHOP}\nlocation ban shop resource-discovery=never -inf: node2`,
+    ENABLED,
+    /^WARNING: node1: /,
+  ],
+  [
+    'a missing unit',
+    SHOP,
+    { shell: '[ $host = node1 ] || state=not-found' },
+    /^WARNING: node2: .*not installed/,
+  ],
+  [
+    'a missing unit on a banned node',
+    `${SHOP}\nlocation ban shop -inf: node2`,
+    { shell: '[ $host = node1 ] || state=not-found' },
+    NONE,
+  ],
+  [
+    'a unit on a shared disk',
+    `${FILES}\n${SHOP}\ngroup site files shop`,
+    { shell: 'state=not-found', '/etc/systemd/system/shop.service': '->/srv/data/unit' },
+    NONE,
+  ],
+  [
+    'a missing unit beside a shared disk',
+    `${FILES}\n${SHOP}\ngroup site files shop`,
+    { shell: 'state=not-found' },
+    /not installed/,
+  ],
+  ['a unit with a mistake', SHOP, { shell: 'state=bad-setting' }, /has a bad setting/],
+  ['a masked unit', SHOP, { shell: 'state=masked' }, /shop.service is masked/],
+  [
+    'a folder in fstab',
+    FILES,
+    { '/etc/fstab': 'nas:/x\t/srv/data/ nfs nofail' },
+    /fstab mounts \/srv\/data\/ at boot, so files/,
+  ],
+  [
+    'a disk in fstab under another name',
+    FILES,
+    { '/etc/fstab': 'UUID="12" /mnt ext4\n', '/dev/disk/by-uuid/12': '->../../sdb' },
+    /mounts \/mnt/,
+  ],
+  [
+    'an automount',
+    FILES,
+    { '/etc/fstab': '/dev/sdb /mnt ext4 noauto,x-systemd.automount\n' },
+    /mounts \/mnt/,
+  ],
+  [
+    'noauto, a comment and another disk',
+    FILES,
+    { '/etc/fstab': '/dev/sdb /srv/data ext4 ro,noauto\n #/dev/sdb /srv/data\n/dev/sda / ext4\n' },
+    NONE,
+  ],
+  [
+    'a mount unit for the folder',
+    FILES,
+    mountUnit('nas:/x', '/srv/data', AT_BOOT),
+    /data.mount mounts \/srv\/data at boot.*"systemctl disable data.mount"/,
+  ],
+  [
+    'a mount unit for the disk under another name',
+    FILES,
+    { ...mountUnit('UUID=12', '/my data', AT_BOOT), '/dev/disk/by-uuid/12': '->../../sdb' },
+    /mounts \/my data at boot/,
+  ],
+  [
+    'an automount unit',
+    FILES,
+    mountUnit('/dev/sdb', '/data', { 'data.automount': 'local-fs.target' }),
+    /disable data.automount/,
+  ],
+  [
+    'a mount unit whose link systemd has not loaded',
+    FILES,
+    { ...mountUnit('/dev/sdb', '/data', {}), ...enable('data.mount') },
+    /disable data.mount/,
+  ],
+  [
+    'a mount unit that an enabled service needs',
+    FILES,
+    mountUnit('/dev/sdb', '/data', {
+      'data.mount': '"a\\\\x2db.service"',
+      'a\\x2db.service': 'multi-user.target',
+    }),
+    /delete that unit, which a\\x2db.service starts/,
+  ],
+  [
+    'a mount unit that no boot starts',
+    FILES,
+    mountUnit('/dev/sdb', '/data', { 'data.mount': 'app.target', 'app.target': 'data.mount' }),
+    NONE,
+  ],
+  ['a mount unit for another disk', FILES, mountUnit('/dev/sdc', '/data', AT_BOOT), NONE],
+  ['the unit of a deleted line of fstab', FILES, mountUnit('/dev/sdb', '/data', AT_BOOT, 'generated'), NONE],
+  [
+    'an automount of a mount unit of the cluster',
+    'primitive srv systemd:srv.mount',
+    enable('srv.automount'),
+    /disable srv.automount/,
+  ],
+  ['an address beside a dead link', VIP, {}, NONE],
+  [
+    'an address on a dead link',
+    VIP,
+    NO_CABLE,
+    /node1: the link of eth0 is down, so no client reaches vip.*\n.*node2: .*would reach vip/,
+  ],
+  [
+    'an IPv6 address on a link that is off',
+    'primitive vip IPv6addr ipv6addr=FD00:0::9',
+    { shell: 'flags=BROADCAST' },
+    /eth0 is down/,
+  ],
+  [
+    'a dead link on a node that the group avoids',
+    `${VIP}\n${SHOP}\ngroup site vip shop\nlocation ban shop -inf: node2`,
+    NO_CABLE,
+    /^WARNING: node1: .*\n$/,
+  ],
+  [
+    'a dead link on a node without an invitation',
+    `${VIP}\nproperty symmetric-cluster=false`,
+    NO_CABLE,
+    /^WARNING: node1: .*\n$/,
+  ],
+  ['a missing interface', `${VIP} nic=eth7`, {}, /node2: .*eth7 is missing/],
+  [
+    'an interface that a resource creates',
+    `${VIP} nic=wg0\nprimitive vpn systemd:wg-quick@wg0\ngroup site vpn vip`,
+    {},
+    NONE,
+  ],
+  ['an address without a network', 'primitive vip IPaddr2 ip=10.5.0.8', {}, /no interface is in the network/],
+  ['an address with only a route', 'primitive vip IPaddr2 ip=10.5.0.9', {}, NONE],
+  [
+    'a static address',
+    VIP,
+    { '/etc/network/interfaces': '  address 10.0.0.100/24\n' },
+    /interfaces adds the address of vip/,
+  ],
+  [
+    'the address as a gateway',
+    VIP,
+    { '/etc/network/interfaces': 'address 10.0.0.10\ngateway 10.0.0.100\n' },
+    NONE,
+  ],
+  ['an init script for NFS', NFS, initScript('+x'), /"chmod -x \/etc\/init.d\/nfs"/],
+  ['an init script that is not executable', NFS, initScript('-x'), NONE],
+  ['an nfsdcld that stops with the server', NFS, initScript('+x', 'nfs-server.service'), NONE],
+  ['an NFS server without a shared state', 'primitive nfs nfsserver', initScript('+x'), NONE],
+  ['autostart of the machine', MACHINE, autostart('mail'), /virsh autostart --disable mail/],
+  ['autostart of another machine', MACHINE, autostart('other'), NONE],
+  [
+    'no login for a migration',
+    MACHINE,
+    { shell: 'ssh() { [ $host = node1 ]; }' },
+    /^WARNING: node2: vm cannot migrate to node1/,
+  ],
+  ['auto in start.conf', DATABASE, postgresql('auto'), /"manual" to \/etc\/postgresql\/15\/main\/start.conf/],
+  [
+    'auto in start.conf of a unit',
+    'primitive db systemd:postgresql@15-main',
+    postgresql('auto'),
+    /start.conf/,
+  ],
+  ['manual in start.conf', DATABASE, postgresql('manual'), NONE],
+  ['auto for another database', `${DATABASE}2`, postgresql('auto'), NONE],
+  [
+    'an unknown name',
+    'primitive db galera wsrep_cluster_address="gcomm://a,b:4567,10.0.0.3"',
+    { shell: 'getent() { [ $2 = a ]; }' },
+    /^.*name b does not resolve.*\n$/,
+  ],
+  [
+    'different owners of a shared disk',
+    `${FILES}\nprimitive db mysql\ngroup site files db`,
+    OTHER_NUMBERS,
+    /101:110 on node1, 102:110 on node2/,
+  ],
+  ['equal owners of a shared disk', `${FILES}\nprimitive db mysql\ngroup site files db`, {}, NONE],
+  ['different owners of local disks', 'primitive db mysql', OTHER_NUMBERS, NONE],
+  ['a silent host', SHOP, { shell: 'exit 255' }, /node2: the check is incomplete/],
+])
+  test(`the health ${expected === NONE ? 'accepts' : 'judges'} ${title}`, async context => {
+    const { session, takeErrors } = createHosts(context, host);
+    await checkNodes(session, start(configuration), [{ name: 'node1' }, { name: 'node2', host: 'node2' }]);
+    assert.match(takeErrors(), expected);
+  });
+
+test('a new resource gets the warning, which is no risk, and a change of its meta attributes needs no ssh', async context => {
+  const { session, takeErrors, commands } = createHosts(context, ENABLED);
+  const change = (before, after) =>
+    listRejections(session, { before: start(before).cib, after: start(after).cib });
+  await change(SHOP, `${SHOP} meta priority=1 op monitor interval=5`);
+  assert.deepEqual(commands, []);
+  assert.deepEqual(await change('', SHOP), []);
+  assert.match(takeErrors(), /node1, node2: shop.service is enabled/);
+});

@@ -1,0 +1,65 @@
+/** The requirements of services that one script shows: for the check of a node, and before a change. */
+import type { HostFinding } from '../core/cib/node-checks.ts';
+import type { HostAccess } from '../observation/host-access.ts';
+import { GLANCE, observeHost } from '../observation/observe.ts';
+import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
+import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
+import { checkBootMounts } from './boot-mounts.ts';
+import { checkAddresses } from './network.ts';
+import { checkNfsInitScript } from './nfs.ts';
+import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
+import type { Readiness } from './readiness.ts';
+import type { Service } from './services.ts';
+import type { Unit } from './unit-properties.ts';
+import { checkUnits } from './units.ts';
+
+/** Each returns nothing if no service needs it. */
+const CHECKS = {
+  serviceUnits: checkUnits,
+  bootMounts: checkBootMounts,
+  autostart: checkAutostart,
+  postgresql: checkPostgresqlStart,
+  network: checkAddresses,
+  nfs: checkNfsInitScript,
+  logins: checkMigrationLogins,
+  names: checkGaleraNames,
+  owners: probeOwners,
+};
+
+/** Each change waits this long if a firewall drops ssh. The health has logged in before. */
+export const LOGIN_SECONDS = 5;
+
+interface ServiceObservation {
+  readonly failure: string | undefined;
+  readonly select: (service: Service) => Readiness;
+}
+
+export async function observeServices(
+  session: HostAccess,
+  host: ClusterHost,
+  services: readonly Service[],
+  knownUnits?: readonly Unit[],
+): Promise<ServiceObservation> {
+  const checks = Object.entries(CHECKS).flatMap(([key, create]) => {
+    const check = create(services, knownUnits);
+    return check === undefined ? [] : [[key, check] as const];
+  });
+  const { facts = {}, failure } =
+    checks.length === 0
+      ? {}
+      : await observeHost(session, host, Object.fromEntries(checks), {
+          ...GLANCE,
+          loginSeconds: LOGIN_SECONDS,
+        });
+  const byService = Map.groupBy(failure === undefined ? Object.values(facts).flat() : [], ([id]) => id);
+  const select = ({ id }: Service): Readiness => {
+    const results = (byService.get(id) ?? []).map(([, result]) => result);
+    const findings = results.filter((result): result is HostFinding => 'text' in result);
+    return {
+      // A unit can have several names.
+      findings: [...new Map(findings.map(finding => [finding.text, finding])).values()],
+      facts: results.filter(result => 'kind' in result),
+    };
+  };
+  return { failure, select };
+}

@@ -1,0 +1,86 @@
+/** What a service needs between the hosts: logins, names and accounts. */
+
+import { splitLines } from '../observation/observe.ts';
+import { quoteForShell } from '../system/ssh/host-command.ts';
+import { type Check, hasAgent, type Service, type ServiceResult, warnOf } from './services.ts';
+
+/** `list` has the names that a service needs, and `test` succeeds for a good `$name`. */
+function checkNames(
+  services: readonly Service[],
+  list: (service: Service) => readonly string[],
+  test: string,
+  describe: (service: Service, name: string) => ServiceResult,
+): Check | undefined {
+  const names = [...new Set(services.filter(({ mayRunHere }) => mayRunHere).flatMap(list))];
+  if (names.length === 0) return undefined;
+  const listUsers = (name: string) => services.filter(service => list(service).includes(name));
+  return {
+    // A timeout proves nothing.
+    script: `for name in ${names.map(quoteForShell).join(' ')}; do { timeout 10 ${test} >/dev/null || [ $? = 124 ] || echo "$name"; } & done; wait`,
+    read: output =>
+      splitLines(output)
+        .toSorted()
+        .flatMap(name => listUsers(name).map(service => describe(service, name))),
+  };
+}
+
+function listSshTargets(service: Service): readonly string[] {
+  const { parameters, migrationTargets } = service;
+  const isPlain = !['migration_user', 'remoteuri'].some(name => parameters.has(name));
+  return hasAgent(service, /^VirtualDomain$/) && parameters.get('migration_transport') === 'ssh' && isPlain
+    ? migrationTargets.map(({ name }) => name)
+    : [];
+}
+
+function describeFailedLogin({ id, migrationTargets }: Service, name: string): ServiceResult {
+  const text = `${id} cannot migrate to ${name}, because "ssh ${name}" fails or asks a question`;
+  const peer = migrationTargets.find(target => target.name === name);
+  return [id, { level: 'warning', text, ...(peer && { peer }) }];
+}
+
+export const checkMigrationLogins = (services: readonly Service[]): Check | undefined =>
+  checkNames(
+    services,
+    listSshTargets,
+    'env -u SSH_AUTH_SOCK ssh -n -oBatchMode=yes -- "$name" true',
+    describeFailedLogin,
+  );
+
+const listGaleraPeers = (service: Service): readonly string[] =>
+  hasAgent(service, /^galera$/)
+    ? (service.parameters.get('wsrep_cluster_address')?.match(/(?<=\/\/|,)[a-z][\w.-]*/gi) ?? [])
+    : [];
+
+export const checkGaleraNames = (services: readonly Service[]): Check | undefined =>
+  checkNames(services, listGaleraPeers, 'getent hosts "$name"', ({ id }, name) =>
+    warnOf(id, `the name ${name} does not resolve, which ${id} needs`),
+  );
+
+/** The files on a disk that moves between the hosts belong to a number. */
+function listOwners(service: Service): readonly string[] {
+  if (
+    !hasAgent(service, /^(?:mysql|pgsql)$/) ||
+    !service.listRequiredAgents().some(({ type }) => type === 'Filesystem')
+  )
+    return [];
+  const { agent, parameters } = service;
+  return [
+    agent.type === 'mysql' ? (parameters.get('user') ?? 'mysql') : (parameters.get('pgdba') ?? 'postgres'),
+  ];
+}
+
+export function probeOwners(all: readonly Service[]): Check | undefined {
+  const services = all.filter(({ mayRunHere }) => mayRunHere);
+  const names = [...new Set(services.flatMap(listOwners))];
+  if (names.length === 0) return undefined;
+  const read = (output: string): readonly ServiceResult[] =>
+    [...output.matchAll(/^(.+?):(.+)$/gm)].flatMap(([, name = '', value = '']) =>
+      services
+        .filter(service => listOwners(service).includes(name))
+        .map(({ id }): ServiceResult => [id, { kind: 'owner', name, value }]),
+    );
+  return {
+    script: `timeout 10 getent passwd -- ${names.map(quoteForShell).join(' ')} | cut -d: -f1,3,4`,
+    read,
+  };
+}
