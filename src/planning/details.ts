@@ -4,6 +4,7 @@ import { type CrmObject, getMemberIds, listObjects, type ObjectKind } from '../c
 import { judgeTicket } from '../core/health/tickets.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { EXECUTION, OCF } from '../core/model/operation-status.ts';
+import { listOptionNames } from '../core/model/options/renamed-options.ts';
 import { isPending, isProbe, type OperationRecord } from '../core/operation-history/operation-record.ts';
 import { formatOutcome, getChangeTime } from '../core/report/status/operation-text.ts';
 import { findBooth, findBoothCommand } from '../core/status/booth.ts';
@@ -88,8 +89,14 @@ const readPairs = (sets: readonly XmlElement[]): Readonly<Record<string, string>
       .map(pair => [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? '']),
   );
 
-export const readOptions = (cib: XmlElement, kind: OptionKind): Readonly<Record<string, string>> =>
-  readPairs(listOptionSets(cib, kind).map(({ element }) => element));
+/** Of an option with two names, only the entry in effect. */
+export function readOptions(cib: XmlElement, kind: OptionKind): Readonly<Record<string, string>> {
+  const sets = listOptionSets(cib, kind).map(({ element }) => element);
+  const pairs = readPairs(sets);
+  const isInEffect = (name: string): boolean =>
+    listOptionNames(sets[0]?.name ?? '', name).find(other => Object.hasOwn(pairs, other)) === name;
+  return Object.fromEntries(Object.entries(pairs).filter(([name]) => isInEffect(name)));
+}
 
 /** Each ticket with the resources that need it. */
 export function describeTickets(status: ClusterStatus) {

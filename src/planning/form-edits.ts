@@ -7,6 +7,7 @@ import { type AttributeLocation, setAttributeValue } from '../core/crm-language/
 import { setGroupMembers } from '../core/crm-language/edit/group-members.ts';
 import { type ChangeResult, listEntries, listObjects, replaceObject } from '../core/crm-language/objects.ts';
 import { quote } from '../core/crm-language/words.ts';
+import { listOptionNames } from '../core/model/options/renamed-options.ts';
 import {
   attribute,
   child,
@@ -57,16 +58,16 @@ function createObjects(cib: XmlElement, text: string): ChangeResult {
 export const listOptionSets = (cib: XmlElement, kind: OptionKind) =>
   listObjects(cib).filter(object => object.kind === kind && child(object.element, 'rule') === undefined);
 
-/** An option changes in each set that has it. */
+/** An option changes in each set that has it, under any of its names. */
 function setOptions(cib: XmlElement, kind: OptionKind, values: Values): ChangeResult {
   const changes = new Map(Object.entries(values));
   const added = new Map([...changes].filter(([, value]) => value !== ''));
   let changed = cib;
   for (const object of listOptionSets(cib, kind)) {
     const pairs = object.element.children.flatMap(pair => {
-      const name = attribute(pair, 'name') ?? '';
-      const value = changes.get(name);
-      added.delete(name);
+      const names = listOptionNames(object.element.name, attribute(pair, 'name') ?? '');
+      const [value] = names.flatMap(name => changes.get(name) ?? []);
+      for (const name of names) added.delete(name);
       return value === undefined ? pair : value === '' ? [] : withAttributes(pair, { value });
     });
     changed = replaceObject(changed, { ...object, element: withChildren(object.element, pairs) });

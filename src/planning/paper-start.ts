@@ -5,6 +5,7 @@ import { listPrimitiveIds } from '../core/health/ties.ts';
 import { listPromotables } from '../core/health/weaknesses.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
+import { readClusterOption } from '../core/model/options/registry.ts';
 import { releaseFollowers } from '../core/rehearsal/agent-attributes.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
@@ -24,9 +25,8 @@ export function assumeStarted(input: ScheduleInput): ScheduleInput {
   const status = readClusterStatus(input);
   const nodesUp = status.nodes.flatMap(({ kind, name }) => (kind === 'cluster' ? name : []));
   const ticketsGranted = findTickets(input.cib).map(({ id }) => id);
-  const watchdog = [...status.options.values].some(
-    ([name, value]) => name.endsWith('-watchdog-timeout') && Number.parseInt(value, 10) !== 0,
-  );
+  const watchdog =
+    Number.parseInt(readClusterOption('fencing-watchdog-timeout', status.options.values) ?? '0', 10) !== 0;
   const injections = {
     ...NO_INJECTIONS,
     quorum: true,

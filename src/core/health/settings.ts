@@ -3,6 +3,7 @@
 import { memoize } from '../base/memoize.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { parseBoolean } from '../model/boolean.ts';
+import { type Disagreement, listDisagreements } from '../model/options/renamed-options.ts';
 import { parseRole } from '../model/role.ts';
 import { MINUS_INFINITY, parseScore } from '../model/score.ts';
 import { formatDataRisk } from '../report/explanation/edit-text.ts';
@@ -62,6 +63,7 @@ export const listMissingMonitors = (status: ClusterStatus): readonly Flaw[] =>
 
 export const listUnsafeSettings = (status: ClusterStatus): readonly Flaw[] => [
   ...listUnsafeOptions(status),
+  ...listIgnoredEntries(status),
   ...listIgnoredFailures(status),
   ...listEarlyStarts(status),
   ...listUnfitDatabases(status),
@@ -91,6 +93,25 @@ function listUnsafeOptions(status: ClusterStatus): readonly Flaw[] {
       'with fencing-watchdog-timeout, a node that still reaches the disks of sbd can count as fenced while it runs',
   }).flatMap(([object, message]) => (message ? { object, message } : []));
 }
+
+const describeDisagreement = ({ used, ignored }: Disagreement, command: string): string =>
+  `${ignored.join('=')} has no effect, because ${used.join('=')} is the same option; "${command}" sets both`;
+
+/** `crm_attribute` and pcs write only the name that they are given. */
+const listIgnoredEntries = (status: ClusterStatus): readonly Flaw[] => [
+  ...listDisagreements('cluster', status.options.values).map(entries => ({
+    object: entries.ignored[0],
+    message: describeDisagreement(entries, `crm configure property ${entries.used[0]}=VALUE`),
+  })),
+  ...status.resources
+    .filter(({ flags }) => flags.promotable)
+    .flatMap(({ id, meta }) =>
+      listDisagreements('resource', meta).map(entries => ({
+        object: id,
+        message: describeDisagreement(entries, `crm resource meta ${id} set ${entries.used[0]} VALUE`),
+      })),
+    ),
+];
 
 const listIgnoredFailures = (status: ClusterStatus): readonly Flaw[] =>
   listServices(status).flatMap(([object, { operations }]) =>

@@ -4,6 +4,7 @@ import { lookUp } from '../base/table.ts';
 import { getFencingLimit } from '../health/timing.ts';
 import { extendTimeout, readExecutorOptions } from '../model/executor-options.ts';
 import { parseInterval } from '../model/interval.ts';
+import { readClusterOption } from '../model/options/registry.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { getActionAttribute } from '../transition/actions.ts';
@@ -120,7 +121,10 @@ function getLimit(action: GraphAction, status: ClusterStatus): number {
   // These run no agent.
   if (action.kind !== 'rsc_op' || /^(?:cancel|delete)$/.test(action.operation)) return 0;
   // An agent that sets an attribute causes a new transition.
-  const delays = [getActionAttribute(action, 'CRM_meta_start_delay'), values.get('transition-delay')];
+  const delays = [
+    getActionAttribute(action, 'CRM_meta_start_delay'),
+    readClusterOption('transition-delay', values),
+  ];
   return delays.reduce(
     (sum, text = '0') => sum + (parseInterval(text) ?? 0),
     getOperationLimit(action, status),

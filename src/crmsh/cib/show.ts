@@ -211,17 +211,13 @@ async function printProperty(session: Session, words: readonly string[]): Promis
   const draft = await openDraft(session);
   if (draft === undefined) return false;
   const option = findOption('cluster', name);
-  const names = option === undefined ? [name] : [name, option.name, ...(option.aliases ?? [])];
   const sets = listObjects(draft.cib).filter(object => object.kind === 'property');
   const section = element(
     'crm_config',
     {},
     sets.map(set => set.element),
   );
-  const configuredValue = names
-    .map(optionName => getAttributeValue(section, 'cluster_property_set', optionName))
-    .find(value => value !== undefined);
-  const value = configuredValue ?? option?.default;
+  const value = getAttributeValue(section, 'cluster_property_set', name) ?? option?.default;
   if (value === undefined) return session.error(`property ${name} is not set and has no default`);
   session.writeLine(asBoolean ? String(isTrue(value)) : value);
   return true;

@@ -1,6 +1,7 @@
 /** The configuration after the application of a file, and the file of a configuration. */
 
 import { assignIds, createUniqueId, hasUniqueId } from '../../core/crm-language/assign-ids.ts';
+import { alignOtherSets, withStoredNames } from '../../core/crm-language/edit/option-names.ts';
 import {
   createFormatContext,
   formatConfiguration,
@@ -64,9 +65,10 @@ interface Merge {
 }
 
 export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
-  const file = readDeclaration(cib, declared);
-  if ('problems' in file) return { cib, problems: file.problems, kept: [], ignored: [] };
+  const read = readDeclaration(cib, declared);
+  if ('problems' in read) return { cib, problems: read.problems, kept: [], ignored: [] };
   const [table, record] = [new ObjectTable(cib), readApplyRecord(cib)];
+  const file = { ...read, objects: read.objects.map(object => nameOptions(cib, table, object)) };
   const merge = {
     table,
     record,
@@ -83,10 +85,20 @@ export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
     ignored.push(...paths.map(path => `${describePath(object, path)} (cibsecret has the value)`));
     putObject(merge, object);
   }
+  alignOtherSets(table, read.objects);
   const problems = dropped.flatMap(object => releaseReferences(table, object));
   if (problems.length > 0) return { cib, problems, kept: [], ignored: [] };
   const merged = reuseEqualBranches(cib, withApplyRecord(table.toCib(), newRecord));
   return { cib: merged, problems, kept: listKept(merged, newRecord), ignored };
+}
+
+function nameOptions(cib: XmlElement, table: ObjectTable, object: CrmObject): CrmObject {
+  const present = table.get(getObjectKey(object))?.element;
+  if (present === undefined) return object;
+  return {
+    ...object,
+    element: withStoredNames(object, hasModernSchema(cib) ? modernizeElement(present) : present),
+  };
 }
 
 /** Such an object only holds parts, of which others can have written some. */

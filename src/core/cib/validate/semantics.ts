@@ -1,6 +1,7 @@
 import { lookUp } from '../../base/table.ts';
 import { parseBoolean } from '../../model/boolean.ts';
 import { findOption, isValidOptionValue } from '../../model/options/registry.ts';
+import { listOptionNames } from '../../model/options/renamed-options.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import { describeInvalidPatterns } from '../fencing-levels.ts';
 import { type IdIndex, idIndexOf } from '../id-index.ts';
@@ -91,9 +92,9 @@ function standardOf(primitive: XmlElement, ids: IdIndex): string | undefined {
 
 function checkFencing(cib: XmlElement): readonly Finding[] {
   const resources = [...resourcesOf(cib)];
-  const fencingSwitches = clusterOptionPairs(cib).filter(pair =>
-    ['stonith-enabled', 'fencing-enabled'].includes(attribute(pair, 'name') ?? ''),
-  );
+  const [fencingSwitches = []] = listOptionNames('cluster_property_set', 'fencing-enabled')
+    .map(name => clusterOptionPairs(cib).filter(pair => attribute(pair, 'name') === name))
+    .filter(pairs => pairs.length > 0);
   const isFencingDisabled = fencingSwitches.some(
     pair => parseBoolean(attribute(pair, 'value') ?? '') === false,
   );

@@ -23,6 +23,7 @@ import {
 import { hasModernSchema, modernizeElement } from '../parse/modernize.ts';
 import type { ParsedStatement } from '../parse/parse-configuration.ts';
 import type { SyntaxProblem } from '../parse/statement.ts';
+import { alignOtherSets, withStoredNames } from './option-names.ts';
 
 /**
  * How a text changes existing objects:
@@ -67,6 +68,8 @@ class ConfigurationEditor {
   readonly #usedIds: Set<string>;
   /** Keys of the objects that the statements define. */
   readonly #definedKeys = new Set<string>();
+  /** The sets that the statements merge into the configuration. */
+  readonly #mergedSets: CrmObject[] = [];
   readonly #problems: SyntaxProblem[] = [];
 
   constructor(table: ObjectTable, method: LoadMethod) {
@@ -95,6 +98,7 @@ class ConfigurationEditor {
           !(this.#method === 'push' && isAttributeSet(object.kind)) &&
           !this.#definedKeys.has(getObjectKey(object)),
       );
+    alignOtherSets(this.#table, this.#mergedSets);
     return this.#problems;
   }
 
@@ -148,7 +152,11 @@ class ConfigurationEditor {
   #createElement(object: CrmObject, old: CrmObject | undefined, isContinued: boolean): XmlElement {
     const replacesSets = this.#method === 'replace' || this.#method === 'edit';
     const isMerged = isAttributeSet(object.kind) && (!replacesSets || isContinued);
-    const element = isMerged && old !== undefined ? mergeSets(old.element, object.element) : object.element;
+    if (isAttributeSet(object.kind) && !replacesSets) this.#mergedSets.push(object);
+    const element =
+      isMerged && old !== undefined
+        ? mergeSets(old.element, withStoredNames(object, old.element))
+        : object.element;
     for (const id of old === undefined ? [] : listIds(old.element)) this.#usedIds.delete(id);
     const elementId = idOf(element);
     if (elementId !== undefined && hasUniqueId(element)) this.#usedIds.add(elementId);

@@ -1,6 +1,7 @@
 /** Reads and changes single `nvpair` values in the attribute sets of an object. */
 
 import { type NvpairSetName, sortSets } from '../../cib/nvpairs.ts';
+import { listOptionNames } from '../../model/options/renamed-options.ts';
 import { appendChildren } from '../../xml/edit.ts';
 import { attribute, element, idOf, withAttribute, type XmlElement } from '../../xml/element.ts';
 import { createUniqueId, listIds, toId } from '../assign-ids.ts';
@@ -34,14 +35,15 @@ const findNvpair = (set: XmlElement, name: string): XmlElement | undefined =>
 /** Returns the value that counts unless a rule applies. If only sets with rules have the name, that of the first one. */
 export function getAttributeValue(object: XmlElement, setName: string, name: string): string | undefined {
   const ranked = sortSets(object, { setName: setName as NvpairSetName, firstSetId: 'cib-bootstrap-options' });
-  for (const set of [...ranked.filter(hasNoRule), ...listSets(object, setName)]) {
-    const nvpair = findNvpair(set, name);
-    if (nvpair !== undefined) return attribute(nvpair, 'value');
-  }
-  return undefined;
+  const [nvpair] = [ranked.filter(hasNoRule), listSets(object, setName)].flatMap(sets =>
+    listOptionNames(setName, name).flatMap(optionName =>
+      sets.flatMap(set => findNvpair(set, optionName) ?? []),
+    ),
+  );
+  return nvpair && attribute(nvpair, 'value');
 }
 
-/** Sets the value that `getAttributeValue` returns. `undefined` deletes it from all sets. */
+/** Sets the value that `getAttributeValue` returns. `undefined` deletes it from all sets. An option changes under each of its names. */
 export function setAttributeValue(
   cib: XmlElement,
   location: AttributeLocation,
@@ -50,10 +52,16 @@ export function setAttributeValue(
   const key = getObjectKey({ kind: location.kind, id: location.object });
   const object = listObjects(cib).find(candidate => getObjectKey(candidate) === key);
   if (object === undefined) return cib;
-  const changedElement =
-    value === undefined
-      ? deleteNvpairs(object.element, location)
-      : setNvpair(cib, object.element, location, value);
+  const storedNames = listOptionNames(location.set, location.name).filter(name =>
+    listSets(object.element, location.set).some(set => findNvpair(set, name) !== undefined),
+  );
+  const changedElement = (storedNames.length > 0 ? storedNames : [location.name]).reduce(
+    (changed, name) =>
+      value === undefined
+        ? deleteNvpairs(changed, { ...location, name })
+        : setNvpair(cib, changed, { ...location, name }, value),
+    object.element,
+  );
   return changedElement === object.element ? cib : replaceObject(cib, { ...object, element: changedElement });
 }
 

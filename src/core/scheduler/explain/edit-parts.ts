@@ -1,4 +1,5 @@
 import { isSameNodeName } from '../../model/names.ts';
+import { listOptionNames } from '../../model/options/renamed-options.ts';
 import { attribute, child, element, withChildren, type XmlElement } from '../../xml/element.ts';
 
 /**
@@ -53,7 +54,9 @@ const isReference = (element: XmlElement): boolean => attribute(element, 'id-ref
 
 const deletePair = (set: XmlElement, name: string): XmlElement =>
   rewrite(set, element =>
-    element.name === 'nvpair' && attribute(element, 'name') === name ? undefined : element,
+    element.name === 'nvpair' && listOptionNames(set.name, name).includes(attribute(element, 'name') ?? '')
+      ? undefined
+      : element,
   );
 
 export function setClusterOption(cib: XmlElement, name: string, value: string): XmlElement {

@@ -1,10 +1,12 @@
 import { failWith, isExpectedFailure } from '../../../core/base/failure.ts';
 import type { Draft } from '../../../core/crm-language/draft.ts';
+import { getAttributeValue, setAttributeValue } from '../../../core/crm-language/edit/attribute-values.ts';
 import { addGroupMember, removeGroupMember } from '../../../core/crm-language/edit/group-members.ts';
 import { eraseObjects, removeObjects } from '../../../core/crm-language/edit/remove-objects.ts';
 import { renameObject } from '../../../core/crm-language/edit/rename-object.ts';
 import { type ChangeResult, listObjects, replaceObject } from '../../../core/crm-language/objects.ts';
 import { parseInterval } from '../../../core/model/interval.ts';
+import { listOptionNames } from '../../../core/model/options/renamed-options.ts';
 import { updateElementAt } from '../../../core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../../../core/xml/element.ts';
 import { openDraft } from '../../cib/commit.ts';
@@ -184,6 +186,10 @@ function setValue(session: Session, words: readonly string[]): Promise<boolean> 
     const names = path.slice(id.length + 1).split('.');
     const name = names.pop() ?? '';
     const operation = names.join('.');
+    const set = 'meta_attributes';
+    const isRenamed = operation === '' && listOptionNames(set, name).length > 1;
+    if (isRenamed && getAttributeValue(object.element, set, name) !== undefined)
+      return { cib: setAttributeValue(draft.cib, { kind: object.kind, object: id, set, name }, value) };
     const element =
       operation === ''
         ? setNamedValue(object.element, name, value)
