@@ -238,6 +238,7 @@ function listClusterConfiguration({ pamRules }: HostFolders): readonly PackageFi
   return [
     ...units.map(name => copyFile(`packaging/systemd/${name}`, `${UNIT_FOLDER}/${name}`)),
     copyFile('packaging/service-control', `${PROGRAM_FOLDER}/scripts/service-control`),
+    copyFile('packaging/wait-at-boot', `${PROGRAM_FOLDER}/scripts/wait-at-boot`),
     copyFile('packaging/corosync-access.conf', '/etc/corosync/uidgid.d/pacemaker'),
     { target: '/etc/pam.d/pacemaker-web', content: `${pamRules.join('\n')}\n` },
   ];
