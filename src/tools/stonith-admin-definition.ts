@@ -81,6 +81,12 @@ export const definition = defineCommand({
       group: 'queries',
       help: 'Check the status of this device',
     },
+    'power-status': {
+      takes: 'value',
+      valueName: 'HOST',
+      group: 'queries',
+      help: 'Print whether the device --device reports this host as on or off; the exit status is 0 only for on',
+    },
     history: {
       short: 'H',
       takes: 'value',
@@ -174,7 +180,7 @@ export const definition = defineCommand({
       takes: 'values',
       valueName: 'DEVICE',
       group: 'additional',
-      help: 'Device of the fencing level (can be repeated); with --validate, the device whose secrets are used',
+      help: 'Device of the fencing level (can be repeated); with --validate, the device whose secrets are used; with --power-status, the device to query',
     },
     index: {
       short: 'i',

@@ -25,9 +25,10 @@ test('a validation names its device', async () => {
   assert.deepEqual([exit, out], ['ok', 'Validation of fence_watchdog on watchdog succeeded\n']);
 });
 
-test('an invalid timeout or index is a usage error', async () => {
+test('an invalid timeout or index, or a missing device, is a usage error', async () => {
   for (const line of [
     '--query d --timeout soon',
+    '--power-status n',
     '--register-level n --device d',
     '--deregister-level n --index 10',
   ])

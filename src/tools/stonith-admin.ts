@@ -48,6 +48,7 @@ const COMMANDS: Readonly<
       device: context.values.query ?? '',
       ...readTimeout(context),
     }),
+  'power-status': printPowerStatus,
   register: registerDevice,
   deregister: context =>
     performRequest(context, { operation: 'remove-device', device: context.values.deregister ?? '' }),
@@ -186,6 +187,21 @@ async function printTargets(context: CommandContext): Promise<ExitCode> {
     },
     (reply?.children ?? []).map(target => attribute(target, 'name') ?? ''),
   );
+}
+
+/** Prints `on`, `off`, `failed: REASON` or `untested: REASON`, which `crm cluster health` reads. */
+async function printPowerStatus(context: CommandContext): Promise<ExitCode> {
+  const { values, report } = context;
+  const [device, ...others] = values.device;
+  if (device === undefined || others.length > 0)
+    throw new ToolError('usage', '--power-status requires one --device');
+  const target = nodeName(values['power-status'] ?? '');
+  const request = { kind: 'fencer', operation: 'power-status', device, target } as const;
+  const power = await withFencer(context, session => session.requestOutput(request), { runsAgents: true });
+  const [state, reason] = ['state', 'reason'].map(name => power && attribute(power, name));
+  report.line(reason === undefined ? `${state}` : `${state}: ${reason}`);
+  report.xml(element('power', { target, device, state, reason }));
+  return state === 'on' ? 'ok' : 'error';
 }
 
 /** Device parameters from `--option` and `--env-option`. */

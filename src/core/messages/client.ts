@@ -116,6 +116,8 @@ const FENCER_REQUEST = variants('operation', {
   'query-device': record({ device: TEXT, timeout: optional(DURATION) }),
   /** The reply has `<targets><target name/>…`. */
   'list-targets': record({ device: TEXT, timeout: optional(DURATION) }),
+  /** The reply has `<power state reason/>`: see `fencer/power-status.ts`. */
+  'power-status': record({ device: TEXT, target: NODE }),
   'register-device': record({ device: ELEMENT }),
   'remove-device': record({ device: TEXT }),
   'register-level': record({ level: ELEMENT }),

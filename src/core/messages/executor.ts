@@ -57,6 +57,9 @@ export function setsParameters({ action, status, exitStatus }: ExecutorResult): 
   }
 }
 
+/** Each call of the fencer has a queue of its own in the executor. */
+export const formatFencerQueue = (call: number): string => `fencer ${call}`;
+
 export type ExecutorRequest =
   | ConnectionRequest
   | { readonly kind: 'execute'; readonly action: ExecutorAction }
@@ -68,7 +71,7 @@ export type ExecutorRequest =
       readonly operation: string;
       readonly interval: Duration;
     }
-  /** Ends a running start as if its timeout had passed. There is no reply but its result. */
+  /** Ends a running start, or the call of a `formatFencerQueue`, as if its timeout had passed. There is no reply but its result. */
   | { readonly kind: 'interrupt-start'; readonly node?: string; readonly resource: string }
   | { readonly kind: 'acknowledge'; readonly result: number }
   /** Requests the reply `listed`; sent after each connection. Only with `readsChecks` do replies `check` follow. */

@@ -25,7 +25,13 @@ const CONTROLLER_QUERIES: ReadonlySet<string> = new Set([
   'ping',
   'hint',
 ]);
-const FENCER_QUERIES: ReadonlySet<string> = new Set(['devices', 'query-device', 'list-targets', 'history']);
+const FENCER_QUERIES: ReadonlySet<string> = new Set([
+  'devices',
+  'query-device',
+  'list-targets',
+  'power-status',
+  'history',
+]);
 
 const isIncrement = (value: string): boolean => /^[\w.:-]*\+[+=]/.test(value);
 

@@ -1,6 +1,25 @@
-/** Tests the fence devices now, from every node: the answer to "would fencing work tonight?". */
+/**
+ * Tests the fence devices now: the answer to "would fencing work tonight?". Every host runs `monitor` of its devices. Then one host
+ * queries each device for the power of each online node, which shows whether the device knows that machine.
+ */
+import { findLevels } from '../../core/cib/fencing-levels.ts';
+import { WATCHDOG_DEVICE } from '../../core/model/fence-parameters.ts';
+import { findNodeByName, nodeName } from '../../core/model/names.ts';
+import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { observeHost, probeText } from '../hosts/observe.ts';
 import type { Session } from '../session/session.ts';
+
+/** The hosts of the cluster, and the remote nodes. A guest is fenced by a stop of its resource. */
+export const listFencingTargets = (
+  names: readonly string[],
+  status: ClusterStatus | undefined,
+): readonly string[] => [
+  ...names,
+  ...(status?.nodes ?? []).flatMap(({ name, kind, online }) => (kind === 'remote' && online ? name : [])),
+];
 
 /** Prints `covers NODE DEVICE`, `works DEVICE` and `fails DEVICE REASON` for the devices that this host may use, then `tested`. */
 export const createFencingTest = (nodes: readonly string[]): string => `
@@ -14,54 +33,187 @@ done
 echo tested`;
 
 interface TestOutput {
-  readonly host: string;
+  readonly host: ClusterHost;
   readonly lines: readonly string[];
   /** The cluster does not run there. */
   readonly isStopped: boolean;
+}
+
+interface FencingTest {
+  readonly nodes: readonly string[];
+  readonly outputs: readonly TestOutput[];
+  /** Returns the present status, if the cluster runs on this host. */
+  readonly queryStatus: () => Promise<ClusterStatus | undefined>;
+}
+
+/** As `stonith_admin --power-status` prints it. */
+interface Power {
+  readonly state: string;
+  readonly reason?: string | undefined;
+}
+
+/** A device for one node. */
+interface TestedDevice {
+  readonly id: string;
+  /** The other hosts on which its `monitor` succeeds. */
+  readonly users: readonly ClusterHost[];
+  readonly power: Power;
+}
+
+/** The fencer ends the query earlier, unless `pcmk_status_timeout` is very long. */
+const QUERY_TIMEOUT_SECONDS = 300;
+
+const OFFLINE: Power = { state: 'untested', reason: 'the node is not online' };
+
+function isOnline(status: ClusterStatus | undefined, name: string): boolean {
+  const node = status && findNodeByName(status.nodes, name);
+  return node?.online === true && !node.unclean;
+}
+
+/** A host with an older release has no such query, so the first host with an answer counts. */
+async function queryPower(
+  session: Session,
+  node: string,
+  { id, users }: Omit<TestedDevice, 'power'>,
+): Promise<Power> {
+  const script = `stonith_admin --power-status ${quoteForShell(node)} --device ${quoteForShell(id)} </dev/null`;
+  for (const host of users) {
+    const { facts, failure } = await observeHost(
+      session,
+      host,
+      { power: probeText(script) },
+      { timeoutSeconds: QUERY_TIMEOUT_SECONDS },
+    );
+    // The agent may have run.
+    if (failure !== undefined) return { state: 'untested', reason: `${host.name}: ${failure}` };
+    const [, state, reason] = /^(on|off|failed|untested)(?:: (.*))?$/m.exec(facts.power) ?? [];
+    if (state !== undefined) return { state, reason };
+  }
+  return { state: 'untested', reason: 'no other node has "stonith_admin --power-status"' };
+}
+
+const findNodeLevels = (status: ClusterStatus | undefined, node: string) =>
+  findLevels(nodeName(node), status?.cib, []);
+
+/** One query at a time, because a device can allow only one login. */
+async function testDevices(
+  session: Session,
+  node: string,
+  { outputs, queryStatus }: FencingTest,
+  status: ClusterStatus | undefined,
+): Promise<readonly TestedDevice[]> {
+  const levels = findNodeLevels(status, node);
+  const devices: TestedDevice[] = [];
+  for (const id of listDevices(outputs).filter(device => levels?.flat().includes(device) ?? true)) {
+    const users = outputs
+      .filter(({ lines }) => lines.includes(`covers ${node} ${id}`) && lines.includes(`works ${id}`))
+      .flatMap(({ host }) => (host.name === node ? [] : host));
+    if (users.length === 0) continue;
+    const power = isOnline(status, node) ? await queryPower(session, node, { id, users }) : OFFLINE;
+    // The node can have been shut down or fenced since the last status.
+    const isOutdated = power.state === 'off' && !isOnline(await queryStatus(), node);
+    devices.push({ id, users, power: isOutdated ? OFFLINE : power });
+  }
+  return devices;
+}
+
+const listDevices = (outputs: readonly TestOutput[]): readonly string[] => [
+  ...new Set(
+    outputs.flatMap(({ lines }) => lines.flatMap(line => /^(?:works|fails) (\S+)/.exec(line)?.[1] ?? [])),
+  ),
+];
+
+/** The levels, or else the single devices, that have no known fault. */
+function listWorkingMeans(
+  node: string,
+  devices: readonly TestedDevice[],
+  status: ClusterStatus | undefined,
+): readonly (readonly string[])[] {
+  const working = devices.filter(({ power }) => ['on', 'untested'].includes(power.state)).map(({ id }) => id);
+  if (status !== undefined && isFencedByWatchdog(status, node)) working.push(WATCHDOG_DEVICE);
+  const means = findNodeLevels(status, node) ?? working.map(id => [id]);
+  return means.filter(ids => ids.every(id => working.includes(id)));
+}
+
+/** Returns whether there is no error. `isProven`: another device knows the node's machine. */
+function reportFaults(
+  session: Session,
+  node: string,
+  devices: readonly TestedDevice[],
+  { isProven }: { readonly isProven: boolean },
+): boolean {
+  const advice = 'check its parameters, such as pcmk_host_map';
+  let ok = true;
+  for (const { id, power } of devices) {
+    if (power.state === 'off')
+      ok = session.error(
+        `${node}: the fence device ${id} reports this running node as off, so a fencing would succeed and leave it running; ${advice}`,
+      );
+    if (power.state !== 'failed') continue;
+    const text = `${node}: the fence device ${id} cannot query the power of this node (${power.reason}); ${advice}`;
+    if (isProven) session.warn(text);
+    else ok = session.error(text);
+  }
+  return ok;
+}
+
+function describeDevice({ id, users, power }: TestedDevice): string {
+  const remark = power.state === 'untested' ? ` [target not tested: ${power.reason}]` : '';
+  return `${id} (from ${users.map(({ name }) => name).join(', ')})${remark}`;
+}
+
+async function testNode(
+  session: Session,
+  node: string,
+  test: FencingTest,
+  status: ClusterStatus | undefined,
+): Promise<boolean> {
+  const devices = await testDevices(session, node, test, status);
+  const usable = listWorkingMeans(node, devices, status).flat();
+  const working = devices.filter(({ id }) => usable.includes(id));
+  const ok = reportFaults(session, node, devices, {
+    isProven: working.some(({ power }) => power.state === 'on'),
+  });
+  if (usable.length > 0) {
+    session.writeLine(
+      `  ${node}: ${working.map(describeDevice).join(', ') || 'its watchdog [target not tested]'}`,
+    );
+    return ok;
+  }
+  const hasTested = (name: string): boolean =>
+    test.outputs.some(
+      ({ host, lines, isStopped }) => host.name === name && lines.includes('tested') && !isStopped,
+    );
+  const isRemote = (name: string): boolean =>
+    status?.nodes.find(other => other.name === name)?.kind === 'remote';
+  const silent = test.nodes.filter(name => name !== node && !isRemote(name) && !hasTested(name));
+  if (ok && silent.length > 0) {
+    session.writeLine(`  ${node}: not checked, because ${silent.join(', ')} could not test the devices`);
+    return true;
+  }
+  if (findNodeLevels(status, node) !== undefined)
+    return session.error(`${node}: each of its fencing levels has a device that works on no other node`);
+  return session.error(`${node}: no other node has a working fence device for it`);
 }
 
 /**
  * Prints for each node which devices can fence it, and from which other nodes. Returns whether the test has found no fault.
  * Without any device, the check of the cluster's options reports the problem.
  */
-export function reportFencingTest(
-  session: Session,
-  nodes: readonly string[],
-  outputs: readonly TestOutput[],
-): boolean {
-  const has = (output: TestOutput, line: string) => output.lines.includes(line);
-  const isComplete = (output: TestOutput) => has(output, 'tested') && !output.isStopped;
-  const devices = new Set(
-    outputs.flatMap(({ lines }) => lines.flatMap(line => /^(?:works|fails) (\S+)/.exec(line)?.[1] ?? [])),
-  );
-  if (devices.size === 0) return true;
-  for (const { host, lines } of outputs) {
+export async function finishFencingTest(session: Session, test: FencingTest): Promise<boolean> {
+  if (listDevices(test.outputs).length === 0) return true;
+  let ok = true;
+  for (const { host, lines } of test.outputs) {
     for (const line of lines) {
       const [, device, reason] = /^fails (\S+) ?(.*)/.exec(line) ?? [];
-      if (device !== undefined) session.warn(`${host}: the fence device ${device} does not work: ${reason}`);
+      if (device !== undefined)
+        session.warn(`${host.name}: the fence device ${device} does not work: ${reason}`);
     }
-  }
-  let ok = true;
-  for (const { host, lines } of outputs) {
     if (!lines.includes('tested'))
-      ok = session.error(`${host}: the test of the fence devices did not finish`);
+      ok = session.error(`${host.name}: the test of the fence devices did not finish`);
   }
+  const status = await test.queryStatus();
   session.writeLine('Fencing, tested now:');
-  for (const node of nodes) {
-    const working = [...devices].flatMap(device => {
-      const users = outputs.filter(
-        output =>
-          output.host !== node && has(output, `covers ${node} ${device}`) && has(output, `works ${device}`),
-      );
-      return users.length === 0 ? [] : [`${device} (from ${users.map(({ host }) => host).join(', ')})`];
-    });
-    const untested = nodes.filter(
-      name => name !== node && !outputs.some(output => output.host === name && isComplete(output)),
-    );
-    if (working.length > 0) session.writeLine(`  ${node}: ${working.join(', ')}`);
-    else if (untested.length > 0)
-      session.writeLine(`  ${node}: not checked, because ${untested.join(', ')} could not test the devices`);
-    else ok = session.error(`${node}: no other node has a working fence device for it`);
-  }
+  for (const node of test.nodes) ok = (await testNode(session, node, test, status)) && ok;
   return ok;
 }

@@ -27,7 +27,7 @@ import { findRemoteHosts, printFindings } from '../hosts/node-hosts.ts';
 import { type Cause, findSeparationCauses } from '../hosts/separation.ts';
 import { auditDatabases } from '../postgresql/audits.ts';
 import type { Session } from '../session/session.ts';
-import { createFencingTest, reportFencingTest } from './fencing-test.ts';
+import { createFencingTest, finishFencingTest, listFencingTargets } from './fencing-test.ts';
 import { checkNodes } from './node-checks.ts';
 
 const PROBES = {
@@ -59,7 +59,8 @@ export async function checkHosts(
   const nodes = listed.length > 0 ? listed : listKnownNodes(status);
   const hosts = await findClusterHosts(session, nodes);
   const names = hosts.map(({ name }) => name);
-  const probes = { ...PROBES, fencing: probeLines(createFencingTest(names)) };
+  const targets = listFencingTargets(names, status);
+  const probes = { ...PROBES, fencing: probeLines(createFencingTest(targets)) };
   const observations = await observeHosts(session, hosts, probes, { timeoutSeconds: 90 });
   let ok = true;
   for (const { host, failure } of observations)
@@ -79,11 +80,12 @@ export async function checkHosts(
     await auditDatabases(session, status, reachable);
   }
   const outputs = checks.map(({ host, facts }) => ({
-    host: host.name,
+    host,
     lines: facts.fencing,
     isStopped: !facts.units.activeUnits.includes('pacemaker'),
   }));
-  ok = reportFencingTest(session, names, outputs) && ok;
+  const fencingTest = { nodes: targets, outputs, queryStatus: () => queryStatus(session) };
+  ok = (await finishFencingTest(session, fencingTest)) && ok;
   const pauses = checks.flatMap(({ host, facts }) =>
     facts.pauses.map(text => ({ node: host.name, ms: Number(text) || 0 })),
   );

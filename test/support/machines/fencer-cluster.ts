@@ -28,6 +28,7 @@ const METADATA_BY_AGENT: Readonly<Record<string, string>> = {
   fence_off_on_target: METADATA.replace('name="off"', 'name="off" on_target="1"'),
   fence_no_on: METADATA.replace('<action name="on"/>', ''),
   fence_no_reboot: METADATA.replace('<action name="reboot"/>', ''),
+  fence_status: METADATA.replace('</actions>', '<action name="status"/></actions>'),
   fence_no_metadata: '',
 };
 

@@ -30,10 +30,12 @@ export interface EndedCall {
   readonly outcome: Outcome;
   /** The output of the agent. */
   readonly output: string;
+  /** Of the last attempt. Absent without a result of the agent. */
+  readonly exitStatus?: number;
 }
 
 /** Exit status of an agent's `status` for a node that is off. */
-const NODE_IS_OFF = 2;
+export const NODE_IS_OFF = 2;
 
 /** The time after which the result of an agent with this timeout counts as lost. The factor is Pacemaker's. */
 export const addTimeoutMargin = (timeout: Duration): Duration => milliseconds(timeout * 1.2 + seconds(5));
@@ -64,7 +66,7 @@ export function advanceAgentCalls(turn: Turn): readonly EndedCall[] {
 
 function findFailure(
   { state, env }: Turn,
-  { device, phase, purpose, startBy }: AgentCall,
+  { device, phase, purpose, startBy, isAbandoned }: AgentCall,
 ): Outcome | undefined {
   const fail = (message: string) => ({ ok: false, refusal: 'failed', message }) as const;
   if (phase.kind === 'running') {
@@ -73,6 +75,7 @@ function findFailure(
       ? { ...fail('no result from the executor in time'), refusal: 'timeout' }
       : undefined;
   }
+  if (isAbandoned) return fail('the result is no longer needed');
   if (phase.kind !== 'waiting' && phase.until > env.now) return undefined;
   if (findDevice(state, device) === undefined) return fail('the device was removed');
   if (!state.executorConnected) return fail('no connection to the executor');
@@ -142,7 +145,7 @@ export function recordAgentResult(turn: Turn, result: ExecutorResult): EndedCall
     device === undefined ||
     !shouldRetry(device.parameters, remapAction(device, call.action), attempts)
   )
-    return endCall(turn, call, outcome, result.output);
+    return { ...endCall(turn, call, outcome, result.output), exitStatus: result.exitStatus };
   replaceCall(turn, { ...call, elapsed, phase: { kind: 'delayed', until: addDuration(now, RETRY_PAUSE) } });
   return undefined;
 }

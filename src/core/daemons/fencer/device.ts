@@ -156,11 +156,14 @@ export function createAgentParameters(device: Device, target: NodeName): Paramet
   return { nodename: target, ...configured, [name]: readPort(device.parameters, target) };
 }
 
+export const isGluePlugin = ({ agent }: Device): boolean =>
+  agent === 'fence_legacy' || !agent.startsWith('fence_');
+
 function getTargetParameter(device: Device): string {
   const { pcmk_host_argument: configured } = device.parameters;
   if (configured !== undefined) return configured;
   // For plugins of cluster-glue, `port` is a TCP port.
-  if (device.agent === 'fence_legacy' || !device.agent.startsWith('fence_')) return 'nodename';
+  if (isGluePlugin(device)) return 'nodename';
   const supported = getMetadata(device).parameters;
   return supported.includes('plug') && !supported.includes('port') ? 'plug' : 'port';
 }

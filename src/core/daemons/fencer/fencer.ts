@@ -63,6 +63,7 @@ import {
   setPlacement,
   updatePlacement,
 } from './placement.ts';
+import { finishPowerTest, interruptPowerTests } from './power-status.ts';
 import { handleFenceOrder, handleRequest } from './requests.ts';
 import { recordDeviceResult, runSelfTestIfDue } from './self-test.ts';
 import { finishWatchTest, testWatchedDevices } from './silent-devices.ts';
@@ -99,6 +100,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   handleEvent(turn, event);
   runSelfTestIfDue(turn);
   testWatchedDevices(turn);
+  interruptPowerTests(turn);
   // The end of a call can answer a query, or add another call.
   let ended: readonly EndedCall[] = [];
   do {
@@ -267,6 +269,7 @@ function finishCall(turn: Turn, ended: EndedCall): void {
   else if (purpose.kind === 'query') finishCheck(turn, ended);
   else if (purpose.kind === 'self-test') recordDeviceResult(turn, device, ended.outcome);
   else if (purpose.kind === 'watch') finishWatchTest(turn, device, ended.outcome);
+  else if (purpose.kind === 'power-test') finishPowerTest(turn, purpose.requester, ended);
   else finishDeviceRequest(turn, ended);
 }
 

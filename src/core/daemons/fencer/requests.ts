@@ -16,6 +16,7 @@ import { hostNow } from '../host-clock.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { handleDeviceRequest, registerDevice } from './device-requests.ts';
 import { createEventElement, createPendingElement, MANUAL_CONFIRMATION } from './operation.ts';
+import { startPowerTest } from './power-status.ts';
 import { createDevicesElement } from './self-test.ts';
 import type { PendingRequest } from './state.ts';
 import { createNumber, getDefaultTimeout, multicast, type Turn, withoutKey } from './turn.ts';
@@ -90,6 +91,9 @@ export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): vo
     case 'query-device':
     case 'list-targets':
       handleDeviceRequest(turn, requester, body);
+      return;
+    case 'power-status':
+      startPowerTest(turn, requester, body);
       return;
     case 'register-device':
       reply(registerDevice(turn, body.device));

@@ -157,6 +157,7 @@ export interface AgentCall {
     | { readonly kind: 'query'; readonly definition: Device }
     | { readonly kind: 'self-test' }
     | { readonly kind: 'watch' }
+    | { readonly kind: 'power-test'; readonly requester: ClientRequester }
     | { readonly kind: 'list-targets'; readonly requester: ClientRequester }
     | {
         readonly kind: 'query-device';
@@ -174,6 +175,8 @@ export interface AgentCall {
   readonly startBy?: Instant;
   /** No attempt runs beyond this time. */
   readonly endBy?: Instant;
+  /** No further attempt starts. */
+  readonly isAbandoned?: true;
   /** Attempts that have started. */
   readonly tries: number;
   /** Milliseconds that the failed attempts have taken. */
