@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClusterFacts, readStatedCluster } from '../../../test/support/clusters/stated-cluster.ts';
 import { createTestSession } from '../../../test/support/hosts/test-session.ts';
-import { formatHeading } from '../hosts/observe.ts';
+import { formatHeading } from '../../observation/observe.ts';
 import { finishFencingTest, listFencingTargets } from './fencing-test.ts';
 
 interface Situation {

@@ -7,9 +7,9 @@ import { WATCHDOG_DEVICE } from '../../core/model/fence-parameters.ts';
 import { findNodeByName, nodeName } from '../../core/model/names.ts';
 import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { observeHost, probeText } from '../../observation/observe.ts';
+import type { ClusterHost } from '../../planning/procedures/setup/operations.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
-import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { observeHost, probeText } from '../hosts/observe.ts';
 import type { Session } from '../session/session.ts';
 
 /** The hosts of the cluster, and the remote nodes. A guest is fenced by a stop of its resource. */
