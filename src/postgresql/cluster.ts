@@ -39,6 +39,11 @@ export class Cluster {
     this.#options = options;
   }
 
+  /** The id of the primitive. */
+  get resource(): string {
+    return this.#options.resource;
+  }
+
   get isFile(): boolean {
     return this.#options.isFile;
   }
@@ -110,7 +115,7 @@ export class Cluster {
     if ((await this.#select('/cib/status/self_heal/retry')).length === 0) return false;
     const { findAttempt } = await import('../core/cib/healing-notes.ts');
     const { resource, node } = this.#options;
-    const cib = await this.#query({ kind: 'cib', operation: 'query' });
+    const cib = await this.readCib();
     return findAttempt(cib, { resource, node })?.isRequested === false;
   }
 
@@ -120,10 +125,15 @@ export class Cluster {
     return root && `${attribute(root, 'admin_epoch')}.${attribute(root, 'epoch')}`;
   }
 
+  /** It can be large. */
+  readCib(): Promise<XmlElement | undefined> {
+    return this.#query({ kind: 'cib', operation: 'query' });
+  }
+
   /** Whether the scheduler would promote the standby in the place of the local node. */
   async wouldPromote(standby: string): Promise<boolean> {
     const { resource, node } = this.#options;
-    const cib = await this.#query({ kind: 'cib', operation: 'query' });
+    const cib = await this.readCib();
     // Few actions need the scheduler.
     const { wouldPromote } = await import('./succession.ts');
     return cib !== undefined && wouldPromote(cib, { resource, primary: node, standby });
