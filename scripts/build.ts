@@ -10,7 +10,7 @@
  * - `dist/output/NAME.ARGUMENT`: the output of a call that always prints the same
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';
@@ -22,6 +22,15 @@ const EXAMPLE = 'mysql-cluster.crm';
 
 /** Packages with native code or data files, which cannot be bundled. */
 const EXTERNAL = ['koffi', 'libxml2-wasm', '@jellybrick/dbus-next', 'esbuild'];
+
+/** The scripts for hosts, for `src/system/ssh/shell-files.ts`. */
+const SHELL_FILES = JSON.stringify(
+  Object.fromEntries(
+    globSync('**/*.sh', { cwd: join(ROOT, 'src') })
+      .sort()
+      .map(path => [path, readFileSync(join(ROOT, 'src', path), 'utf8')]),
+  ),
+);
 
 interface Program {
   readonly name: string;
@@ -107,6 +116,7 @@ async function bundle({ name, source }: Program): Promise<readonly string[]> {
       'import.meta.main': 'false',
       'import.meta.url': '__bundle',
       'import.meta.dirname': '__dirname',
+      SHELL_FILES,
     },
     // Wraps the program in a function. Doing this in the starter would copy the whole text at each start.
     banner: {
