@@ -35,11 +35,11 @@ for (const node of ['n2', 'r1']) {
   test(`a route without its device is not started on ${node}, until the device is back`, () => {
     const cluster = createSite('ocf:heartbeat:Route', node);
     cluster.bringDown('job')();
-    const repair = cluster.inject({ service: 'job', actions: ['start', 'stop'] });
-    assert.deepEqual(cluster.record(15_000), [`stop job ${node}`, `stop job ${node}`]);
+    const repair = cluster.inject({ service: 'job', actions: ['start', 'stop', 'status'] });
+    assert.deepEqual(cluster.record(15_000), [`status job ${node}`, `stop job ${node}`]);
     assert.equal(cluster.notes.retries[0].state, 'waiting');
     repair();
-    assert.deepEqual(cluster.record(25_000), [`stop job ${node}`, `start job ${node}`]);
+    assert.deepEqual(cluster.record(25_000), [`status job ${node}`, `start job ${node}`]);
   });
 }
 

@@ -18,7 +18,7 @@ export interface ExecutorOptions {
   readonly monitorRetries?: number;
   readonly killsService?: true;
   readonly verifiesStop?: true;
-  /** For a route with `self-heal`: see `executor/trial-stop.ts`. */
+  /** For a route with `self-heal`: see `executor/route-trial.ts`. */
   readonly triesStop?: true;
 }
 

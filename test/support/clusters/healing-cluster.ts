@@ -54,8 +54,11 @@ export class HealingCluster extends ScenarioCluster {
   /** `OPERATION SERVICE NODE` of the runs that do not recur, with their times. */
   readonly #calls: { readonly text: string; readonly at: number }[] = [];
 
+  readonly #units: readonly string[];
+
   constructor(text: string, remotes?: Partial<RemoteSettings>) {
     super(createWorld(text, remotes));
+    this.#units = text.match(/\S+(?= systemd:)/g) ?? [];
     const { world } = this;
     for (const node of world.nodes) node.reset = node.reset.bind(node, 10_000);
     this.boot(30_000);
@@ -64,7 +67,9 @@ export class HealingCluster extends ScenarioCluster {
 
   #chooseBehaviour({ service, node, parameters, action: name }: AgentRun): AgentBehaviour {
     const query = Number(parameters.CRM_meta_interval) ? 'monitor' : 'probe';
-    const action = name === 'monitor' || name === 'status' ? query : name;
+    // The monitor of a unit is `status`, and so is the trial before the start of a route.
+    const isQuery = name === 'monitor' || (name === 'status' && this.#units.includes(service));
+    const action = isQuery ? query : name;
     if (action !== 'monitor' && action !== 'meta-data')
       this.#calls.push({ text: `${action} ${service} ${node}`, at: this.world.now });
     const fault = [...this.#faults].find(

@@ -29,6 +29,7 @@ import {
 } from './outcome.ts';
 import { type Kill, logKill, repeatIfAllowed } from './repetitions.ts';
 import { reportResult } from './result.ts';
+import { chooseTrialOperation, describeFailedTrial, hasPassedTrial, needsRouteTrial } from './route-trial.ts';
 import { addErrorOutput, logActionRun, logFlightRecord } from './run-log.ts';
 import {
   type ActionRun,
@@ -45,7 +46,6 @@ import {
   type Turn,
 } from './state.ts';
 import { acceptNeedlessStop, isNeedlessStop, updateStopProof } from './stopped-resources.ts';
-import { chooseTrialOperation, describeFailedTrial, needsTrialStop } from './trial-stop.ts';
 import { addWaitReason, describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
 /** For an action without a timeout. */
@@ -68,8 +68,8 @@ export function startRun(turn: Turn, queue: string, queued: QueuedAction): void 
   recordActionStart(turn, action);
   endWatchBefore(turn, action);
   const deadline = addDuration(turn.env.now, getTimeout(action));
-  const isTrialStop = needsTrialStop(turn.state, action);
-  spawnAgent(turn, { kind: 'action', queue, ...queued, startedAt: turn.env.now, deadline, isTrialStop });
+  const isRouteTrial = needsRouteTrial(turn.state, action);
+  spawnAgent(turn, { kind: 'action', queue, ...queued, startedAt: turn.env.now, deadline, isRouteTrial });
 }
 
 function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
@@ -78,13 +78,13 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   turn.state = { ...turn.state, nextEffect: effect + 1 };
   setRun(turn, { ...run, effect });
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
-  const tracking = run.isTrialStop ? {} : selectTracking(turn.state, action);
+  const tracking = run.isRouteTrial ? {} : selectTracking(turn.state, action);
   const isVerifiedStop = tracking.stopsService && tracking.listsParts;
   turn.effects.push({
     kind: 'spawn',
     effect,
     agent: action.agent,
-    action: run.isTrialStop ? chooseTrialOperation(action) : translateOperation(action),
+    action: run.isRouteTrial ? chooseTrialOperation(action) : translateOperation(action),
     parameters: selectParameters(turn, run),
     resource: action.resource,
     ...tracking,
@@ -128,8 +128,8 @@ export function endKill(turn: Turn, { isKilling: _, ...run }: ActionRun, kill: K
 
 /** `errorOutput`: the standard error of the agent. */
 export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput = ''): void {
-  if (run.isTrialStop)
-    return void endTrialStop(turn, { ...run, isTrialStop: false }, agentOutcome, errorOutput);
+  if (run.isRouteTrial)
+    return void endRouteTrial(turn, { ...run, isRouteTrial: false }, agentOutcome, errorOutput);
   if (pauseForRetry(turn, run, agentOutcome, errorOutput)) return;
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
@@ -140,8 +140,8 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
 }
 
 /** The trial and the start share one timeout and one result. */
-function endTrialStop(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): void {
-  if (run.ending === undefined && outcome.status === EXECUTION.done && outcome.exitStatus === OCF.ok) {
+function endRouteTrial(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): void {
+  if (run.ending === undefined && hasPassedTrial(outcome)) {
     deleteRun(turn, run.effect);
     spawnAgent(turn, run);
   } else

@@ -139,7 +139,7 @@ export type Run = {
       /** For a start: `interrupt-start` has shortened its deadline. */
       readonly isInterrupted?: true;
       /** For a start: its agent runs `stop` first. */
-      readonly isTrialStop?: boolean;
+      readonly isRouteTrial?: boolean;
       readonly flightRecord?: FlightRecord;
       /** For a probe or a stop: its failed runs so far. */
       readonly misses?: number;

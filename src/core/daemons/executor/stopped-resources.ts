@@ -13,8 +13,8 @@ import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import type { ExecutorAction, NodeListing, StopProof } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { Outcome } from './outcome.ts';
+import { triesStop } from './route-trial.ts';
 import { type ActionRun, type ExecutorState, isClusterService, isProbeAction, type Turn } from './state.ts';
-import { triesStop } from './trial-stop.ts';
 
 const NOTHING_TO_STOP: Outcome = {
   status: EXECUTION.done,

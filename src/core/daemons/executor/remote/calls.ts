@@ -23,6 +23,7 @@ import { createTimeout, type Outcome } from '../outcome.ts';
 import { enqueueDueActions, startNextActions } from '../queue.ts';
 import { findFirstDueTime } from '../queue-index.ts';
 import { reportResult } from '../result.ts';
+import { chooseTrialOperation } from '../route-trial.ts';
 import { endRun } from '../run.ts';
 import {
   formatAgentKey,
@@ -34,7 +35,6 @@ import {
   type Run,
   type Turn,
 } from '../state.ts';
-import { chooseTrialOperation } from '../trial-stop.ts';
 import { addNoPartsReason } from '../verify-stop.ts';
 import { type Connection, changeWork, isRegistered, log, sendCommand } from './connection.ts';
 import type { Call } from './connection-state.ts';
@@ -126,7 +126,7 @@ function createOrder(run: NodeRun): { readonly agent: RemoteAgent; readonly acti
     return { agent: run.agent, action: { ...once, resource, operation: 'meta-data', parameters: {} } };
   }
   const { agent, resource, parameters, userData } = run.action;
-  const operation = run.isTrialStop ? chooseTrialOperation(run.action) : run.action.operation;
+  const operation = run.isRouteTrial ? chooseTrialOperation(run.action) : run.action.operation;
   return {
     agent,
     action: { ...once, resource, operation, parameters, ...(userData === undefined ? {} : { userData }) },

@@ -19,15 +19,17 @@ function play(steps, { table = '', type = 'Route', options = { triesStop: true }
   return { runs: select(/^spawn \d+ web (.*)/).join(' '), results: select(/^result \d+ (.*)/) };
 }
 
-test('a route starts after a good trial of its stop, with one result', () =>
-  assert.deepEqual(play('monitor 7, start 0 0'), {
-    runs: 'monitor stop start',
-    results: ['monitor 0/7', 'start 0/0'],
-  }));
+test('a route starts after a good trial, with one result and without a stop', () => {
+  for (const status of [0, 3, 7])
+    assert.deepEqual(play(`monitor 7, start ${status} 0`), {
+      runs: 'monitor status start',
+      results: ['monitor 0/7', 'start 0/0'],
+    });
+});
 
 test('after a failed trial the route is not started, and its stop succeeds', () => {
   const { runs, results } = play('monitor 7, start 1, stop 1');
-  assert.equal(runs, 'monitor stop stop');
+  assert.equal(runs, 'monitor status stop');
   assert.match(results[1], /^start 0\/1 .*check that the device vpn0 exists/);
   assert.match(results[2], /^stop 0\/0/);
 });
@@ -37,7 +39,7 @@ test('the stop of a route whose start has run can fail', () => {
     assert.equal(play(`monitor 7, start 0 ${start}, stop 1`).results.at(-1), 'stop 0/1');
 });
 
-test('no stop is tried for an active route, for another agent, or without self-heal', () => {
+test('there is no trial for an active route, for another agent, or without self-heal', () => {
   assert.equal(play('monitor 0, start 0').runs, 'monitor start');
   assert.equal(play('monitor 7, start 0', { type: 'nginx' }).runs, 'monitor start');
   assert.equal(play('monitor 7, start 0', { options: {} }).runs, 'monitor start');

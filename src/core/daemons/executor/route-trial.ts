@@ -1,10 +1,11 @@
 /**
- * A route without its device fails its start, and then its stop, for which its node would be fenced. So with `self-heal`, its stop is
- * tried before its start. If that fails, the start has executed nothing, and needs no stop: see `stopped-resources.ts`.
+ * A route without its device fails its start, and then its stop, for which its node would be fenced. So with `self-heal`, the query with
+ * which that stop begins is tried before the start. If it fails, the start has executed nothing, and needs no stop: see `stopped-resources.ts`.
  */
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { findExecutorOptions } from '../../model/executor-options.ts';
 import { classifyAgent } from '../../model/known-agents.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { Outcome } from './outcome.ts';
 import type { ExecutorState } from './state.ts';
 
@@ -12,13 +13,22 @@ import type { ExecutorState } from './state.ts';
 export const triesStop = ({ options }: ExecutorState, { resource, agent }: ExecutorAction): boolean =>
   findExecutorOptions(options, resource).triesStop === true && classifyAgent(agent) === 'route';
 
-/** A repeated start must not delete the route that the first one has added. */
-export const needsTrialStop = (state: ExecutorState, action: ExecutorAction): boolean =>
+/** Only a route that is known to be stopped can do without its stop. */
+export const needsRouteTrial = (state: ExecutorState, action: ExecutorAction): boolean =>
   action.operation === 'start' && triesStop(state, action) && state.stoppedResources.has(action.resource);
 
-/** A routing table does not exist before its first route, and until then each stop fails. The validation only looks for the device and the gateway. */
+/**
+ * Unlike a probe, `status` reports the error of the query. A routing table does not exist before its first route, and until then each
+ * query fails. The validation only looks for the device and the gateway.
+ */
 export const chooseTrialOperation = ({ parameters }: ExecutorAction): string =>
-  parameters.table ? 'validate-all' : 'stop';
+  parameters.table ? 'validate-all' : 'status';
+
+/** OCF does not demand the action `status`. */
+const PASSED: readonly number[] = [OCF.ok, OCF.notRunning, OCF.unimplemented];
+
+export const hasPassedTrial = ({ status, exitStatus }: Outcome): boolean =>
+  status === EXECUTION.done && PASSED.includes(exitStatus);
 
 /** The agent prints nothing for a missing device. */
 export function describeFailedTrial({ parameters: { device } }: ExecutorAction, outcome: Outcome): Outcome {
