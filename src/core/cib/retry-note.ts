@@ -8,6 +8,7 @@ import { type AttributeValues, attribute, element, type XmlElement } from '../xm
 import type { CibCall } from './call.ts';
 import {
   formatEntry,
+  isSamePlace,
   type Place,
   readFlag,
   readNames,
@@ -96,7 +97,11 @@ export interface Waiting extends Pause {
 }
 
 /** Where the attempt probes and starts. A probe is outstanding while `call` is that of the last operation. */
-export type AttemptPlace = Place & { readonly call: number };
+export interface AttemptPlace extends Place {
+  readonly call: number;
+  /** An address runs here, and the attempt takes it along. */
+  readonly isLeft?: boolean;
+}
 
 export interface Probing extends OpenOutage {
   readonly state: 'probing';
@@ -139,6 +144,9 @@ export type Retry = OpenRetry | Recovered;
 
 export const isAttempting = (retry: Retry): retry is Attempt =>
   retry.state === 'probing' || retry.state === 'trying';
+
+export const leavesPlace = ({ places }: Attempt, place: Place): boolean =>
+  places.some(other => other.isLeft === true && isSamePlace(other, place));
 
 export const hasDelayedStart = (retry: Retry): retry is Trying & { readonly probes: 'outdated' } =>
   retry.state === 'trying' && retry.probes === 'outdated';
@@ -238,6 +246,12 @@ function formatHoldDetails(hold: Hold): AttributeValues {
   }
 }
 
+const readAttemptPlace = (xml: XmlElement): AttemptPlace => ({
+  ...readPlace(xml),
+  call: readNumber(xml, 'call'),
+  ...(readFlag(xml, 'left') && { isLeft: true }),
+});
+
 export function readRetry(xml: XmlElement): Retry {
   const state = attribute(xml, 'state');
   const due = readNumber(xml, 'due');
@@ -258,7 +272,7 @@ export function readRetry(xml: XmlElement): Retry {
     unmet: hasNewRequest ? undefined : readUnmetRequest(xml),
     objection: readObjection(xml),
   };
-  const places = xml.children.map(place => ({ ...readPlace(place), call: readNumber(place, 'call') }));
+  const places = xml.children.map(readAttemptPlace);
   if (state === 'probing') return { ...open, state, places };
   if (state === 'trying') {
     const copies = readNumber(xml, 'copies');
@@ -287,7 +301,7 @@ export function formatRetry(retry: Retry): XmlElement {
       ...(isOpenRetry(retry) && formatOpenFields(retry)),
       ...formatStateFields(retry),
     },
-    places.map(place => formatEntry('place', place, { call: place.call })),
+    places.map(place => formatEntry('place', place, { call: place.call, left: place.isLeft })),
   );
 }
 

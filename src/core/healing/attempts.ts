@@ -7,22 +7,14 @@ import { assert } from '../base/assert.ts';
 import { formatList } from '../base/text.ts';
 import type { Clearing } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
-import {
-  formatScope,
-  type Held,
-  isAttempting,
-  type Objection,
-  type Probing,
-  type Retry,
-  type Scope,
-  type Waiting,
-} from '../cib/retry-note.ts';
+import type { Objection, Retry, Waiting } from '../cib/retry-note.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isLastChoice, listAttemptClearings, listChoices } from './choices.ts';
 import { findMissingSetting } from './coverage.ts';
+import { listFollowingAddresses, listLeftPlaces, movesOutOfReach } from './following-addresses.ts';
 import { digestSituation } from './pauses.ts';
-import { hasMissedCopy, listOutstanding, listPlaces } from './probes.ts';
+import { hasMissedCopy, listPlaces, toLeftPlace } from './probes.ts';
 import { isUndoneByRepeatedStop, type Rehearsal, rehearseRetry } from './rehearse.ts';
 import {
   beginProbes,
@@ -30,106 +22,11 @@ import {
   dropSpare,
   failAttempt,
   findObjection,
-  findPause,
-  isRefused,
-  MAX_PAUSE_MS,
   passOver,
   refuseAttempts,
 } from './retry-states.ts';
-import {
-  countCopies,
-  endsWithFault,
-  findFamily,
-  findLastFailure,
-  isBusy,
-  isWorking,
-  listFailedServices,
-  listPrimitives,
-  type Service,
-} from './services.ts';
-
-const MAX_ATTEMPTS_AT_ONCE = 10;
-/** The attempts that become due within this time share their rehearsals. */
-export const WAVE_MS = 2000;
-
-export interface Candidate {
-  readonly retry: Waiting | Held | Probing;
-  readonly service: Service;
-  readonly scope: Scope;
-}
-
-/** Where one start can displace an unrelated service, the outcomes of parallel attempts would need a rehearsal in each combination. */
-const isPlacementCoupled = ({ options, resources }: ClusterStatus): boolean =>
-  options.placementStrategy !== 'default' ||
-  resources
-    .flatMap(listPrimitives)
-    .some(
-      part =>
-        isWorking(part) && part.stickiness <= 0 && !part.flags.fenceDevice && part.launcher === undefined,
-    );
-
-export const awaitsAttempt = (retry: Retry): boolean => retry.state === 'waiting' || isRefused(retry);
-
-function chooseScope(plan: Schedule, service: Service, retry: Waiting | Held): Scope | undefined {
-  const refused = retry.refused.map(formatScope);
-  const choices = listChoices(plan, service, retry).filter(scope => !refused.includes(formatScope(scope)));
-  const [spare] = retry.spares.flatMap(node => choices.filter(scope => formatScope(scope) === node));
-  if (spare !== undefined && !retry.isRequested) return spare;
-  return retry.due <= plan.status.now ? choices[0] : undefined;
-}
-
-export function listCandidates(plan: Schedule, retries: readonly Retry[]): readonly Candidate[] {
-  const { status } = plan;
-  const services = new Map(listFailedServices(plan).map(service => [service.id, service]));
-  const idle = retries.flatMap(retry => {
-    const service = services.get(retry.id);
-    return service === undefined || isBusy(plan, retry.id) ? [] : { retry, service };
-  });
-  const probed = idle.flatMap(({ retry, service }) =>
-    retry.state === 'probing' && listOutstanding(status.cib, retry).length === 0
-      ? { retry, service, scope: retry.scope }
-      : [],
-  );
-  if (probed.length > 0) return probed;
-  const due = idle
-    .flatMap(({ retry, service }) => {
-      if (retry.state !== 'waiting' && retry.state !== 'held') return [];
-      const scope = awaitsAttempt(retry) ? chooseScope(plan, service, retry) : undefined;
-      return scope === undefined ? [] : { retry, service, scope };
-    })
-    .sort(
-      (left, right) =>
-        findPause(left.retry.attempts) - findPause(right.retry.attempts) || left.retry.due - right.retry.due,
-    );
-  return due.length === 0 ? [] : selectWave(status, retries, due);
-}
-
-function selectWave(
-  status: ClusterStatus,
-  retries: readonly Retry[],
-  due: readonly Candidate[],
-): readonly Candidate[] {
-  const running = retries.filter(isAttempting);
-  // A start of hours must not end all healing.
-  const recent = running.filter(({ at }) => at + MAX_PAUSE_MS > status.now);
-  const room = (isPlacementCoupled(status) ? 1 : MAX_ATTEMPTS_AT_ONCE) - recent.length;
-  const isWaveRunning = running.some(({ at }) => at + WAVE_MS > status.now);
-  const families = new Set(running.map(({ id }) => findFamily(status, id)));
-  const wave: Candidate[] = [];
-  for (const candidate of due) {
-    const { id, attempts, spares } = candidate.retry;
-    // A service that has just lost its last good node does not wait for services that fail again and again.
-    const isFailover =
-      attempts === 0 &&
-      spares.includes(formatScope(candidate.scope)) &&
-      recent.every(other => other.attempts > 1);
-    const hasRoom = isFailover ? wave.length < Math.max(room, 1) : !isWaveRunning && wave.length < room;
-    if (!hasRoom || families.has(findFamily(status, id))) continue;
-    families.add(findFamily(status, id));
-    wave.push(candidate);
-  }
-  return wave;
-}
+import { countCopies, endsWithFault, findFamily, findLastFailure, listFailedServices } from './services.ts';
+import type { Candidate } from './waves.ts';
 
 interface Progress {
   readonly changed: readonly Retry[];
@@ -152,7 +49,7 @@ export function rehearseOutage(plan: Schedule, retry: Waiting): ClusterStatus | 
 
 type Verdict =
   | { readonly isHarmless: true; readonly rehearsal: Rehearsal; readonly clearings: readonly Clearing[] }
-  /** Without an objection, the attempt would start nothing that lasts, or a second copy. */
+  /** Without an objection, the attempt would start nothing that lasts, a second copy, or an address out of reach. */
   | { readonly isHarmless: false; readonly objection?: Objection };
 
 function judgeWave(
@@ -167,11 +64,13 @@ function judgeWave(
     .flatMap(({ service, scope, retry }) => listAttemptClearings(plan, service, scope, retry))
     .filter(place => !(isProbed && endsWithFault(status, place)));
   if (clearings.length === 0) return { isHarmless: false };
-  const rehearsal = rehearseRetry(plan, clearings);
+  const following = candidates.flatMap(({ service, retry }) => listFollowingAddresses(plan, service, retry));
+  const rehearsal = rehearseRetry(plan, clearings, following);
   // An interruption is not the reason if the service could not start anyway, as without its ticket.
   if (!candidates.every(({ service }) => hasGained(plan, rehearsal, service.id)))
     return { isHarmless: false };
-  if (isUndoneByRepeatedStop(rehearsal)) return { isHarmless: false };
+  if (isUndoneByRepeatedStop(rehearsal) || movesOutOfReach(plan, following, rehearsal.started))
+    return { isHarmless: false };
   if (rehearsal.interrupted.length > 0)
     return {
       isHarmless: false,
@@ -208,14 +107,12 @@ export function advanceAttempts(plan: Schedule, candidates: readonly Candidate[]
   }
   const changed = candidates.map(candidate => {
     const { retry, service, scope } = candidate;
-    if (retry.state === 'probing')
-      return beginTrial(
-        retry,
-        { failedAt: findLastFailure(service), copies: countCopies(status, service.id) },
-        status.now,
-      );
     const starts = selectStarts(status, verdict.rehearsal, candidate, candidates);
-    return beginProbes(retry, scope, listPlaces(status, starts), status.now);
+    if (retry.state !== 'probing') return beginProbes(retry, scope, listPlaces(status, starts), status.now);
+    const left = listLeftPlaces(listFollowingAddresses(plan, service, retry), starts).map(toLeftPlace);
+    const places = [...retry.places.filter(place => !left.some(other => isSamePlace(other, place))), ...left];
+    const before = { failedAt: findLastFailure(service), copies: countCopies(status, service.id) };
+    return beginTrial({ ...retry, places }, before, status.now);
   });
   return { changed, clearings: isProbed ? verdict.clearings : [] };
 }

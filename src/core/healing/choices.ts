@@ -5,6 +5,7 @@ import type { Clearing } from '../cib/healing-notes.ts';
 import { formatScope, type OpenRetry, type Scope } from '../cib/retry-note.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { mayClearUnasked } from './coverage.ts';
+import { listFollowingAddresses } from './following-addresses.ts';
 import { type Consent, expiresByItself, findHold, isBrakedAt } from './holds.ts';
 import {
   type Failure,
@@ -80,7 +81,15 @@ const findFirstFailedNode = (obstacles: readonly Failure[]): string | undefined 
 export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry): readonly Scope[] {
   const { status } = plan;
   const last = retry && formatScope(retry.scope);
-  const obstacles = listObstacles(service).filter(failure => mayBeCleared(plan, failure, retry ?? UNASKED));
+  const consent = retry ?? UNASKED;
+  const following = listFollowingAddresses(plan, service, consent);
+  // An address that runs elsewhere still keeps its group from the node where it has failed.
+  const ofAddresses = service.failures.filter(
+    ({ instances, isBarring }) => isBarring && following.includes(instances[0]),
+  );
+  const obstacles = [...listObstacles(service), ...ofAddresses].filter(failure =>
+    mayBeCleared(plan, failure, consent),
+  );
   const isFatal = obstacles.some(failure => failure.isFatal);
   const findIndex = (node: string | undefined): number => status.nodes.findIndex(({ name }) => name === node);
   const next = retry?.isRequested ? findIndex(findFirstFailedNode(obstacles)) : findIndex(last) + 1;

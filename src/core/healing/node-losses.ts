@@ -33,7 +33,13 @@ import { countCopies } from './services.ts';
 
 /** The findings for the health. They take a run of the scheduler for each node, so no daemon may call this in its event loop. */
 export const judgeFailovers = (status: ClusterStatus): readonly Finding[] =>
-  describeLosses(listJudgedNodes(status).map(node => judgeLoss(status, [node])));
+  describeLosses(listJudgedNodes(status).map(node => omitAcceptedRetries(status, judgeLoss(status, [node]))));
+
+/** A service that may stay down needs no spare either. */
+function omitAcceptedRetries(status: ClusterStatus, { retried = [], ...loss }: NodeLoss): NodeLoss {
+  const open = retried.filter(id => findAcceptance(status, 'no-failover', id) === undefined);
+  return open.length === 0 ? loss : { ...loss, retried: open };
+}
 
 /** Also for the instances whose start is due. */
 const findWarmStatus = memoize((status: ClusterStatus): ClusterStatus | null => {

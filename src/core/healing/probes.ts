@@ -60,6 +60,9 @@ export function listPlaces(status: ClusterStatus, started: readonly Place[]): re
   );
 }
 
+/** No probe runs there. */
+export const toLeftPlace = (place: Place): AttemptPlace => ({ ...place, call: NO_CALL, isLeft: true });
+
 /** Each node may run a replica, so none can run twice. But only another probe can replace one that has failed. */
 function isProbeHarmful(status: ClusterStatus, place: Place): boolean {
   const resource = findPlacedResource(status, place.resource);

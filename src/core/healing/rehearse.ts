@@ -159,12 +159,17 @@ export const rehearseAdoption = (plan: Schedule, clearings: readonly Clearing[])
   rehearse(plan, clearOnPaper(plan.status.cib, clearings), isDevice);
 
 /** Both outcomes count: the starts succeed, or they fail again. */
-export function rehearseRetry(plan: Schedule, clearings: readonly Clearing[]): Rehearsal {
+export function rehearseRetry(
+  plan: Schedule,
+  clearings: readonly Clearing[],
+  following: readonly ResourceStatus[] = [],
+): Rehearsal {
   const { status } = plan;
+  const mayMove = (resource: ResourceStatus): boolean => isDevice(resource) || following.includes(resource);
   const success = rehearse(
     plan,
     assumePromotionScores(status, clearOnPaper(status.cib, clearings), clearings),
-    isDevice,
+    mayMove,
   );
   const isRetried = (action: GraphAction): boolean =>
     action.kind === 'rsc_op' &&
@@ -177,7 +182,7 @@ export function rehearseRetry(plan: Schedule, clearings: readonly Clearing[]): R
   for (let i = 0; i < rounds && outcome.interrupted.length === 0; i += 1) {
     const starting = outcome.transitions.find(transition => listExecutedActions(transition).some(isRetried));
     if (starting === undefined) break;
-    outcome = rehearse(plan, executeWithFailures(starting, isRetried), isDevice);
+    outcome = rehearse(plan, executeWithFailures(starting, isRetried), mayMove);
     started.push(...outcome.started);
   }
   return { ...success, started, interrupted: outcome.interrupted };

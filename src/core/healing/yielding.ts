@@ -3,7 +3,7 @@
 import { memoize } from '../base/memoize.ts';
 import { findAttempt, readHealingNotes } from '../cib/healing-notes.ts';
 import { isSamePlace, type Place } from '../cib/note-fields.ts';
-import { type Attempt, isAttempting, type Trying } from '../cib/retry-note.ts';
+import { type Attempt, type AttemptPlace, isAttempting, type Trying } from '../cib/retry-note.ts';
 import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { mayBeStorage } from '../model/known-agents.ts';
 import { executeWithFailures } from '../rehearsal/paper-transition.ts';
@@ -48,17 +48,17 @@ const listActionsByFamily = memoize((plan: Schedule) =>
   ),
 );
 
-/** Whether the family of `id` has work beyond the starts at these places, and the stops after their failures. */
-function hasForeignWork(plan: Schedule, id: string, places: readonly Place[]): boolean {
+/** Whether the family of `id` has work beyond the starts at these places, the stops after their failures, and those of the addresses that leave. */
+function hasForeignWork(plan: Schedule, id: string, places: readonly Omit<AttemptPlace, 'call'>[]): boolean {
   const { status } = plan;
   if (places.some(place => isUnwanted(plan, place))) return true;
   return (listActionsByFamily(plan).get(findFamily(status, id)) ?? []).some(action => {
     const place = toPlace(action);
     if (HARMLESS.includes(action.operation)) return false;
-    if (!places.some(other => isSamePlace(other, place))) return true;
-    return (
-      !['start', 'promote'].includes(action.operation) && findActiveAt(status, place)?.flags.failed !== true
-    );
+    const own = places.find(other => isSamePlace(other, place));
+    if (own === undefined) return true;
+    if (own.isLeft || ['start', 'promote'].includes(action.operation)) return false;
+    return findActiveAt(status, place)?.flags.failed !== true;
   });
 }
 

@@ -112,7 +112,7 @@ export interface Problem {
   readonly command: string;
   /** When it began (ISO 8601), if that is known. */
   readonly since: string | null;
-  /** Of `failed-operation`: its node, and whether the resource may no longer run there. */
+  /** Of `failed-operation`, and of `lost-redundancy` after a failure: its node, and whether the resource may no longer run there. */
   readonly failure?: { readonly node: string; readonly isBarring: boolean } | undefined;
   /** Of `retry` and `no-retry`: the attempts so far, the time of the next one until it is due, or why there is none. */
   readonly retry?:
@@ -170,7 +170,12 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
   return SEVERITIES.flatMap(severity => judged.filter(problem => problem.severity === severity));
 }
 
-const SIDE_EFFECTS: readonly Problem['kind'][] = ['no-failover', 'lost-redundancy', 'replica-not-ready'];
+const SIDE_EFFECTS: readonly Problem['kind'][] = [
+  'no-failover',
+  'last-resort',
+  'lost-redundancy',
+  'replica-not-ready',
+];
 
 /** A procedure takes a node or a replica away for a while, and waits for its return. */
 const tolerateSideEffect = (problem: Problem): Problem =>
@@ -185,6 +190,7 @@ const WEAKNESSES: readonly Problem['kind'][] = [
   'replica-not-ready',
   'missing-vote',
   'no-failover',
+  'last-resort',
   'no-monitor',
   'unsafe-setting',
   'unfinished-procedure',

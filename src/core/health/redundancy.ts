@@ -30,9 +30,7 @@ export function findLostRedundancy(status: ClusterStatus): readonly Finding[] {
     const state = describeUnavailability(node);
     if (state === undefined) {
       const failed = absent.filter(clone => hasFailedOn(status, clone, node));
-      return failed.map(clone =>
-        describeLoss([clone], { node, subject: clone.id, cause: describeCause(status, clone, node) }),
-      );
+      return failed.map(clone => describeFailedInstance(status, clone, node));
     }
     const missing = node.kind === 'cluster' ? absent.filter(clone => isMeantFor(status, clone, node)) : [];
     const cause = `${node.name} is ${state}.`;
@@ -60,23 +58,25 @@ export const hasFailedOn = ({ failures }: ClusterStatus, clone: ResourceStatus, 
       hasPart(clone, part => stripInstanceNumber(part.id) === stripInstanceNumber(failure.resource)),
   );
 
-const HAS_FAILED = 'It has failed there.';
-
 /** Its subject is the clone. */
-export const isBarredInstance = ({ kind, details = '' }: Finding): boolean =>
-  kind === 'lost-redundancy' && details.startsWith(HAS_FAILED);
+export const isBarredInstance = ({ kind, failure }: Finding): boolean =>
+  kind === 'lost-redundancy' && failure?.isBarring === true;
 
 /** A failure below the threshold can be long over, while a ban or the node's health keeps the instance away. */
-function describeCause({ now }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): string {
+function describeFailedInstance({ now }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): Finding {
   const query = { now: Math.floor(now / 1000), effective: true };
-  const isBarred = hasPart(
+  const isBarring = hasPart(
     clone,
     part =>
       part.kind === 'primitive' &&
       part.migrationThreshold > 0 &&
       getFailCount(part, node, query).count >= part.migrationThreshold,
   );
-  return isBarred ? HAS_FAILED : `"crm_resource --why -r ${clone.id}" shows the reason.`;
+  const cause = isBarring ? 'It has failed there.' : `"crm_resource --why -r ${clone.id}" shows the reason.`;
+  return {
+    ...describeLoss([clone], { node, subject: clone.id, cause }),
+    failure: { node: node.name, isBarring },
+  };
 }
 
 /** By the location constraints without rules. */

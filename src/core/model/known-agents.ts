@@ -62,6 +62,10 @@ export function classifyAgent({ standard, provider = '', type }: Agent): AgentKi
   return HARMLESS_UNITS.test(type) ? 'harmless' : undefined;
 }
 
+/** Clients connect to it. `IPsrcaddr` changes a route instead. */
+export const isServiceAddress = (agent: Agent): boolean =>
+  classifyAgent(agent) === 'address' && agent.type !== 'IPsrcaddr';
+
 /** The class `service` stands for a unit on a host with systemd. */
 export const mayBeUnit = ({ standard }: Agent): boolean => standard === 'systemd' || standard === 'service';
 

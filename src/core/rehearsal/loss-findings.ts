@@ -64,7 +64,9 @@ export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] 
     }
     if (retried !== undefined) {
       const text = `After ${loss}, ${formatList(retried)} would need a new attempt on a node where it has failed`;
-      findings.push({ ...common, kind: 'last-resort', severity: 'note', text });
+      const commands = formatList(retried.map(id => `"crm resource cleanup ${id}"`));
+      const details = `Repair that node, then run ${commands}.`;
+      findings.push({ ...common, kind: 'last-resort', severity: 'attention', text, details });
     }
     return findings;
   });

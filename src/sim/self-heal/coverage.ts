@@ -43,6 +43,15 @@ export function isCovered(status: ClusterStatus, service: string): boolean {
   return primitive !== undefined && holdsNoData(primitive) && !needsTicket(status, service);
 }
 
+/** An attempt may take such an address along. */
+export function isAddressOfDownService(status: ClusterStatus, service: string): boolean {
+  const address = findPrimitive(status, service);
+  if (address?.parent?.kind !== 'group' || attribute(address.xml, 'type') !== 'IPaddr2') return false;
+  return address.parent.children.some(
+    member => member.activeOn.length === 0 && listWithParents(member).some(hasOwnSetting),
+  );
+}
+
 /** A `failure-timeout` takes the place of the attempts. It runs from the time of the failure, which is in the future if the clock was set back. */
 export function endsUnasked(status: ClusterStatus, { resource, node }: Failure): boolean {
   if (!findPrimitive(status, resource)?.failureTimeout) return isCovered(status, resource);

@@ -8,7 +8,7 @@ import { Checker } from '../world/checker.ts';
 import { readCibOfDc } from '../world/dc.ts';
 import { GUEST_BUNDLE } from '../world/remote/settings.ts';
 import type { World } from '../world/world.ts';
-import { isCovered } from './coverage.ts';
+import { isAddressOfDownService, isCovered } from './coverage.ts';
 import { findPrimitive, listFailures, listFinalFailures, listPrimitives } from './failures.ts';
 import type { Rest, Rests } from './rests.ts';
 
@@ -20,7 +20,8 @@ const isProbe = ({ action, parameters }: AgentRun): boolean =>
 /**
  * Judges the actions of a cluster at rest (`rests.ts`).
  *
- * 1. `healing-stop`: it stops, demotes or migrates no service that was running, and fences no node.
+ * 1. `healing-stop`: it stops, demotes or migrates no service that was running, and fences no node. An address does not run a
+ *    service while the application of its group, which has its own setting, is down.
  * 2. `retry-probe`: it starts a failed service only after new probes on all nodes that do not run it.
  * 3. `forbidden-retry`: it does not touch a service that a person has stopped or unmanaged, and starts none whose failure is final,
  *    or that `self-heal` does not cover.
@@ -54,8 +55,9 @@ export class RetryChecker extends Checker {
     if (action === 'start') this.#checkProbes(run, rest);
     if (!INTERRUPTIONS.includes(action)) return;
     const world = this.#world;
-    if (!rest.copies.has(`${service} ${node}`) || world.truth.roleOn(service, node) === undefined)
-      world.verdicts.judge('healing-stop');
+    const isRunning =
+      rest.copies.has(`${service} ${node}`) && world.truth.roleOn(service, node) !== undefined;
+    if (!isRunning || isAddressOfDownService(rest.status, service)) world.verdicts.judge('healing-stop');
     else if (this.#isPrimaryOutscored(service, rest)) world.verdicts.excuse('outscored-primary');
     else
       world.fail(

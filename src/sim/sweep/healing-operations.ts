@@ -55,7 +55,7 @@ export const removeDevice = (durationMs: number): Operation => ({
   begin: scene =>
     void breakService(toStage(scene), {
       service: 'route',
-      actions: ['start', 'stop'],
+      actions: ['start', 'stop', 'status'],
       symptom: 'refuses',
       durationMs,
     }),
@@ -69,6 +69,11 @@ export const HEALING_OPERATIONS = {
     configuration: `${service('disk', 'n2')}${WEB}group site disk web\n`,
     begin: failFor('web', ['start']),
     stops: ['disk'],
+  },
+  'following-address': {
+    configuration: `${SITE.trimEnd()} meta self-heal=true\n`,
+    begin: failFor('web', ['start']),
+    stops: ['address'],
   },
   'retry-replica': { configuration: DATABASE, begin: failFor('db', ['start'], { node: 'n3' }) },
   'retry-promotion': { configuration: DATABASE, begin: failFor('db', ['promote']) },

@@ -4,7 +4,7 @@
  */
 
 import { findAttempt, hasOpenStopAt, isStopRepeated, readHealingNotes } from '../../cib/healing-notes.ts';
-import { getHoldKind, getUnmetRequest, type Retry } from '../../cib/retry-note.ts';
+import { getHoldKind, getUnmetRequest, leavesPlace, type Retry } from '../../cib/retry-note.ts';
 import type { ClusterEvent, Decision, EventOfKind, FactOfKind } from '../../events/event.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { listKnownEvents, observeFact, type Turn } from './state.ts';
@@ -66,7 +66,8 @@ export function markAttempt(turn: Turn, cib: XmlElement, result: Result): Result
     event.resource === resource &&
     event.node === node;
   const isNews =
-    (outcome !== 'failed' && operation !== 'stop') || listKnownEvents(turn).some(isEarlierResult);
+    (outcome !== 'failed' && (operation !== 'stop' || leavesPlace(retry, result))) ||
+    listKnownEvents(turn).some(isEarlierResult);
   return isNews ? { ...result, outage, attempt } : undefined;
 }
 

@@ -1,0 +1,105 @@
+import {
+  formatScope,
+  type Held,
+  isAttempting,
+  type Probing,
+  type Retry,
+  type Scope,
+  type Waiting,
+} from '../cib/retry-note.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import { listChoices } from './choices.ts';
+import { listOutstanding } from './probes.ts';
+import { findPause, isRefused, MAX_PAUSE_MS } from './retry-states.ts';
+import {
+  findFamily,
+  isBusy,
+  isWorking,
+  listFailedServices,
+  listPrimitives,
+  type Service,
+} from './services.ts';
+
+const MAX_ATTEMPTS_AT_ONCE = 10;
+/** The attempts that become due within this time share their rehearsals. */
+export const WAVE_MS = 2000;
+
+export interface Candidate {
+  readonly retry: Waiting | Held | Probing;
+  readonly service: Service;
+  readonly scope: Scope;
+}
+
+/** Where one start can displace an unrelated service, the outcomes of parallel attempts would need a rehearsal in each combination. */
+const isPlacementCoupled = ({ options, resources }: ClusterStatus): boolean =>
+  options.placementStrategy !== 'default' ||
+  resources
+    .flatMap(listPrimitives)
+    .some(
+      part =>
+        isWorking(part) && part.stickiness <= 0 && !part.flags.fenceDevice && part.launcher === undefined,
+    );
+
+export const awaitsAttempt = (retry: Retry): boolean => retry.state === 'waiting' || isRefused(retry);
+
+function chooseScope(plan: Schedule, service: Service, retry: Waiting | Held): Scope | undefined {
+  const refused = retry.refused.map(formatScope);
+  const choices = listChoices(plan, service, retry).filter(scope => !refused.includes(formatScope(scope)));
+  const [spare] = retry.spares.flatMap(node => choices.filter(scope => formatScope(scope) === node));
+  if (spare !== undefined && !retry.isRequested) return spare;
+  return retry.due <= plan.status.now ? choices[0] : undefined;
+}
+
+export function listCandidates(plan: Schedule, retries: readonly Retry[]): readonly Candidate[] {
+  const { status } = plan;
+  const services = new Map(listFailedServices(plan).map(service => [service.id, service]));
+  const idle = retries.flatMap(retry => {
+    const service = services.get(retry.id);
+    return service === undefined || isBusy(plan, retry.id) ? [] : { retry, service };
+  });
+  const probed = idle.flatMap(({ retry, service }) =>
+    retry.state === 'probing' && listOutstanding(status.cib, retry).length === 0
+      ? { retry, service, scope: retry.scope }
+      : [],
+  );
+  if (probed.length > 0) return probed;
+  const due = idle
+    .flatMap(({ retry, service }) => {
+      if (retry.state !== 'waiting' && retry.state !== 'held') return [];
+      const scope = awaitsAttempt(retry) ? chooseScope(plan, service, retry) : undefined;
+      return scope === undefined ? [] : { retry, service, scope };
+    })
+    .sort(
+      (left, right) =>
+        findPause(left.retry.attempts) - findPause(right.retry.attempts) || left.retry.due - right.retry.due,
+    );
+  return due.length === 0 ? [] : selectWave(status, retries, due);
+}
+
+function selectWave(
+  status: ClusterStatus,
+  retries: readonly Retry[],
+  due: readonly Candidate[],
+): readonly Candidate[] {
+  const running = retries.filter(isAttempting);
+  // A start of hours must not end all healing.
+  const recent = running.filter(({ at }) => at + MAX_PAUSE_MS > status.now);
+  const room = (isPlacementCoupled(status) ? 1 : MAX_ATTEMPTS_AT_ONCE) - recent.length;
+  const isWaveRunning = running.some(({ at }) => at + WAVE_MS > status.now);
+  const families = new Set(running.map(({ id }) => findFamily(status, id)));
+  const wave: Candidate[] = [];
+  for (const candidate of due) {
+    const { id, attempts, spares } = candidate.retry;
+    // A service that has just lost its last good node does not wait for services that fail again and again.
+    const isFailover =
+      attempts === 0 &&
+      spares.includes(formatScope(candidate.scope)) &&
+      recent.every(other => other.attempts > 1);
+    const hasRoom = isFailover ? wave.length < Math.max(room, 1) : !isWaveRunning && wave.length < room;
+    if (!hasRoom || families.has(findFamily(status, id))) continue;
+    families.add(findFamily(status, id));
+    wave.push(candidate);
+  }
+  return wave;
+}
