@@ -23,7 +23,7 @@ const findActive = (hosts: Hosts): Promise<string> => listHostsWith(hosts, 'syst
 const readRuns = (hosts: Hosts) => hosts.executeOnAll('systemctl show -p InvocationID portal');
 
 async function followGuide(hosts: Hosts): Promise<void> {
-  const [install, create, heal, configure, deploy, deployBad, repair, addJob] = readParts(
+  const [install, create, addRestart, configure, deploy, deployBad, repair, addJob] = readParts(
     'operating/own-application.md',
     hosts.names,
   ).map(
@@ -33,7 +33,7 @@ async function followGuide(hosts: Hosts): Promise<void> {
   );
   await install();
   assert.doesNotMatch(await create(), /WARNING|watches the carrier/);
-  await heal();
+  await addRestart();
   const runs = await readRuns(hosts);
   const active = await findActive(hosts);
   assert.match(await type(hosts, 'crm resource status portal'), new RegExp(active));

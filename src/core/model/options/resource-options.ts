@@ -70,7 +70,7 @@ export const PRIMITIVE_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether the cluster tries again to start a resource that its failures keep down',
-    help: 'As a default, it retries only resources that are known to hold no data, such as addresses and web servers. Any other resource needs it on itself, its group or its clone: an attempt can then start it during a repair by hand. The pauses double from 10 s to 5 min. A service that keeps dying tries another node; as a default, only a systemd unit that ends within 2 s of each start. A node is fenced for one resource at most twice.',
+    help: 'As a default, it retries only resources that are known to hold no data, such as addresses and web servers. Any other resource needs it on itself, its group or its clone: an attempt can then start it during a repair by hand. The addresses of its group then follow the attempts. The pauses double from 10 s to 5 min. A service that keeps dying tries another node; as a default, only a systemd unit that ends within 2 s of each start. A node is fenced for one resource at most twice.',
   },
   {
     name: 'multiple-active',
