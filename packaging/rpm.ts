@@ -121,6 +121,9 @@ if [ $1 = 0 ]; then
   ${SELINUX_MODULE} remove || :
 fi
 
+%triggerpostun -- ${ROLES.cluster.name} < 0.7
+${PROGRAM_FOLDER}/bin/launch upgrade-notice || :
+
 %postun
 ${RELOAD_UNITS}`;
 

@@ -60,6 +60,7 @@ const PROGRAMS: readonly Program[] = [
   { name: 'scheduler-worker', source: `import './src/host/scheduler/scheduler-worker.ts';` },
   { name: 'planner-worker', source: `import './src/programs/planner-worker.ts';` },
   { name: 'postgresql-agent', source: `import './src/tools/postgresql-agent.ts';` },
+  { name: 'upgrade-notice', source: `import './src/tools/upgrade-notice.ts';` },
   { name: 'crm', source: `import './src/crmsh/main.ts';` },
   { name: 'pacemaker-demo', source: `import './src/demo/main.ts';` },
   { name: 'fence-bus', source: `import './src/demo/fence-bus.ts';` },

@@ -13,6 +13,7 @@ export const RELEASES = {
   '0.3.0': '046eacae',
   '0.4.0': 'c8cba41c',
   '0.5.0': '5eadc349',
+  '0.6.0': '810fda9e',
 } as const;
 
 /** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */

@@ -1,4 +1,4 @@
-/** Upgrades from the package 0.5.0, which is built from git, to the package of this tree. */
+/** Upgrades from the package 0.6.0, which is built from git, to the package of this tree. */
 
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
@@ -12,7 +12,7 @@ import { createWebService, startWebClient } from './web-service.ts';
 
 /** The web server runs on node1, `db` on node2. */
 async function startOldCluster(hosts: Hosts) {
-  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.5.0'));
+  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.6.0'));
   const newPackage = buildPresentPackage(hosts);
   const cluster = new Cluster(hosts);
   await cluster.start(oldPackage);
@@ -120,7 +120,7 @@ testOnHosts('an upgrade during a live migration lets it complete', 2, async host
 });
 
 testOnHosts(
-  'two hosts go back to 0.5.0 without a restart of a service, and can still fail over',
+  'two hosts go back to 0.6.0 without a restart of a service, and can still fail over',
   2,
   async hosts => {
     const { cluster, services, oldPackage, upgrade } = await startOldCluster(hosts);
@@ -160,7 +160,7 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
   await services.waitUntilActive('db', { on: 'node1' });
   await settle(hosts, 'node1');
   const operations = services.readOperations();
-  // From 0.5.0, and then from this release.
+  // From 0.6.0, and then from this release.
   for (let round = 0; round < 2; round += 1) {
     await upgrade('node1');
     assert.equal(await hosts.execute('node1', 'crm_ticket -t site -G granted'), 'true\n');
@@ -189,7 +189,7 @@ testOnHosts(
 
 testWithRemotes(
   'the service of a remote node continues through the upgrades of its holders, and handovers between the releases',
-  { kind: 'ours', members: 2, remotes: 1, release: '0.5.0' },
+  { kind: 'ours', members: 2, remotes: 1, release: '0.6.0' },
   async cluster => {
     const { hosts, services } = cluster;
     const packageFile = buildPresentPackage(hosts);

@@ -42,3 +42,19 @@ test('a replica that an attempt has just started gets no time to warm up', () =>
   );
   assert.match(judge(started).warnings.join(), /store on b is not ready/);
 });
+
+/** `shop` runs on a, and its start has failed on these nodes. */
+function failSpares(spares: readonly string[], meta = '') {
+  const text = `node 1: a\nnode 2: b\nnode 3: c\nprimitive power stonith:fence_x
+primitive shop systemd:shop meta self-heal=true ${meta} op monitor interval=10s
+location home shop 100: a`;
+  return step(failStarts(startOnPaper(text, now - 600_000).cib, 'shop', spares));
+}
+
+test('the line for monitoring warns if the start has failed on all spare nodes', () => {
+  assert.deepEqual(judge(failSpares(['b', 'c'])).warnings, [
+    'After the loss of a, shop would need a new attempt on a node where it has failed',
+  ]);
+  assert.deepEqual(judge(failSpares(['b'])).warnings, []);
+  assert.deepEqual(judge(failSpares(['b', 'c'], 'accept-no-failover=test')).warnings, []);
+});

@@ -28,7 +28,7 @@ function createBench({ actions = '', hasNames = true, edit = (output: string) =>
     const result = await run(command);
     return { ...result, output: edit(result.output.replace('<actions>', `$&${actions}`)) };
   };
-  const { session, commands, takeErrors } = createModelShell(cluster, { wrap });
+  const { session, commands, takeErrors, takeOutput } = createModelShell(cluster, { wrap });
   const adopt = (...words: readonly string[]) =>
     new Shell(session).executeWords(['cluster', 'adopt', ...words]);
   /** Whether each pattern matches a command after that of the pattern before. */
@@ -40,7 +40,7 @@ function createBench({ actions = '', hasNames = true, edit = (output: string) =>
       return index >= 0;
     });
   };
-  return { adopt, cluster, hasSequence, takeErrors };
+  return { adopt, cluster, hasSequence, takeErrors, takeOutput };
 }
 
 const MAINTENANCE_BEGINS = /maintenance-mode --update true/;
@@ -219,4 +219,18 @@ test('the unit of a trial has the restrictions of the real one, but neither its 
     execFileSync('sh', ['-c', FILTER_UNIT], { input, encoding: 'utf8' }),
     `${kept}ReadWritePaths=/run/crm\n`,
   );
+});
+
+test('adopt ends with one line on early-monitor and self-heal, unless it has gone back to Pacemaker', async () => {
+  for (const [version, isAdvised] of [
+    ['2.1.5 (pacemaker-ts 0.6.0)', true],
+    ['2.1.5-a3f44794f94', false],
+  ]) {
+    const pair = `<nvpair id="version" name="dc-version" value="${version}"/>`;
+    const properties = `<crm_config><cluster_property_set id="own">${pair}</cluster_property_set></crm_config>`;
+    const edit = output => output.replace(/<crm_config\/>|<crm_config>.*<\/crm_config>/s, properties);
+    const { adopt, takeErrors, takeOutput } = createBench({ edit });
+    assert.ok(await adopt('-y', 'pacemaker-ts'), takeErrors());
+    assert.equal(/early-monitor=true self-heal=true\n$/.test(takeOutput()), isAdvised, version);
+  }
 });

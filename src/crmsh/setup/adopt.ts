@@ -5,6 +5,7 @@
  */
 
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
+import { attribute, walk } from '../../core/xml/element.ts';
 import type { Action } from '../../planning/procedures/setup/actions.ts';
 import { listNames } from '../../planning/procedures/setup/facts.ts';
 import {
@@ -36,6 +37,16 @@ const TITLES: Readonly<Partial<Record<Action['kind'], string>>> = {
 const ADVICE =
   'the cluster stays in maintenance mode. The services run, but the cluster does not manage them. When the reason is repaired, ' +
   'execute the same command again. To go back, execute it with the packages of the previous cluster manager.';
+
+const FURTHER_OPTIONS =
+  'To notice crashes at once, and to try failed addresses and web servers again: crm configure rsc_defaults early-monitor=true self-heal=true';
+
+/** The same command also goes back. */
+async function hasReturnedToPacemaker(session: Session): Promise<boolean> {
+  const cib = await readXml(session, 'read-cib');
+  const pair = cib && [...walk(cib)].find(xml => attribute(xml, 'name') === 'dc-version');
+  return pair !== undefined && !attribute(pair, 'value')?.includes('pacemaker-ts');
+}
 
 export async function adoptCluster(session: Session, words: readonly string[]): Promise<boolean> {
   const document = session.accept(await readCorosyncConfiguration(session));
@@ -74,6 +85,7 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
     TITLES[kind] && `${kinds.indexOf(kind) + 1}/${kinds.length} ${TITLES[kind]}`;
   if (!(await runRestart(session, restart, { advice: ADVICE, formatTitle }))) return false;
   session.writeLine('The new cluster manager is responsible for all services now.');
+  if (!(await hasReturnedToPacemaker(session))) session.writeLine(FURTHER_OPTIONS);
   return true;
 }
 
