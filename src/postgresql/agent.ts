@@ -15,27 +15,34 @@ import { ACTIONS } from './actions.ts';
 import type { ArchivingJob } from './archiving.ts';
 import { Cluster } from './cluster.ts';
 import { findInstance, type Instance } from './instance.ts';
+import { attempt } from './log.ts';
+import { endResident, mayStay, type Outcome, serveMonitors, startResident } from './resident.ts';
 import { RunFolder } from './run-state.ts';
 import type { RepairJob } from './transfer.ts';
 
 type Problem = readonly [status: number, reason: string];
 
 /** Connects at the first request: a stop also works without a cluster. */
-function connectLazily(environment: Environment): Connection['request'] {
+function connectLazily(environment: Environment): Pick<Connection, 'request' | 'close'> {
   let opened: OpenResult | undefined;
   const loadWriteContext = async () => ({ validate: () => [] });
-  return request =>
-    awaitAs('root', async () => {
-      opened ??= await openConnection({
-        environment,
-        name: 'PostgreSQL',
-        timeout: seconds(15),
-        loadWriteContext,
-      });
-      return opened.ok
-        ? opened.connection.request(request)
-        : { ok: false, refusal: 'not-connected', message: opened.message };
-    });
+  return {
+    request: request =>
+      awaitAs('root', async () => {
+        opened ??= await openConnection({
+          environment,
+          name: 'PostgreSQL',
+          timeout: seconds(15),
+          loadWriteContext,
+        });
+        return opened.ok
+          ? opened.connection.request(request)
+          : { ok: false, refusal: 'not-connected', message: opened.message };
+      }),
+    close: () => {
+      if (opened?.ok) opened.connection.close();
+    },
+  };
 }
 
 function validate({ programs }: Instance, action: string, environment: Environment): Problem | undefined {
@@ -68,11 +75,18 @@ async function findNodeName(request: Connection['request']): Promise<string> {
   return (reply.ok && reply.output && attribute(reply.output, 'node')) || hostname();
 }
 
+const readResource = (environment: Environment): string =>
+  (environment.OCF_RESOURCE_INSTANCE ?? 'undefined').replace(/:\d+$/, '');
+
+const locateRunFolder = (environment: Environment): string =>
+  join(environment.HA_RSCTMP ?? '/run/resource-agents', `PostgreSQL-${readResource(environment)}`);
+
 /** Tests pass their own cluster as `request`. */
 export async function runAction(
   name: string,
   environment: Environment,
-  request = connectLazily(environment),
+  request: Connection['request'],
+  onSettled = () => {},
 ): Promise<number | Problem> {
   const action = lookUp(ACTIONS, name);
   if (action === undefined) return [OCF.unimplemented, `unknown action "${name}"`];
@@ -86,13 +100,13 @@ export async function runAction(
     name === 'start' || name === 'validate-all' ? validate(instance, name, environment) : undefined;
   if (problem !== undefined) return problem;
   const readMeta = (key: string): string => environment[`OCF_RESKEY_CRM_meta_${key}`] ?? '';
-  const resource = (environment.OCF_RESOURCE_INSTANCE ?? 'undefined').replace(/:\d+$/, '');
+  const resource = readResource(environment);
   const node = readMeta('on_node') || (await findNodeName(request));
   const context = {
     instance,
     node,
     readMeta,
-    run: new RunFolder(join(environment.HA_RSCTMP ?? '/run/resource-agents', `PostgreSQL-${resource}`)),
+    run: new RunFolder(locateRunFolder(environment)),
     cluster: new Cluster({
       request,
       resource,
@@ -101,14 +115,41 @@ export async function runAction(
     }),
     isStrict: parseBoolean(environment.OCF_RESKEY_strict ?? '') === true,
     timeoutMs: Number(readMeta('timeout')) || 60_000,
+    onSettled,
   };
-  // Each action can change the result of the next monitor.
-  context.run.delete('idle');
   return awaitAs(instance.account, () => action(context));
 }
 
-/** `repair`, `archive` and `setup` are no actions of OCF. They read their job from the standard input. */
-async function runCommand(name: string, environment: Environment): Promise<number | Problem> {
+function reportResult(result: number | Problem, prefix = 'ocf-exit-reason:'): number {
+  if (typeof result === 'number') return result;
+  process.stderr.write(`${prefix}${result[1]}\n`);
+  return result[0];
+}
+
+const toProblem = (error: unknown): Problem => [OCF.unknownError, describeError(error)];
+
+/** The same in the resident and in a process of its own. */
+async function performAction(name: string, environment: Environment): Promise<Outcome> {
+  const { request, close } = connectLazily(environment);
+  let isSettled = false;
+  const result = await runAction(name, environment, request, () => {
+    isSettled = true;
+  }).catch(toProblem);
+  close();
+  return { status: reportResult(result), isSettled };
+}
+
+async function performInOwnProcess(name: string, environment: Environment): Promise<number> {
+  const runFolder = locateRunFolder(environment);
+  // A validation changes nothing, and any account can run it.
+  if (name !== 'validate-all') await endResident(runFolder);
+  const outcome = await performAction(name, environment);
+  if (mayStay(outcome, environment)) await attempt(() => startResident(runFolder));
+  return outcome.status;
+}
+
+/** `repair`, `archive`, `setup` and `resident` are no actions of OCF. They read their jobs from the standard input. */
+async function runCommand(name: string, environment: Environment): Promise<number> {
   if (name === 'repair') {
     const job: RepairJob = JSON.parse(readFileSync(0, 'utf8'));
     const { performRepair } = await import('./repair.ts');
@@ -122,15 +163,12 @@ async function runCommand(name: string, environment: Environment): Promise<numbe
   } else if (name === 'setup') {
     const { performSetup } = await import('./setup.ts');
     process.stdout.write(JSON.stringify(await performSetup(JSON.parse(readFileSync(0, 'utf8')))));
-  } else return runAction(name, environment);
+  } else if (name === 'resident') await serveMonitors(variables => performAction('monitor', variables));
+  else return performInOwnProcess(name, environment);
   return OCF.ok;
 }
 
 export async function runAgent(name: string, environment: Environment): Promise<number> {
-  const result = await runCommand(name, environment).catch(
-    (error): Problem => [OCF.unknownError, describeError(error)],
-  );
-  if (typeof result === 'number') return result;
-  process.stderr.write(`${name === 'setup' ? '' : 'ocf-exit-reason:'}${result[1]}\n`);
-  return result[0];
+  const result = await runCommand(name, environment).catch(toProblem);
+  return name === 'setup' ? reportResult(result, '') : reportResult(result);
 }

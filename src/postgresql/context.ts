@@ -12,6 +12,8 @@ export interface Context {
   readonly timeoutMs: number;
   /** The value of `OCF_RESKEY_CRM_meta_NAME`, or an empty text. */
   readonly readMeta: (name: string) => string;
+  /** A recurring monitor calls it if it leaves nothing to do. */
+  readonly onSettled?: () => void;
 }
 
 /** What an action adds to the usual care for a copy. */

@@ -1,0 +1,15 @@
+/** A resident whose monitor follows the parameters `status`, `settles`, `reason` and `program`. */
+import { spawnSync } from 'node:child_process';
+import { serveMonitors } from '../../src/postgresql/resident.ts';
+
+const { setTimeout } = globalThis;
+if (process.env.HASTE)
+  Object.assign(globalThis, { setTimeout: (run: () => void, ms: number) => setTimeout(run, ms / 100) });
+
+await serveMonitors(async environment => {
+  const { OCF_RESKEY_status, OCF_RESKEY_settles, OCF_RESKEY_reason, OCF_RESKEY_program } = environment;
+  if (OCF_RESKEY_reason) process.stderr.write(OCF_RESKEY_reason);
+  if (OCF_RESKEY_program) spawnSync('sh', ['-c', OCF_RESKEY_program]);
+  return { status: Number(OCF_RESKEY_status ?? 0), isSettled: OCF_RESKEY_settles !== 'no' };
+});
+process.exit();
