@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { test } from 'node:test';
 import {
+  createIdleSlot,
   FakeDatabase,
   onFirstTimeline,
   readSetting,
@@ -170,7 +171,7 @@ for (const [title, answers, reason] of [
 
 test('the slot of a copy ends when its node streams or has stopped, so that its WAL does not fill the disk', async context => {
   const db = await startPrimary(context);
-  setReplication(db, { idleSlots: [...'bcd'].map(nameSlot) });
+  setReplication(db, { idleSlots: [...'bcd'].map(nameSlot).map(createIdleSlot) });
   db.record += ' standby=b';
   db.peers = [STANDBY, { node: 'c', state: 'repairing' }, { node: 'd', state: 'stopped' }];
   db.setProgram('psql', 'read -r sql; echo "$sql" >>statements; exec cat facts');

@@ -39,6 +39,7 @@ import {
 import { observeStandby, withReceivedWal } from './standby.ts';
 import { chooseStandby, findFlushed } from './standby-choice.ts';
 import { findArchivedLsn, publishConsumers, tendBacklog } from './wal-consumers.ts';
+import { adjustRetention } from './wal-retention.ts';
 
 export async function promoteServer(context: Context): Promise<void> {
   const { instance, cluster, run } = context;
@@ -154,6 +155,13 @@ async function correctSettings(context: Context, { standbyNames }: ServerFacts):
   if (hasStrictChanged || wasOverridden || canResumeRecycling(context)) await setAwaited(context, awaited);
 }
 
+async function keepWalForStandbys(context: Context, reading: Reading, facts: ServerFacts): Promise<void> {
+  const change = await adjustRetention(context, reading, facts);
+  if (change !== undefined) await setAwaited(context, parseStandbyNames(facts.standbyNames));
+  // Only a checkpoint deletes WAL.
+  if (change === 'disk-low') requestCheckpoint(context.instance);
+}
+
 /** One standby leaves, the next one enters, and the result is published. */
 const ROUNDS = 3;
 
@@ -206,7 +214,9 @@ export async function tendPrimary(
     });
     if (mayRepair) await attempt(() => tendBacklog(context, facts.position, { isFinal: true }));
     await attempt(() => rememberTaken(instance, reading.peers));
-    await publishConsumers(context, reading, facts);
+    await publishConsumers(context, reading, { asPrimary: facts });
+    // No transition waits for it. After a step, the facts can name a former standby.
+    if (mayRepair && steps.length === 0) await attempt(() => keepWalForStandbys(context, reading, facts));
     return steps.length === 0;
   }
 }
@@ -225,13 +235,15 @@ function leaveCrowdedSegment({ instance }: Context, { flushed, segmentBytes }: S
     query(instance, 'SELECT pg_switch_wal()');
 }
 
-/**
- * pg_rewind of PostgreSQL 15 fails on data that have no checkpoint on their timeline, and the first one takes minutes.
- * The timeout ends only the wait for the checkpoint.
- */
+/** The timeout ends only the wait for the checkpoint. */
+function requestCheckpoint(instance: Instance): void {
+  query(instance, '\\unset ON_ERROR_STOP\nSET statement_timeout = 1000;\nCHECKPOINT;');
+}
+
+/** pg_rewind of PostgreSQL 15 fails on data that have no checkpoint on their timeline, and the first one takes minutes. */
 function hastenCheckpoint({ instance, run }: Context): void {
   if (run.state?.hasCheckpoint || readText(join(instance.data, 'PG_VERSION'))?.trim() !== '15') return;
-  query(instance, '\\unset ON_ERROR_STOP\nSET statement_timeout = 1000;\nCHECKPOINT;');
+  requestCheckpoint(instance);
   run.update({ hasCheckpoint: true });
 }
 

@@ -61,6 +61,13 @@ interface Sender {
   readonly isSynchronous: boolean;
 }
 
+export interface IdleSlot {
+  readonly name: string;
+  readonly holdsWal: boolean;
+  /** On a standby: its feedback makes the primary keep dead rows. */
+  readonly holdsRows: boolean;
+}
+
 export interface ServerFacts {
   readonly isStandby: boolean;
   /** Applied by a standby, or flushed by a primary. */
@@ -76,7 +83,7 @@ export interface ServerFacts {
   readonly recoveryWait: string | null;
   readonly checkpointer: { readonly pid: number; readonly wait: string | null } | null;
   readonly senders: readonly Sender[];
-  readonly idleSlots: readonly string[];
+  readonly idleSlots: readonly IdleSlot[];
   readonly logicalSlots: readonly string[];
   readonly archiveMode: string;
   /** The last file for which the archiver has failed. */
@@ -99,7 +106,9 @@ export const FACTS = `SELECT jsonb_build_object(
   'checkpointer', (SELECT jsonb_build_object('pid', pid, 'wait', wait_event) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'),
   'senders', ARRAY(SELECT jsonb_build_object('name', application_name, 'state', state, 'flushed', flush_lsn - '0/0',
     'isSynchronous', sync_priority > 0) FROM pg_stat_replication),
-  'idleSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() WHERE NOT active),
+  'idleSlots', ARRAY(SELECT jsonb_build_object('name', slot_name, 'holdsWal', restart_lsn IS NOT NULL,
+    'holdsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)
+    FROM pg_get_replication_slots() WHERE NOT active),
   'logicalSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() WHERE slot_type = 'logical' AND NOT temporary),
   'archiveMode', current_setting('archive_mode'),
   'failedFile', (pg_stat_get_archiver()).last_failed_wal,
@@ -125,6 +134,8 @@ const SLOT_PREFIX = 'pacemaker_copy_';
 export const nameSlot = (node: string): string =>
   `${SLOT_PREFIX}${node.toLowerCase().replace(/\W/g, '_')}`.slice(0, 63);
 
+export const isCopySlot = ({ name }: IdleSlot): boolean => name.startsWith(SLOT_PREFIX);
+
 export const formatSlotDeletion = (slot: string): string =>
   `SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '${slot}' AND NOT active;`;
 
@@ -133,7 +144,6 @@ export function dropCopySlots(
   { idleSlots }: ServerFacts,
   exceptNodes: readonly string[],
 ): void {
-  for (const slot of idleSlots)
-    if (slot.startsWith(SLOT_PREFIX) && !exceptNodes.map(nameSlot).includes(slot))
-      query(instance, formatSlotDeletion(slot));
+  for (const slot of idleSlots.filter(isCopySlot))
+    if (!exceptNodes.map(nameSlot).includes(slot.name)) query(instance, formatSlotDeletion(slot.name));
 }

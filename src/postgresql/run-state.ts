@@ -37,6 +37,10 @@ interface RunState {
     readonly epoch: string | undefined;
     readonly until: number;
   }[];
+  /** The nodes on which this version of the configuration allows a copy. */
+  readonly allowed?: { readonly epoch: string | undefined; readonly nodes: readonly string[] };
+  /** While a standby is away: the further WAL that the primary keeps. It is 0 after the disk has run low. */
+  readonly walRaiseBytes?: number | undefined;
   /** The last decision of each topic. */
   readonly logged?: Readonly<Record<string, string>>;
   /** The repairs since the standby has last streamed. */

@@ -51,13 +51,18 @@ export function formatStandbyNames({ isStrict }: Context, awaited: string | unde
 export const parseStandbyNames = (text: string): string | undefined =>
   text === '' || text === NOBODY ? undefined : (/^"([^"]+)"$/.exec(text)?.[1] ?? `(${text})`);
 
+export const findUsualKeepBytes = (diskBytes: number): number =>
+  Math.min(Math.max(diskBytes / 20, 64 * MEGABYTE), 2048 * MEGABYTE);
+
+const formatSize = (bytes: number): string => `${Math.round(Math.min(bytes / MEGABYTE, 2 ** 30))}MB`;
+
 /** postgresql.conf overrides these. */
-function listDefaults({ data }: Instance): Record<string, string> {
-  const megabytes = measureDisk(join(data, 'pg_wal')).size / MEGABYTE;
+function listDefaults({ instance, run }: Context): Record<string, string> {
+  const { size } = measureDisk(join(instance.data, 'pg_wal'));
   return {
     listen_addresses: '*',
-    wal_keep_size: `${Math.round(Math.min(Math.max(megabytes / 20, 64), 2048))}MB`,
-    max_slot_wal_keep_size: `${Math.round(Math.min(megabytes / 4, 2 ** 30))}MB`,
+    wal_keep_size: formatSize(findUsualKeepBytes(size) + (run.state?.walRaiseBytes ?? 0)),
+    max_slot_wal_keep_size: formatSize(size / 4),
     wal_sender_timeout: '15s',
     wal_receiver_timeout: '15s',
     wal_retrieve_retry_interval: '1s',
@@ -89,19 +94,20 @@ const listManaged = (context: Context, { awaited, source }: RoleSettings): Recor
   ...Object.fromEntries(TARGET_SETTINGS.map(name => [name, ''])),
 });
 
+const HEADER = '# The cluster writes this file. Edit the included one.\n';
+
+export const isAgentSettingsFile = (path: string): boolean => readText(path)?.startsWith(HEADER) === true;
+
 /** Returns whether a file has changed. */
 export function writeSettings(context: Context, role: RoleSettings): boolean {
   const { instance, run } = context;
   const settings = {
-    ...listDefaults(instance),
+    ...listDefaults(context),
     include: join(instance.configuration, 'postgresql.conf'),
     ...listManaged(context, role),
     ...(listUnarchived(instance).length > 0 && { wal_recycle: 'off' }),
   };
-  const hasChanged = run.write(
-    'postgresql.conf',
-    `# The cluster writes this file. Edit the included one.\n${formatSettings(settings)}`,
-  );
+  const hasChanged = run.write('postgresql.conf', `${HEADER}${formatSettings(settings)}`);
   return deleteOverrides(context) || hasChanged;
 }
 

@@ -2,7 +2,7 @@
 
 import { uptime } from 'node:os';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { formatState, SCORES } from '../core/postgresql/attributes.ts';
+import { formatState, NO_SERVER, NOT_CONNECTED, SCORES } from '../core/postgresql/attributes.ts';
 import {
   type Address,
   type Course,
@@ -148,7 +148,7 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
   const report = { ...local, mark: received.mark, backlog: reportBacklog(instance) };
   await attempt(() => rememberArchiver(instance, primary, reading.peers));
   await attempt(() => rememberTaken(instance, [local, ...reading.peers]));
-  await publishConsumers(context, reading);
+  await publishConsumers(context, reading, { asFollower: primary && facts });
   if (course.kind === 'rewind' || course.kind === 'copy') {
     await cluster.publish({ report, score: SCORES.never });
     if (mayRepair && (await cluster.isManaged())) await beginRepair(context, course);
@@ -209,14 +209,14 @@ function judge(
   const recorded = record?.primary === local.node ? asPrimary : SCORES.recorded;
   const score = isExpectedFailure(promotion) || local.state === 'stopped' ? never : recorded;
   if (isExpectedFailure(promotion) && findPrimary(view) === undefined)
-    return { score, state: formatState('waiting', promotion.message) };
+    return { score, state: formatState('waiting', `${promotion.message}${facts ? '' : NO_SERVER}`) };
   if (facts === undefined) return { score, state: formatState('starting') };
   const condition = record?.standby === local.node ? 'synchronous standby' : 'standby';
   if (course.kind === 'wait') return { score, state: formatState(condition) };
   if (!facts.isStreaming) {
     // The server connects only when it needs more WAL.
     const cause = facts.recoveryWait === 'RecoveryApplyDelay' ? ' until it has applied its delayed WAL' : '';
-    return { score, state: formatState(condition, `not connected to ${course.primary.node}${cause}`) };
+    return { score, state: formatState(condition, `${NOT_CONNECTED} ${course.primary.node}${cause}`) };
   }
   const { lsn, timeline } = course.primary.position;
   // A delayed standby is meant to apply its WAL late.

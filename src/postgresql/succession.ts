@@ -2,6 +2,7 @@
 import { sectionOf } from '../core/cib/sections.ts';
 import { CibDraft } from '../core/injection/cib-draft.ts';
 import { nameAttributes, SCORES } from '../core/postgresql/attributes.ts';
+import { findPlaces } from '../core/rehearsal/pins.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { attribute, childrenNamed, type XmlElement } from '../core/xml/element.ts';
 import { hostTime } from '../system/clock.ts';
@@ -11,6 +12,10 @@ interface Succession {
   readonly primary: string;
   readonly standby: string;
 }
+
+/** A standby, a failure or a ban by a command does not count: the copy returns after it. */
+export const listCopyNodes = (cib: XmlElement, resource: string): readonly string[] =>
+  (findPlaces(schedule({ cib, ...hostTime() }).cluster).get(resource) ?? []).map(({ name }) => name);
 
 /** Schedules with the scores of a failover in which only `standby` is in the record. */
 export function wouldPromote(cib: XmlElement, { resource, primary, standby }: Succession): boolean {

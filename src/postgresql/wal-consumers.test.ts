@@ -52,7 +52,9 @@ for (const [title, archivedLsn, report, expected] of [
     const db = createCopy(context);
     rememberArchiver(db.context.instance, { ...SUCCESSOR, position: onFirstTimeline(200), archivedLsn }, []);
     takeOverArchive(db.context, FACTS);
-    await publishConsumers(db.context, beside(report ? [{ node: 'b', ...report }] : []), FACTS);
+    await publishConsumers(db.context, beside(report ? [{ node: 'b', ...report }] : []), {
+      asPrimary: FACTS,
+    });
     assert.equal(db.attributes.get('db-wal-archive')?.split(':')[0], expected);
   });
 
@@ -70,14 +72,14 @@ for (const [title, change, expected] of [
       { node: 'b', state: 'standby', backlog: { timeline: 1, end: 200, count: 0, ...change } },
     ]);
     takeOverArchive(db.context, FACTS);
-    await publishConsumers(db.context, beside([]), FACTS);
+    await publishConsumers(db.context, beside([]), { asPrimary: FACTS });
     assert.equal(db.attributes.get('db-wal-archive')?.split(':')[0], expected);
   });
 
 test('an archiver is reported while a file waits after a failure, or for a minute', async context => {
   const db = createCopy(context);
   const judge = async (failedFile: string) => {
-    await publishConsumers(db.context, beside([]), { ...FACTS, failedFile });
+    await publishConsumers(db.context, beside([]), { asPrimary: { ...FACTS, failedFile } });
     return db.attributes.get('db-wal-archiver')?.split(':')[0];
   };
   db.write('data/pg_wal/archive_status/2.ready', '');
@@ -89,12 +91,28 @@ test('an archiver is reported while a file waits after a failure, or for a minut
 
 test('a former primary names its logical slots until the next one has them', async context => {
   const db = createCopy(context);
-  await publishConsumers(db.context, beside([]), FACTS);
+  await publishConsumers(db.context, beside([]), { asPrimary: FACTS });
   assert.equal(db.attributes.get('db-wal-slots'), 'held: feed');
   await publishConsumers(db.context, beside([SUCCESSOR]));
   assert.match(db.attributes.get('db-wal-slots') ?? '', /^left: .* feed;/);
   await publishConsumers(db.context, beside([{ ...SUCCESSOR, logicalSlots: ['feed'] }]));
   assert.equal(db.attributes.get('db-wal-slots'), undefined);
+});
+
+test('a standby names each inactive slot, also when the primary has one of that name', async context => {
+  const db = createCopy(context);
+  const idleSlots = [
+    { name: 'feed', holdsWal: true, holdsRows: true },
+    { name: 'barman', holdsWal: true, holdsRows: false },
+    { name: 'pacemaker_copy_c', holdsWal: true, holdsRows: false },
+  ];
+  db.write('side/logical-slots', 'feed');
+  const asFollower = { ...FACTS, idleSlots };
+  await publishConsumers(db.context, beside([{ ...SUCCESSOR, logicalSlots: ['feed'] }]), { asFollower });
+  const text = db.attributes.get('db-wal-slots') ?? '';
+  assert.match(text, /^left: its inactive slot feed holds back WAL on this disk and VACUUM on the primary;/);
+  assert.match(text, /slot barman holds back WAL on this disk; .*'barman'.* discards the changes/);
+  assert.doesNotMatch(text, /pacemaker_copy/);
 });
 
 for (const [title, ends, peers, expected] of [

@@ -21,7 +21,7 @@ import {
 import { findRivalTimeline } from './free-timeline.ts';
 import type { Instance } from './instance.ts';
 import { attempt, log } from './log.ts';
-import type { ServerFacts } from './queries.ts';
+import { type IdleSlot, isCopySlot, type ServerFacts } from './queries.ts';
 
 const STALL_SECONDS = 60;
 
@@ -176,11 +176,23 @@ function describeArchiver(instance: Instance, { archiveMode, failedFile }: Serve
   return isStalled ? `stalled: WAL has waited for the archiver for over ${STALL_SECONDS} s` : undefined;
 }
 
+function describeIdleSlot({ name, holdsWal, holdsRows }: IdleSlot): string {
+  const held = [holdsWal && 'WAL on this disk', holdsRows && 'VACUUM on the primary'].filter(Boolean);
+  return `its inactive slot ${name} holds back ${held.join(' and ') || 'nothing'}; "SELECT pg_drop_replication_slot('${name}')" there drops it, and discards the changes that its consumer has not read`;
+}
+
+interface Servers {
+  /** The facts of the local server, if it is the primary. */
+  readonly asPrimary?: ServerFacts | undefined;
+  /** The same, if it follows one. Without a primary, its slots can be needed again after its promotion. */
+  readonly asFollower?: ServerFacts | undefined;
+}
+
 /** The names are stored, because a repair deletes the slots. */
 function describeSlots(
   instance: Instance,
   peers: readonly Report[],
-  asPrimary: ServerFacts | undefined,
+  { asPrimary, asFollower }: Servers,
 ): string | undefined {
   const successor = peers.find(({ state }) => state === 'primary');
   const stored = readSideFile(instance, 'logical-slots')?.match(/\w+/g) ?? [];
@@ -188,19 +200,21 @@ function describeSlots(
     asPrimary?.logicalSlots ?? stored.filter(name => !successor?.logicalSlots?.includes(name))
   ).join(', ');
   updateSideFile(instance, 'logical-slots', names);
-  if (names === '') return undefined;
-  if (asPrimary !== undefined) return `held: ${names}`;
+  if (asPrimary !== undefined) return names === '' ? undefined : `held: ${names}`;
+  const texts = (asFollower?.idleSlots ?? []).filter(slot => !isCopySlot(slot)).map(describeIdleSlot);
   const remedy = `create them there, or delete ${getSidePath(instance, 'logical-slots')}`;
-  return successor && `left: the primary ${successor.node} lacks its logical slots ${names}; ${remedy}`;
+  if (successor !== undefined && names !== '')
+    texts.unshift(`the primary ${successor.node} lacks its logical slots ${names}; ${remedy}`);
+  return texts.length === 0 ? undefined : `left: ${texts.join('; ')}`;
 }
 
-/** `asPrimary`: the facts of the local server, if it is the primary. */
 export function publishConsumers(
   context: Context,
   { peers, record }: Pick<View, 'peers' | 'record'>,
-  asPrimary?: ServerFacts,
+  servers: Servers = {},
 ): Promise<void> {
   const { instance, cluster } = context;
+  const { asPrimary } = servers;
   const history = (asPrimary ?? peers.find(({ node }) => node === record?.primary))?.position;
   let archive: string | undefined;
   try {
@@ -211,6 +225,6 @@ export function publishConsumers(
   }
   return attempt(async () => {
     await cluster.publish({ archive, archiver: asPrimary && describeArchiver(instance, asPrimary) });
-    await cluster.publish({ slots: describeSlots(instance, peers, asPrimary) });
+    await cluster.publish({ slots: describeSlots(instance, peers, servers) });
   });
 }

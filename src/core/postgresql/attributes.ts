@@ -12,7 +12,7 @@ export const nameAttributes = (resource: string) => ({
   archive: `${resource}-wal-archive`,
   /** Of a primary whose archiver is `failing` or `stalled`, with details. */
   archiver: `${resource}-wal-archiver`,
-  /** Logical slots: `held` by a primary, with their names, or `left` on a former one, with details. */
+  /** Logical slots: `held` by a primary, with their names, or `left` on a standby, with details. */
   slots: `${resource}-wal-slots`,
   /** A `Report` as JSON. It changes with each monitor, so it is private: it is not in the CIB, and causes no transition. */
   report: `${resource}-report`,
@@ -49,6 +49,12 @@ type Condition =
 /** The details of a strict primary without a standby. */
 export const COMMITS_WAIT = 'commits wait for a standby';
 
+/** The begin of the details of a standby that gets no WAL from its primary. */
+export const NOT_CONNECTED = 'not connected to';
+
+/** The end of the details of a `waiting` copy that answers no query. */
+export const NO_SERVER = '; its server accepts no connections';
+
 /** Whether the details of a `conflict` are those of a copy that a person has restored or promoted. */
 export const isManualConflict = (details: string): boolean => details.includes(' by hand');
 
@@ -58,4 +64,10 @@ export const formatState = (condition: Condition, details?: string): string =>
 export function parseState(text: string): { readonly condition: string; readonly details: string } {
   const [condition = '', ...details] = text.split(': ');
   return { condition, details: details.join(': ') };
+}
+
+/** Of a state beside a primary. */
+export function isStreaming(state: string): boolean {
+  const { condition, details } = parseState(state);
+  return condition.endsWith('standby') && !details.startsWith(NOT_CONNECTED);
 }

@@ -41,7 +41,8 @@ export function findPinnedParts(cluster: Cluster, nodes: readonly string[]): Rea
 
 type Places = Map<Part, readonly NodeStatus[]>;
 
-function findPlaces({ status, locations }: Cluster): Places {
+/** The nodes on which the configuration allows each primitive, and each primary. */
+export function findPlaces({ status, locations }: Cluster): Places {
   const lasting = new Set(
     listConstraints(status, 'rsc_location')
       .flatMap(xml => (listChangingAttributes(status, xml).length === 0 ? (idOf(xml) ?? []) : []))

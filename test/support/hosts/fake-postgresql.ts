@@ -23,7 +23,7 @@ import { endRepair } from '../../../src/postgresql/background.ts';
 import { Cluster } from '../../../src/postgresql/cluster.ts';
 import type { Context } from '../../../src/postgresql/context.ts';
 import { readText } from '../../../src/postgresql/files.ts';
-import type { ServerFacts } from '../../../src/postgresql/queries.ts';
+import type { IdleSlot, ServerFacts } from '../../../src/postgresql/queries.ts';
 import { performRepair } from '../../../src/postgresql/repair.ts';
 import { RunFolder } from '../../../src/postgresql/run-state.ts';
 import { stopServer } from '../../../src/postgresql/server.ts';
@@ -243,6 +243,8 @@ export async function startStandby(context: TestContext, options = {}): Promise<
   await ACTIONS.start(db.context);
   return db;
 }
+
+export const createIdleSlot = (name: string): IdleSlot => ({ name, holdsWal: true, holdsRows: false });
 
 export const readScore = (db: FakeDatabase) => db.attributes.get('master-db');
 
