@@ -3,6 +3,7 @@ import type { Context, Hono } from 'hono';
 import { lookUp } from '../core/base/table.ts';
 import { isIncompleteOn } from '../core/health/expectations.ts';
 import type { Overview } from '../core/health/overview.ts';
+import { isUnfitForReads } from '../core/health/postgresql.ts';
 import { selectFailures } from '../core/health/problems.ts';
 import type { CellState } from '../core/health/rows.ts';
 import { describeWellCluster } from '../core/health/well-cluster.ts';
@@ -70,6 +71,7 @@ async function hasLocalRole(cluster: Cluster, resource: string, role: string): P
   if (!['online', 'maintenance'].includes(findNodeState(overview, node) ?? '')) return false;
   const cell = overview.resources.find(({ id }) => id === resource)?.cells[node.name];
   if (cell === undefined || lookUp(ROLES, role)?.includes(cell) !== true) return false;
+  if (role === 'unpromoted' && isUnfitForReads(status, resource, node.name)) return false;
   return !isIncompleteOn(status, resource, node.name);
 }
 

@@ -7,6 +7,7 @@ import { rehearseLoss } from '../healing/node-losses.ts';
 import { withoutDatabaseRecords } from '../rehearsal/agent-attributes.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { createOverview } from './overview.ts';
+import { isUnfitForReads } from './postgresql.ts';
 import { listRows } from './rows.ts';
 import { listLineProblems } from './warning-line.ts';
 import { assessWeaknesses } from './weaknesses.ts';
@@ -108,3 +109,26 @@ test('commits that wait are an outage for the line and for the alerts', () => {
   assert.match(assessWeaknesses(status).weaknesses[0].text, /^shop is down for writes: /);
   assert.deepEqual(assessWeaknesses(readStatus('db-state=standby')).weaknesses, []);
 });
+
+for (const [state, besidePrimary, withoutPrimary] of [
+  ['synchronous standby', true, true],
+  ['standby: over 32 MB behind', true, true],
+  ['standby: not connected to n1', false, true],
+  ['waiting: only n1 is known to have all commits', false, true],
+  ['waiting: only n1 is known to have all commits; its server accepts no connections', false, false],
+  ['starting', false, false],
+  ['repairing: copy from n1, 40 %', false, false],
+  ['hindered: there is no room for a copy', false, false],
+  ['conflict: it was promoted by hand', false, false],
+] as const)
+  test(`the reads of a copy that is "${state}"`, () => {
+    const getsReads = (role: string, resource: string): boolean => {
+      const text = `node 1: n1 attributes master-db=1000\nnode 2: n2 attributes db-state="${state}"
+property stonith-enabled=false\nprimitive db ocf:pacemaker:PostgreSQL\nclone shop db meta promotable=true target-role=${role}\n`;
+      return !isUnfitForReads(readClusterStatus({ cib: startOnPaper(text, now).cib, now }), resource, 'n2');
+    };
+    assert.equal(getsReads('Promoted', 'shop'), besidePrimary);
+    assert.equal(getsReads('Promoted', 'db'), besidePrimary);
+    assert.equal(getsReads('Unpromoted', 'shop'), withoutPrimary);
+    assert.equal(getsReads('Promoted', 'other'), true);
+  });

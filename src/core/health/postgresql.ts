@@ -1,9 +1,12 @@
 /** The states that the agent for PostgreSQL publishes as node attributes. */
 import { sectionOf } from '../cib/sections.ts';
+import { stripInstanceNumber } from '../model/names.ts';
 import {
   AGENT,
   COMMITS_WAIT,
   isManualConflict,
+  isStreaming,
+  NO_SERVER,
   nameAttributes,
   parseState,
 } from '../postgresql/attributes.ts';
@@ -42,6 +45,22 @@ export const describeCopies = (resources: readonly ResourceStatus[]): string =>
   listCopies(resources.flatMap(resource => [resource, ...resource.children]))
     .map(({ node, state }) => `${node} ${state}`)
     .join('; ');
+
+/**
+ * Whether a load balancer should send no reads to the copy, although the cluster has started it. Without a primary, the data of each
+ * running standby are as new as they get. False for another agent.
+ */
+export const isUnfitForReads = (status: ClusterStatus, resource: string, node: string): boolean =>
+  listDatabases(status).some(({ id, server, instances }) => {
+    const state = listCopies(instances).find(copy => copy.node === node)?.state;
+    if (state === undefined || ![id, server].includes(stripInstanceNumber(resource))) return false;
+    const hasPrimary = instances.some(
+      ({ role, activeOn }) => role === 'Promoted' && activeOn.some(({ online }) => online),
+    );
+    const { condition } = parseState(state);
+    if (condition === 'waiting') return hasPrimary || state.endsWith(NO_SERVER);
+    return hasPrimary ? !isStreaming(state) : !condition.endsWith('standby');
+  });
 
 type Judgement = Omit<Finding, 'kind'>;
 
