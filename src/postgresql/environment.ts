@@ -1,9 +1,9 @@
 /** The variables of the server. Its `archive_command` often needs some, such as the keys of an object store. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeDurably } from './files.ts';
+import { readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
-import { readSettingsFile } from './settings-file.ts';
+import { readSettingsFile, unlessUnreadable } from './settings-file.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -19,14 +19,30 @@ const OF_ONE_START = [
 
 const getSavedPath = ({ side }: Instance): string => join(side, 'environment');
 
+/** The later one wins. */
+const listFiles = (instance: Instance): readonly string[] => [
+  getSavedPath(instance),
+  ...(instance.debianName === undefined ? [] : [join(instance.configuration, 'environment')]),
+];
+
 const readVariables = (path: string): Variables =>
   Object.fromEntries(readSettingsFile(path).filter(([name]) => isVariableName(name)));
 
 /** The database's account can write these files, so no process of root may get the result as its environment. */
-export const readServerEnvironment = (instance: Instance): Variables => ({
-  ...readVariables(getSavedPath(instance)),
-  ...(instance.debianName !== undefined && readVariables(join(instance.configuration, 'environment'))),
-});
+export const readServerEnvironment = (instance: Instance): Variables =>
+  Object.assign({}, ...listFiles(instance).map(readVariables));
+
+/** An assignment that the reader takes whole, a comment, or both. In a quoted value, it drops any other backslash. */
+const WHOLE_LINE =
+  /^[ \t]*(?:[A-Za-z_]\w*[ \t]*[= \t][ \t]*(?:'(?:[^'\\]|''|\\['\\n])*'|[^\s#'"=]+(?!#)))?\s*(?:#.*\s*)?$/;
+
+/** Such as a value in double quotes, or a key that ends with `=`. Returns their places, because the lines can have secrets. */
+export const listMisreadLines = (instance: Instance): readonly string[] =>
+  listFiles(instance).flatMap(path =>
+    (unlessUnreadable(() => readText(path)) ?? '')
+      .split('\n')
+      .flatMap((line, i) => (WHOLE_LINE.test(line) ? [] : `${path}, line ${i + 1}`)),
+  );
 
 /** Those of the variables that the server would lose under the cluster. */
 export function selectUnsaved(instance: Instance, variables: Variables): Variables {

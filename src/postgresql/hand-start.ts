@@ -12,6 +12,8 @@ import { formatSettings, readSettingsFile } from './settings-file.ts';
 
 const ROLE_FILE = 'pg_stat_tmp/pacemaker.conf';
 
+export const isRoleFile = (path: string): boolean => path.endsWith(`/${ROLE_FILE}`);
+
 /** A tool that writes postgresql.conf from a template drops the line. */
 export function lacksRoleInclude({ configuration, data }: Instance): boolean {
   const path = join(configuration, 'postgresql.conf');

@@ -14,7 +14,6 @@ import { isEqualTree } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { changeConfiguration } from '../cib/commit.ts';
 import { listNodes, listResources } from '../cib/list-ids.ts';
-import { confirmCommand } from '../cib/side-effects.ts';
 import { runChange, runTool, waitIfRequested } from '../cib/tool.ts';
 import type { Command, Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
@@ -31,8 +30,10 @@ interface MetaAttribute {
   readonly promotable?: true;
 }
 
-const confirmUnloggedTables = async (session: Session, ids: readonly string[]): Promise<boolean> =>
-  (await import('../postgresql/audits.ts')).confirmUnloggedTables(session, ids);
+async function confirmEndOfPrimaries(session: Session, ids: readonly string[]): Promise<boolean> {
+  const { auditPrimaries, confirmUnloggedTables } = await import('../postgresql/audits.ts');
+  return confirmUnloggedTables(session, await auditPrimaries(session, ids));
+}
 
 /** Creates a command that sets a meta attribute of resources. */
 const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Command => ({
@@ -44,7 +45,7 @@ const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Comma
     const [command, ...ids] = words;
     if (ids.length === 0) return session.error(`usage: ${command} RSC …`);
     const endsPrimary = ['Stopped', 'Unpromoted'].includes(metaAttribute.value);
-    if (endsPrimary && !(await confirmUnloggedTables(session, ids))) return false;
+    if (endsPrimary && !(await confirmEndOfPrimaries(session, ids))) return false;
     return changeMetaAttribute(session, ids, metaAttribute);
   },
   complete: listResources,
@@ -277,18 +278,12 @@ export const RESOURCE_LEVEL: Level = {
     restart: {
       usage: 'RSC …',
       summary: 'stop resources and start them again',
+      help: `For ocf:pacemaker:PostgreSQL, first restarts the synchronous standby alone, and leaves the primary running
+if that fails. --force restarts all copies at once.`,
       hasPlan: false,
       disturbsProcedures: true,
-      run: async (session, { words }) => {
-        const [, ...ids] = words;
-        if (ids.length === 0) return session.error('usage: restart RSC …');
-        if (!(await confirmUnloggedTables(session, ids))) return false;
-        for (const id of ids) {
-          if (!(await confirmCommand(session, { verb: 'restart', subject: id }))) return false;
-          if (!(await runTool(session, 'crm_resource', ['--restart', '--resource', id]))) return false;
-        }
-        return true;
-      },
+      run: async (session, { words: [, ...operands] }) =>
+        (await import('./restart.ts')).restartResources(session, operands),
       complete: listResources,
     },
     reload: {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AUDIT, DatabaseHosts } from '../../../test/support/hosts/database-hosts.ts';
-import { auditDatabases, confirmUnloggedTables } from './audits.ts';
+import { auditDatabases, auditPrimaries, confirmUnloggedTables } from './audits.ts';
 
 const UNIT = { name: 'db.service', isOwn: true, isEnabled: false, dependents: [] };
 
@@ -19,6 +19,30 @@ for (const [title, change, expected] of [
   ['no readable settings', { settings: {} }, /^$/],
   ['a pending setting', { pendingSettings: ['archive_mode'] }, /archive_mode does not apply/],
   ['a further variable', { variables: ['KEY'] }, /a lacks variables .*: KEY/],
+  [
+    'a lower limit',
+    { loweredLimits: ['max_connections'] },
+    /on b: the lower value of max_connections has no/,
+  ],
+  ['the name of a slot', { hasSlotName: true }, /on b: primary_slot_name has no effect/],
+  ['its log among the data', { logsIntoData: true }, /on b: log_directory is inside the data folder/],
+  [
+    'a misread variable',
+    { misreadLines: ['/environment, line 3'] },
+    /on b: \/environment, line 3 is not read/,
+  ],
+  ['no lines for the standbys', { admitsPeers: false }, /on b: pg_hba.conf lacks .*script run postgresql/],
+  [
+    'other login rules',
+    { loginRules: { 'pg_hba.conf': '2' } },
+    /^WARNING: postgresql: the rules of pg_hba.conf differ between a and b[^\n]*\n$/,
+  ],
+  [
+    'further settings of its own',
+    { furtherSettings: { work_mem: '2', jit: '1', port_of_b: '1' } },
+    /^INFO: postgresql: settings differ between a and b: work_mem, port_of_b;[^\n]*\n$/,
+  ],
+  ['no server, or the release 0.6.0', { furtherSettings: undefined, loginRules: undefined }, /^$/],
 ] as const)
   test(`the health of a host with ${title}`, async () => {
     const hosts = new DatabaseHosts();
@@ -34,8 +58,9 @@ test('a stop of the database names its unlogged tables, and only a terminal gets
   const { session } = hosts.createSession();
   Object.assign(session.io, { isTerminal: true });
   session.promptUser = async () => 'n';
-  assert.equal(await confirmUnloggedTables(session, ['postgresql-server']), false);
-  assert.equal(await confirmUnloggedTables(session, ['power']), true);
+  const confirm = async (id: string) => confirmUnloggedTables(session, await auditPrimaries(session, [id]));
+  assert.equal(await confirm('postgresql-server'), false);
+  assert.equal(await confirm('power'), true);
   const { status, errors } = await hosts.crm('resource stop postgresql', { force: false });
   assert.match(errors, /unlogged tables: shop.public.baskets/);
   assert.equal(status, 0);

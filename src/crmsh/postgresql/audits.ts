@@ -1,6 +1,5 @@
 /** Warnings that need a look at the hosts of a database: for the health, and before a restart. */
-import { isExpectedFailure } from '../../core/base/failure.ts';
-import { formatList } from '../../core/base/text.ts';
+import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import { adviseOnFork, listDatabases } from '../../core/health/postgresql.ts';
 import { AGENT } from '../../core/postgresql/attributes.ts';
 import { formatScript } from '../../core/postgresql/restore-ban.ts';
@@ -13,8 +12,12 @@ import { hostTime } from '../../system/clock.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { type Copy, readPairs, runSetup } from './database.ts';
-
-type Audited = Pick<ClusterHost, 'name'> & Pick<HostFacts, 'audit'>;
+import {
+  type Audited,
+  compareFurtherSettings,
+  compareSettings,
+  listSettingWarnings,
+} from './settings-findings.ts';
 
 const MAX_TABLES = 20;
 
@@ -60,30 +63,8 @@ export function describeStarter({ name, isEnabled, dependents }: Starter): reado
 export const describeCronJob = (place: string): string =>
   `the job of cron in ${place} starts PostgreSQL, which can become a second primary; delete that job`;
 
-/** A login and a unit set these in their own ways. */
-const OF_ACCOUNT = ['HOME', 'PATH', 'USER', 'LOGNAME'];
-
-export function compareSettings(copies: readonly Audited[]): readonly string[] {
-  const audits = copies.flatMap(({ name, audit }) =>
-    audit === undefined || Object.keys(audit.settings).length === 0 ? [] : { name, ...audit },
-  );
-  const listNames = (group: typeof audits): string => group.map(({ name }) => name).join(', ');
-  const settings = Object.keys(audits[0]?.settings ?? {}).flatMap(setting => {
-    const groups = [...Map.groupBy(audits, audit => audit.settings[setting]).values()];
-    if (groups.length === 1) return [];
-    return `${setting} differs between ${groups.map(listNames).join(' and ')}, so a failover changes it; set it on each node`;
-  });
-  const allVariables = new Set(audits.flatMap(({ variables }) => variables));
-  const variables = audits.flatMap(({ name, variables }) => {
-    const missing = [...allVariables].filter(other => ![...variables, ...OF_ACCOUNT].includes(other));
-    if (missing.length === 0) return [];
-    return `${name} lacks variables of another node, which archive_command may need: ${formatList(missing)}`;
-  });
-  return [...settings, ...variables];
-}
-
-const auditCopy = (session: Session, host: ClusterHost, { xml }: ResourceStatus) =>
-  runSetup(session, [host], () => ({ ...readPairs(xml), audits: true }), {
+const auditCopies = (session: Session, hosts: readonly ClusterHost[], { xml }: ResourceStatus) =>
+  runSetup(session, hosts, () => ({ ...readPairs(xml), audits: true }), {
     ...GLANCE,
     purpose: 'check PostgreSQL',
   });
@@ -103,6 +84,8 @@ function listUndoneSetup(id: string, { audit, password }: HostFacts): readonly s
   const faults = [
     audit?.lacksRoleInclude &&
       'postgresql.conf lacks the line that includes pg_stat_tmp/pacemaker.conf, so a restart by hand in maintenance can lose commits',
+    audit?.admitsPeers === false &&
+      'pg_hba.conf lacks the lines for the replication, so a failover can shut the standbys out',
     password === undefined && 'the password for the replication is missing',
   ];
   return faults.flatMap(fault =>
@@ -120,7 +103,7 @@ export async function auditDatabases(
     const active = instances.flatMap(({ activeOn }) => activeOn.map(({ name }) => name));
     const results = await Promise.all(
       hosts.map(async host => {
-        const result = await auditCopy(session, host, primitive);
+        const result = await auditCopies(session, [host], primitive);
         // A node that only votes has no PostgreSQL.
         return isExpectedFailure(result) && !active.includes(host.name) ? [] : result;
       }),
@@ -131,42 +114,68 @@ export async function auditDatabases(
       .flatMap(result => (isExpectedFailure(result) ? [] : result))
       .filter(({ name, password }) => password !== undefined || active.includes(name));
     for (const copy of copies)
-      for (const text of [...listHostWarnings(copy), ...listUndoneSetup(id, copy)])
+      for (const text of [
+        ...listHostWarnings(copy),
+        ...listSettingWarnings(copy),
+        ...listUndoneSetup(id, copy),
+      ])
         session.warn(`${id} on ${copy.name}: ${text}`);
     for (const text of compareSettings(copies)) session.warn(`${id}: ${text}`);
+    for (const text of compareFurtherSettings(copies)) session.info(`${id}: ${text}`);
   }
 }
 
-/** Before a command that stops the primary of these resources. Only a terminal gets a question. Returns whether the command may go on. */
-export async function confirmUnloggedTables(session: Session, ids: readonly string[]): Promise<boolean> {
-  if (session.usesCibFile) return true;
+export interface AuditedPrimary {
+  readonly id: string;
+  readonly server: string;
+  /** The name of its node. */
+  readonly primary: string;
+  readonly facts: (Audited & HostFacts) | Failure;
+}
+
+/** Before a command that stops these resources: the primaries of the databases among them. */
+export async function auditPrimaries(
+  session: Session,
+  ids: readonly string[],
+): Promise<readonly AuditedPrimary[]> {
+  if (session.usesCibFile) return [];
   // The command itself reports a missing cluster. The whole CIB can be large.
   const xpath = `/cib/configuration/resources/clone/primitive[@type='${AGENT.type}']`;
-  if (!(await session.request({ kind: 'cib', operation: 'query', xpath })).ok) return true;
+  if (!(await session.request({ kind: 'cib', operation: 'query', xpath })).ok) return [];
   const reply = await session.request({ kind: 'cib', operation: 'query' });
-  if (!reply.ok || reply.output === undefined) return true;
-  const warnings: string[] = [];
+  if (!reply.ok || reply.output === undefined) return [];
+  const primaries: AuditedPrimary[] = [];
   for (const { id, server, instances } of listDatabases(
     readClusterStatus({ cib: reply.output, ...hostTime() }),
   )) {
-    const primary = instances.find(({ role }) => role === 'Promoted');
-    if (primary === undefined || !(ids.includes(id) || ids.includes(server))) continue;
-    const hosts = await selectHosts(
-      session,
-      primary.activeOn.map(({ name }) => name),
-    );
-    for (const host of isExpectedFailure(hosts) ? [] : hosts) {
-      const copies = await auditCopy(session, host, primary);
-      if (isExpectedFailure(copies))
-        session.warn(`any unlogged table of ${id} will be emptied (${copies.message})`);
-      else warnings.push(...copies.flatMap(describeUnloggedTables));
-    }
+    const instance = instances.find(({ role }) => role === 'Promoted');
+    const primary = instance?.activeOn[0]?.name;
+    if (instance === undefined || primary === undefined || !(ids.includes(id) || ids.includes(server)))
+      continue;
+    const hosts = await selectHosts(session, [primary]);
+    const copies = isExpectedFailure(hosts) ? hosts : await auditCopies(session, hosts, instance);
+    for (const facts of isExpectedFailure(copies) ? [copies] : copies)
+      primaries.push({ id, server, primary, facts });
   }
-  for (const text of warnings) session.warn(text);
-  return warnings.length === 0 || confirmOnTerminal(session);
+  return primaries;
 }
 
-export async function confirmOnTerminal(session: Session): Promise<boolean> {
+/** Returns whether the command may go on. */
+export async function confirmUnloggedTables(
+  session: Session,
+  primaries: readonly AuditedPrimary[],
+): Promise<boolean> {
+  const warnings: string[] = [];
+  for (const { id, facts } of primaries)
+    if (isExpectedFailure(facts))
+      session.warn(`any unlogged table of ${id} will be emptied (${facts.message})`);
+    else warnings.push(...describeUnloggedTables(facts));
+  for (const text of warnings) session.warn(text);
+  return warnings.length === 0 || confirmOnTerminal(session, 'Empty these tables');
+}
+
+/** Only a terminal gets the question: a script keeps its exit status. */
+export async function confirmOnTerminal(session: Session, question: string): Promise<boolean> {
   if (!session.io.isTerminal || session.promptUser === undefined) return true;
-  return (await session.confirm('Empty these tables')) || session.error('nothing was changed');
+  return (await session.confirm(question)) || session.error('nothing was changed');
 }

@@ -11,7 +11,7 @@ import type { SetupJob } from '../../postgresql/setup.ts';
 import { commitDraft, reportProblems, verifyDraft } from '../cib/commit.ts';
 import { loadStatements } from '../cib/load.ts';
 import type { Session } from '../session/session.ts';
-import { compareSettings, confirmOnTerminal, describeFork, describeUnloggedTables } from './audits.ts';
+import { confirmOnTerminal, describeFork, describeUnloggedTables } from './audits.ts';
 import {
   type Copy,
   type Database,
@@ -24,6 +24,7 @@ import {
   type Values,
 } from './database.ts';
 import { isUnprepared, listSetupObstacles } from './obstacles.ts';
+import { compareSettings, listSettingWarnings } from './settings-findings.ts';
 import { SETUP } from './templates.ts';
 import { watchCopies } from './watch-copies.ts';
 
@@ -226,9 +227,10 @@ export async function setUpDatabase(
   // Settings in the data folder arrive with the copy.
   const configured = copies.filter(copy => copy.hasSeparateSettings || !replaced.includes(copy));
   const forks = isNew ? [] : replaced.flatMap(copy => describeFork(database.id, source, copy));
-  for (const text of [...compareSettings(configured), ...forks, ...unlogged]) session.warn(text);
+  const ofHosts = configured.flatMap(copy => listSettingWarnings(copy).map(text => `${copy.name}: ${text}`));
+  for (const text of [...ofHosts, ...compareSettings(configured), ...forks, ...unlogged]) session.warn(text);
   if (isPlan) return true;
-  if (unlogged.length > 0 && !(await confirmOnTerminal(session))) return false;
+  if (unlogged.length > 0 && !(await confirmOnTerminal(session, 'Empty these tables'))) return false;
   if (!session.accept(await prepareHosts(session, database, surveyed))) return false;
   if (isNew) {
     if (!session.accept(await recordPrimary(session, database, source))) return false;

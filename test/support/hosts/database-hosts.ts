@@ -3,6 +3,7 @@ import { instant } from '../../../src/core/base/time.ts';
 import { performCall } from '../../../src/core/cib/perform-call.ts';
 import { CibDraft } from '../../../src/core/injection/cib-draft.ts';
 import type { ClientReply, ClientRequest } from '../../../src/core/messages/client.ts';
+import type { Report } from '../../../src/core/postgresql/decision.ts';
 import { settle } from '../../../src/core/rehearsal/settle.ts';
 import { readClusterStatus } from '../../../src/core/status/read-cluster-status.ts';
 import { element, type XmlElement } from '../../../src/core/xml/element.ts';
@@ -34,6 +35,8 @@ export const AUDIT: Audit = {
   lacksRoleInclude: false,
   cannotReadArchive: false,
   settings: { archive_mode: 'on' },
+  furtherSettings: { work_mem: '1', jit: '1' },
+  loginRules: { 'pg_hba.conf': '1' },
   pendingSettings: [],
   variables: [],
 };
@@ -42,6 +45,7 @@ type FakeCopy = { -readonly [Key in keyof HostFacts]: HostFacts[Key] } & {
   /** The agent publishes this, and leaves the copy alone. */
   state?: string;
   isManaged?: boolean;
+  report?: Partial<Report>;
 };
 
 const createCopy = (i: number): FakeCopy => ({
@@ -156,6 +160,10 @@ export class DatabaseHosts {
     }
     if (call.kind === 'attribute' && call.operation === 'delete') this.#change(`${call.node}: delete report`);
     if (call.kind === 'controller' && call.operation === 'refresh') this.#change(`${call.node}: clean up`);
+    if (call.kind === 'attribute' && call.operation === 'query' && call.name?.endsWith('-report')) {
+      const value = JSON.stringify(this.copies[call.node].report);
+      return { ok: true, output: element('attributes', {}, [element('attribute', { value })]) };
+    }
     const states = Object.entries(this.copies).map(([host, { state, role }]) =>
       element('attribute', { host, value: state ?? role }),
     );

@@ -1,0 +1,76 @@
+/** What the set-up and the health print about the settings of the hosts: names and places, but never a value. */
+import { formatList } from '../../core/base/text.ts';
+import type { Audit } from '../../postgresql/audit.ts';
+
+export interface Audited {
+  readonly name: string;
+  readonly audit?: Audit | undefined;
+}
+
+/** The settings of one host that do not have the effect that a person expects. */
+export function listSettingWarnings({ audit }: Audited): readonly string[] {
+  const { loweredLimits = [], hasSlotName, logsIntoData, misreadLines = [] } = audit ?? {};
+  return [
+    ...loweredLimits.map(
+      name =>
+        `the lower value of ${name} has no effect, because a start by the cluster keeps that of the data; to lower it, first restart the primary by hand in maintenance`,
+    ),
+    ...(hasSlotName ? ['primary_slot_name has no effect, because the standbys use no slots; delete it'] : []),
+    ...(logsIntoData
+      ? [
+          'log_directory is inside the data folder, so a rewind after a crash replaces the log of that crash; name a folder outside of it',
+        ]
+      : []),
+    ...misreadLines.map(place => `${place} is not read as it is written; use the form NAME = 'value'`),
+  ];
+}
+
+/** The names whose digests differ, by a text such as `a, b and c`. A host without that field takes no part. */
+function findDifferences(
+  copies: readonly Audited[],
+  field: 'settings' | 'furtherSettings' | 'loginRules',
+): readonly { readonly name: string; readonly hosts: string }[] {
+  const compared = copies.flatMap(({ name, audit }) => {
+    const digests = new Map(Object.entries(audit?.[field] ?? {}));
+    return digests.size === 0 ? [] : { host: name, digests };
+  });
+  return [...new Set(compared.flatMap(({ digests }) => [...digests.keys()]))].flatMap(name => {
+    const groups = [...Map.groupBy(compared, ({ digests }) => digests.get(name)).values()];
+    const hosts = groups.map(group => group.map(({ host }) => host).join(', ')).join(' and ');
+    return groups.length === 1 ? [] : { name, hosts };
+  });
+}
+
+/** A login and a unit set these in their own ways. */
+const OF_ACCOUNT = ['HOME', 'PATH', 'USER', 'LOGNAME'];
+
+function compareVariables(copies: readonly Audited[]): readonly string[] {
+  const audits = copies.flatMap(({ name, audit }) =>
+    audit === undefined || Object.keys(audit.settings).length === 0 ? [] : { name, ...audit },
+  );
+  const allVariables = new Set(audits.flatMap(({ variables }) => variables));
+  return audits.flatMap(({ name, variables }) => {
+    const missing = [...allVariables].filter(other => ![...variables, ...OF_ACCOUNT].includes(other));
+    if (missing.length === 0) return [];
+    return `${name} lacks variables of another node, which archive_command may need: ${formatList(missing)}`;
+  });
+}
+
+/** The differences with which a failover ends the archiving, or shuts clients out. */
+export const compareSettings = (copies: readonly Audited[]): readonly string[] => [
+  ...findDifferences(copies, 'settings').map(
+    ({ name, hosts }) => `${name} differs between ${hosts}, so a failover changes it; set it on each node`,
+  ),
+  ...findDifferences(copies, 'loginRules').map(
+    ({ name, hosts }) =>
+      `the rules of ${name} differ between ${hosts}, so a failover can shut clients out; give each node the same ones, in the same order`,
+  ),
+  ...compareVariables(copies),
+];
+
+/** These differences can be intended. */
+export const compareFurtherSettings = (copies: readonly Audited[]): readonly string[] =>
+  [...Map.groupBy(findDifferences(copies, 'furtherSettings'), ({ hosts }) => hosts)].map(
+    ([hosts, differences]) =>
+      `settings differ between ${hosts}: ${differences.map(({ name }) => name).join(', ')}; those in a file local.conf are not compared`,
+  );
