@@ -92,6 +92,8 @@ const NEWER = { b: { mark: at(200) }, force: true };
 for (const [line, situation, message, expected] of [
   ['postgresql ip=192.0.2.9', { text: NODES }, /needs values/, []],
   ['postgresql ip=192.0.2.2 primary=a', { text: NODES }, /no free IP address/, []],
+  ['postgresql ip=192.0.2.2/24 primary=a', { text: NODES }, /ip=192.0.2.2 is no free IP address/, []],
+  ['postgresql ip=db primary=a strict=maybe', { text: NODES }, /"db" for ip.*"maybe" for strict/s, []],
   ['postgresql ip=192.0.2.9 primary=c', { text: NODES }, /no node "c"/, []],
   [
     'postgresql ip=192.0.2.9 primary=b',

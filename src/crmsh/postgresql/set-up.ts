@@ -5,7 +5,6 @@ import { assert } from '../../core/base/assert.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
-import { parseBoolean } from '../../core/model/boolean.ts';
 import { attribute, idOf, walk } from '../../core/xml/element.ts';
 import type { SetupJob } from '../../postgresql/setup.ts';
 import { commitDraft, reportProblems, verifyDraft } from '../cib/commit.ts';
@@ -37,8 +36,7 @@ function findRequestProblem(
   if (parameters !== undefined) {
     const address = status.resourceById.get(`${id}-address`);
     const present: Values = { strict: 'false', ...parameters, ...(address && readPairs(address.xml)) };
-    const read = (pairs: Values, key: string) =>
-      key === 'strict' ? parseBoolean(pairs[key] ?? '') : pairs[key];
+    const read = (pairs: Values, key: string) => SETUP.parameters[key]?.type?.read(pairs[key] ?? '', pairs);
     const changed = ['ip', 'cidr_netmask', 'strict', 'pgdata', 'bindir'].find(
       key => key in values && read(values, key) !== read(present, key),
     );
@@ -46,9 +44,7 @@ function findRequestProblem(
   }
   if (values.ip === undefined || primary === undefined)
     return 'postgresql needs values for: ip (IP address for the clients), primary (node that has the data)';
-  if (isIP(values.ip) === 0 || hosts.some(({ address }) => address === values.ip))
-    return `ip=${values.ip} is no free IP address`;
-  if (parseBoolean(values.strict ?? 'false') === undefined) return 'strict must be true or false';
+  if (hosts.some(({ address }) => address === values.ip)) return `ip=${values.ip} is no free IP address`;
   const node = status.nodeByName.get(primary);
   return node?.online && !node.standby && !node.maintenance
     ? undefined

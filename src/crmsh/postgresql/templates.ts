@@ -1,7 +1,9 @@
 /** The scripts for PostgreSQL. Unlike the others, they also change the hosts, so only the shell has them. */
+import * as types from '../../core/crm-language/recipes/parameter-types.ts';
 import type { Template } from '../../core/crm-language/recipes/templates.ts';
 
 const REPLACE = {
+  type: types.NAMES,
   help: 'nodes whose data may be replaced by a copy, with commas between them',
   isOptional: true,
 } as const;
@@ -10,14 +12,30 @@ export const SETUP: Template = {
   category: 'Database',
   summary: 'a replicated PostgreSQL on all nodes, with an address that follows its primary',
   parameters: {
-    ip: { help: 'IP address for the clients; required at the first run', isOptional: true },
-    primary: { help: 'node that has the data; required at the first run', isOptional: true },
+    ip: {
+      type: types.ADDRESS,
+      help: 'IP address for the clients; required at the first run',
+      isOptional: true,
+    },
+    primary: {
+      type: types.NAME,
+      help: 'node that has the data; required at the first run',
+      isOptional: true,
+    },
     replace: REPLACE,
-    keep: { help: 'false: delete the replaced data first, where two copies do not fit', isOptional: true },
-    cidr_netmask: { help: 'length of the network part, such as 24', isOptional: true },
-    strict: { help: 'true: commits wait while there is no standby', isOptional: true },
-    pgdata: { help: 'data folder, if the installation has several or an unusual one', isOptional: true },
-    bindir: { help: 'folder of the programs, if it is an unusual one', isOptional: true },
+    keep: {
+      type: types.BOOLEAN,
+      help: 'false: delete the replaced data first, where two copies do not fit',
+      isOptional: true,
+    },
+    cidr_netmask: { type: types.NETMASK, help: 'length of the network part, such as 24', isOptional: true },
+    strict: { type: types.BOOLEAN, help: 'true: commits wait while there is no standby', isOptional: true },
+    pgdata: {
+      type: types.PATH,
+      help: 'data folder, if the installation has several or an unusual one',
+      isOptional: true,
+    },
+    bindir: { type: types.PATH, help: 'folder of the programs, if it is an unusual one', isOptional: true },
   },
   text: `primitive {id}-server ocf:pacemaker:PostgreSQL params pgdata={pgdata} bindir={bindir} strict={strict} \\
   op start timeout=60s op stop timeout=120s op promote timeout=600s op demote timeout=180s op notify timeout=60s \\
@@ -33,8 +51,12 @@ export const RESTORE: Template = {
   category: 'Database',
   summary: 'take PostgreSQL back to a point in time, with your backup tool',
   parameters: {
-    primary: { help: 'node that you restore' },
-    step: { help: 'begin: stop all copies; finish: promote the restored one, and copy it', default: 'begin' },
+    primary: { type: types.NAME, help: 'node that you restore' },
+    step: {
+      type: types.chooseFrom('begin', 'finish'),
+      help: 'begin: stop all copies; finish: promote the restored one, and copy it',
+      default: 'begin',
+    },
   },
   text: '',
 };
@@ -42,6 +64,6 @@ export const RESTORE: Template = {
 export const TAKEOVER: Template = {
   category: 'Database',
   summary: 'promote a copy of PostgreSQL that can lack commits',
-  parameters: { primary: { help: 'node to promote' }, replace: REPLACE },
+  parameters: { primary: { type: types.NAME, help: 'node to promote' }, replace: REPLACE },
   text: '',
 };
