@@ -140,7 +140,7 @@ testOnHosts(
       await expectRows('node1', 102);
     });
     await context.test('a reload, a node for reports, and a broken archive', async () => {
-      await openPage(site, 'operating/postgresql-changes.md')('reports.conf');
+      await openPage(site, 'operating/postgresql-changes.md')('local.conf');
       await site.waitForStates(({ node2 }) => node2 === 'synchronous standby');
       assert.equal(await site.query('node2', 'SHOW work_mem'), '16MB');
       await site.query('node1', "ALTER SYSTEM SET archive_command = 'false'");
@@ -165,7 +165,7 @@ testOnHosts(
     );
     const follow = openPage(site, 'operating/postgresql-changes.md');
     await follow('memory.conf');
-    await follow('reports.conf', () => 'true');
+    await follow('local.conf', () => 'true');
     await follow('pgdata=');
     await site.expectWhole();
     assert.match(await site.client.query('SHOW server_version'), /^17/);
