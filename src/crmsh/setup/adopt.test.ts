@@ -227,8 +227,7 @@ test('adopt ends with one line on early-monitor and self-heal, unless it has gon
     ['2.1.5-a3f44794f94', false],
   ]) {
     const pair = `<nvpair id="version" name="dc-version" value="${version}"/>`;
-    const properties = `<crm_config><cluster_property_set id="own">${pair}</cluster_property_set></crm_config>`;
-    const edit = output => output.replace(/<crm_config\/>|<crm_config>.*<\/crm_config>/s, properties);
+    const edit = output => output.replace('</cluster_property_set>', `${pair}$&`);
     const { adopt, takeErrors, takeOutput } = createBench({ edit });
     assert.ok(await adopt('-y', 'pacemaker-ts'), takeErrors());
     assert.equal(/early-monitor=true self-heal=true\n$/.test(takeOutput()), isAdvised, version);
