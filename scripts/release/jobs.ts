@@ -1,4 +1,4 @@
-/** The list of the jobs that run before a release. */
+/** The jobs of a release: the gate, which tests each subject once, and the campaigns. */
 import { globSync } from 'node:fs';
 import {
   ANSIBLE_ROLE,
@@ -23,7 +23,25 @@ export interface ReleaseJob {
   readonly minutes: number;
   /** It measures a time, or uses all processors. */
   readonly runsAlone?: boolean;
+  /** It counts only if it has run on the released code. A campaign counts on any commit. */
+  readonly isGate?: boolean;
 }
+
+/** Together they must fit into two hours on two processors. */
+export const GATE: readonly string[] = [
+  'tests',
+  'sim/fresh-seeds',
+  ...Object.values({
+    upgrades: 'upgrade healing-upgrade adopt',
+    safety: 'safety exerciser twin',
+    fencing: 'fence-agents sbd',
+    postgresql: 'postgresql-two-nodes postgresql-upgrade postgresql-backups postgresql-set-up',
+    packages: 'package installation rpm-managers',
+    services: 'guide own-application systemd dying-units',
+    commands: 'setup roll restore web secrets',
+    remoteNodes: 'remote remoted',
+  }).flatMap(names => names.split(' ').map(name => `lab/${name}`)),
+];
 
 const LAB = [ROOT, PACKAGES];
 const PATRONI = needPackages('patroni etcd-server python3-etcd');
@@ -138,12 +156,12 @@ export const findFirstSeed = (version: string): number =>
 
 export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
   const seeds = (count: number): string => `--seeds ${firstSeed}..${firstSeed + count - 1}`;
-  return [
+  const jobs: readonly ReleaseJob[] = [
     {
       name: 'tests',
       command: 'bash .ci/run --without-labs',
       needs: [...LAB, CONFORMANCE, PACEMAKER_SOURCE],
-      minutes: 40,
+      minutes: 30,
       runsAlone: true,
     },
     { name: 'full-sweeps', command: runTests(FULL_SWEEPS, 'FULL_SWEEP=1'), needs: [], minutes: 120 },
@@ -152,6 +170,12 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
       command: runTests('test/postgresql/*.test.ts'),
       needs: [...LAB, needPostgresql(18)],
       minutes: 5,
+    },
+    {
+      name: 'sim/fresh-seeds',
+      command: `node scripts/tests/commit-seeds.ts ${firstSeed + 5000} 300`,
+      needs: [],
+      minutes: 12,
     },
     createSimulation('seeds', seeds(1000), 30),
     createSimulation('remotes', `${seeds(300)} --remotes`, 15),
@@ -180,4 +204,5 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
     // With 100 resources on two slow cores, Pacemaker kills its own busy CIB manager, and the node is fenced.
     createFigure('eight-hosts', 'beside-pacemaker.ts --hosts 8 --resources 50', 10),
   ];
+  return jobs.map(job => ({ ...job, isGate: GATE.includes(job.name) }));
 }

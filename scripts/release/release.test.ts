@@ -2,42 +2,43 @@ import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { after, test } from 'node:test';
-import { LAB_SETTINGS, listReleaseJobs } from './jobs.ts';
-import {
-  findReportFaults,
-  formatReport,
-  importReport,
-  judgeJob,
-  REPORT_PATH,
-  WAIVERS_PATH,
-} from './report.ts';
+import { GATE, LAB_SETTINGS, listReleaseJobs } from './jobs.ts';
+import { formatReport, parseReport } from './report.ts';
 import { Results } from './results.ts';
 import { runJobs } from './run.ts';
+import { findLastResult, judgeJob, WAIVERS_PATH } from './verdicts.ts';
 
 const folder = mkdtempSync(`${tmpdir()}/release-`);
 after(() => rmSync(folder, { recursive: true }));
 let commits = 0;
 const createResults = () => new Results({ folder, commit: String(++commits).padEnd(40, 'a') });
-const PASSED = { commit: 'a'.repeat(40), seconds: 1, skipped: [] };
+const [GATE_JOB, CAMPAIGN] = [{ name: 'lab/upgrade', isGate: true }, { name: 'lab/night' }];
+const pass = commit => ({ commit, seconds: 1 });
+const fail = commit => ({ ...pass(commit), failure: 'exit 1' });
 
 async function run(commands, options = {}) {
-  const results = createResults();
+  const { results = createResults() } = options;
   const jobs = Object.entries(commands).map(([name, command]) => ({
     name,
     command,
     needs: [],
     minutes: options.minutes ?? 1,
+    isGate: options.isGate,
   }));
   const { signal } = new AbortController();
   await runJobs(jobs, {
     results,
+    waivers: {},
     concurrency: 1,
     signal,
     isUnchanged: () => true,
     onEnd: () => {},
     ...options,
   });
-  return { results, judge: (name, waivers = {}) => judgeJob(name, results.read(name), waivers).state };
+  return {
+    results,
+    judge: (name, waivers = {}) => judgeJob({ name }, { result: results.read(name), waivers }).state,
+  };
 }
 
 test('a failed job keeps its log, cannot be waived, and does not end the run', async () => {
@@ -48,10 +49,13 @@ test('a failed job keeps its log, cannot be waived, and does not end the run', a
 });
 
 test('a skipped test fails its job, unless it is waived by its name with a reason', async () => {
-  const { judge } = await run({ disks: `echo '{"title":"sbd","skip":"no watchdog"}' >>"$SKIPPED_TESTS"` });
+  const judgeWith = async waivers =>
+    (
+      await run({ disks: `echo '{"title":"sbd","skip":"no watchdog"}' >>"$SKIPPED_TESTS"` }, { waivers })
+    ).judge('disks');
   for (const waivers of [{}, { disks: 'a reason' }, { 'disks: sbd': '' }])
-    assert.equal(judge('disks', waivers), 'failed');
-  assert.equal(judge('disks', { 'disks: sbd': 'a reason' }), 'passed');
+    assert.equal(await judgeWith(waivers), 'failed');
+  assert.equal(await judgeWith({ 'disks: sbd': 'a reason' }), 'passed');
 });
 
 test('an interruption keeps the finished results, and leaves the other jobs open', async () => {
@@ -83,43 +87,58 @@ test('a job during which the files have changed has no result', async () => {
   assert.equal((await run({ good: 'true' }, { isUnchanged: () => answers.shift() })).judge('good'), 'open');
 });
 
-test('only a success is carried over, with its commit, and never over a newer result', () => {
-  const [earlier, later] = [createResults(), createResults()];
-  for (const name of ['good', 'broken']) earlier.write(name, PASSED);
-  earlier.write('bad', { ...PASSED, failure: 'exit 1' });
-  later.write('broken', { ...PASSED, failure: 'exit 1' });
-  assert.equal(later.carry('good', earlier, 'only the manual'), undefined);
-  assert.equal(judgeJob('good', later.read('good'), {}).notes[0], 'from aaaaaaaa: only the manual');
-  for (const name of ['bad', 'absent']) assert.match(later.carry(name, earlier, 'why'), /has not passed/);
-  assert.match(later.carry('broken', earlier, 'why'), /has a result/);
+test('a repetition on the same commit ends the failure of a job of the gate, but not that of a campaign', async () => {
+  for (const [isGate, state] of [
+    [true, 'passed'],
+    [false, 'failed'],
+  ]) {
+    const { results } = await run({ job: 'false' }, { isGate });
+    assert.equal((await run({ job: 'true' }, { isGate, results })).judge('job'), state);
+  }
 });
 
-test('a report counts only for the same code, and with each job', () => {
-  const report = formatReport(PASSED.commit, { good: PASSED, late: undefined }, {});
+test('a job of the gate counts only on the present code, and cannot be waived', () => {
+  const judge = (job, result) =>
+    judgeJob(job, { result, isPresentCode: commit => commit === 'bb', waivers: { [job.name]: 'why' } }).state;
+  const results = [pass('bb'), pass('aa'), fail('bb'), fail('aa'), undefined];
   assert.deepEqual(
-    findReportFaults(report, ['good'], () => [REPORT_PATH]),
-    [],
+    results.map(result => judge(GATE_JOB, result)),
+    ['passed', 'open', 'failed', 'open', 'open'],
   );
   assert.deepEqual(
-    findReportFaults(report, ['good', 'late', 'new'], () => ['bin/crm']),
-    ['bin/crm has changed since the report', 'late has not passed', 'new has not passed'],
+    results.map(result => judge(CAMPAIGN, result)),
+    ['passed', 'passed', 'failed', 'failed', 'waived'],
   );
-  assert.match(findReportFaults('', [], () => [])[0], /is missing/);
 });
 
-test('a report restores its results, and replaces none of this clone', () => {
-  const results = createResults();
-  const bad = { ...PASSED, failure: 'exit 1' };
-  const carried = {
-    ...PASSED,
-    carriedBecause: 'a | b\nc',
-    skipped: [{ title: 'sbd', reason: 'no watchdog' }],
-  };
-  results.write('broken', bad);
-  const reported = { 'lab/two-sites': carried, bad, late: undefined, broken: PASSED };
-  importReport({ report: formatReport(results.commit, reported, {}), folder });
-  for (const [job, result] of Object.entries({ ...reported, broken: bad }))
-    assert.deepEqual(results.read(job), result);
+test('the result on the later commit counts, whether the report or this clone has it', () => {
+  const find = (stored, reported) => findLastResult(CAMPAIGN, { stored, reported }, ['cc', 'bb', 'aa']);
+  assert.deepEqual(find([fail('bb'), pass('aa')], pass('a')), fail('bb'));
+  assert.deepEqual(find([fail('aa')], pass('b')), pass('b'));
+  assert.deepEqual(find([pass('aa')], fail('b')), fail('b'));
+  assert.deepEqual(find([pass('bb')], fail('b')), fail('b'));
+  assert.deepEqual(find([], fail('ff')), fail('ff'));
+});
+
+test('a report has one line for each job, and restores the results that count', () => {
+  const report = formatReport([
+    { job: GATE_JOB, state: 'passed', result: pass('a'.repeat(40)) },
+    { job: { name: 'tests', isGate: true }, state: 'open', result: pass('cc') },
+    { job: CAMPAIGN, state: 'failed', result: fail('bb') },
+  ]);
+  assert.equal(report.match(/^\| (?:lab|tests)/gm).length, 3);
+  const results = parseReport(report);
+  assert.deepEqual([...results.keys()], [GATE_JOB.name, CAMPAIGN.name]);
+  assert.deepEqual(results.get(GATE_JOB.name), pass('a'.repeat(10)));
+  assert.notEqual(results.get(CAMPAIGN.name).failure, undefined);
+});
+
+test('the estimates of the gate fit into two hours on two processors', () => {
+  const gate = listReleaseJobs(1).filter(({ isGate }) => isGate);
+  assert.equal(gate.length, GATE.length);
+  assert.ok(
+    gate.reduce((sum, { minutes, runsAlone }) => sum + (runsAlone ? minutes : minutes / 2), 0) <= 120,
+  );
 });
 
 test('the list names only jobs and files that exist', () => {

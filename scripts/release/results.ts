@@ -3,13 +3,10 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { dirname, join } from 'node:path';
 
 export interface JobResult {
-  /** On which the job has run. */
+  /** On which the job has run. A report has only the first digits. */
   readonly commit: string;
   readonly seconds: number;
   readonly failure?: string | undefined;
-  readonly skipped: readonly { readonly title: string; readonly reason: string }[];
-  /** Why the later changes cannot affect a result that was carried over. */
-  readonly carriedBecause?: string;
 }
 
 export class Results {
@@ -22,9 +19,11 @@ export class Results {
   }
 
   locate(job: string, extension: 'json' | 'log' | 'tests'): string {
-    const path = join(this.#folder, `${job}.${extension}`);
-    mkdirSync(dirname(path), { recursive: true });
-    return path;
+    return join(this.#folder, `${job}.${extension}`);
+  }
+
+  prepare(job: string): void {
+    mkdirSync(dirname(this.locate(job, 'json')), { recursive: true });
   }
 
   read(job: string): JobResult | undefined {
@@ -34,18 +33,8 @@ export class Results {
 
   write(job: string, result: JobResult): void {
     const path = this.locate(job, 'json');
+    this.prepare(job);
     writeFileSync(`${path}.new`, JSON.stringify(result), { flush: true });
     renameSync(`${path}.new`, path);
-  }
-
-  /** Returns the obstacle, if there is one. */
-  carry(job: string, from: Results, reason: string): string | undefined {
-    // An older success must not hide a failure of the present code.
-    if (this.read(job) !== undefined) return 'it has a result for this commit';
-    const result = from.read(job);
-    if (result === undefined || result.failure !== undefined)
-      return `it has not passed on ${from.commit.slice(0, 8)}`;
-    this.write(job, { ...result, carriedBecause: [result.carriedBecause ?? [], reason].flat().join('; ') });
-    return undefined;
   }
 }

@@ -7,6 +7,7 @@ import { type Result, readJsonLines } from '../tests/jobs.ts';
 import type { ReleaseJob } from './jobs.ts';
 import { getVariables } from './needs.ts';
 import type { Results } from './results.ts';
+import type { Waivers } from './verdicts.ts';
 
 /** Times the estimate. */
 const PATIENCE = 10;
@@ -15,6 +16,7 @@ const POLL_MS = 50;
 
 export interface RunOptions {
   readonly results: Results;
+  readonly waivers: Waivers;
   readonly concurrency: number;
   readonly signal: AbortSignal;
   /** Whether the files are still those of the commit. */
@@ -75,22 +77,25 @@ async function execute(
 }
 
 async function runJob(job: ReleaseJob, options: RunOptions): Promise<void> {
-  const { results, signal, isUnchanged } = options;
+  const { results, waivers, signal, isUnchanged } = options;
   if (signal.aborted || !isUnchanged()) return;
+  results.prepare(job.name);
   const list = results.locate(job.name, 'tests');
   writeFileSync(list, '');
   const start = performance.now();
   const failure = await execute(job, options);
   if (signal.aborted || !isUnchanged()) return;
-  const skipped = readJsonLines<Result>(list).flatMap(({ title, skip }) =>
-    skip ? { title, reason: skip } : [],
-  );
-  results.write(job.name, {
-    commit: results.commit,
-    seconds: Math.round((performance.now() - start) / 1000),
-    failure,
-    skipped,
-  });
+  const skips = readJsonLines<Result>(list)
+    .filter(({ title, skip }) => skip && !waivers[`${job.name}: ${title}`])
+    .map(({ title, skip }) => `skipped "${title}": ${skip}`);
+  // A failure that happens only now and then is still there when a repetition passes.
+  const hasFailedBefore = !job.isGate && results.read(job.name)?.failure !== undefined;
+  if (!hasFailedBefore)
+    results.write(job.name, {
+      commit: results.commit,
+      seconds: Math.round((performance.now() - start) / 1000),
+      failure: failure ?? (skips.join('; ') || undefined),
+    });
   options.onEnd(job);
 }
 

@@ -1,0 +1,53 @@
+/** Which result of a job counts, and whether it permits a release. */
+import type { ReleaseJob } from './jobs.ts';
+import type { JobResult } from './results.ts';
+
+export const WAIVERS_PATH = '.ci/release-waivers.json';
+
+/** The reasons, by `JOB`, or by `JOB: TITLE` of a skipped test. */
+export type Waivers = Readonly<Record<string, string>>;
+
+export interface Verdict {
+  readonly job: ReleaseJob;
+  readonly state: 'passed' | 'waived' | 'open' | 'failed';
+  /** The last one, even if it no longer counts. */
+  readonly result: JobResult | undefined;
+}
+
+export const isGood = ({ state }: Verdict): boolean => state === 'passed' || state === 'waived';
+
+interface Results {
+  /** The results of this clone, on the present commit and on its ancestors. The newest comes first. */
+  readonly stored: readonly JobResult[];
+  readonly reported: JobResult | undefined;
+}
+
+/** `history`: the ids of the present commit and of its ancestors, the newest first. */
+export function findLastResult(
+  { isGate }: ReleaseJob,
+  { stored: [stored], reported }: Results,
+  history: readonly string[],
+): JobResult | undefined {
+  if (stored === undefined || reported === undefined) return stored ?? reported;
+  const findAge = ({ commit }: JobResult): number => {
+    const index = history.findIndex(id => id.startsWith(commit));
+    return index < 0 ? history.length : index;
+  };
+  if (findAge(stored) !== findAge(reported)) return findAge(stored) < findAge(reported) ? stored : reported;
+  // Only a later commit ends the failure of a campaign.
+  return !isGate && reported.failure !== undefined ? reported : stored;
+}
+
+interface Evidence {
+  readonly result: JobResult | undefined;
+  /** Whether the present files are those of a commit. */
+  readonly isPresentCode: (commit: string) => boolean;
+  readonly waivers: Waivers;
+}
+
+export function judgeJob(job: ReleaseJob, { result, isPresentCode, waivers }: Evidence): Verdict {
+  const counts = result !== undefined && (!job.isGate || isPresentCode(result.commit));
+  // A waiver is for a job that cannot run, and never for one that has failed.
+  if (counts) return { job, result, state: result.failure === undefined ? 'passed' : 'failed' };
+  return { job, result, state: waivers[job.name] && !job.isGate ? 'waived' : 'open' };
+}
