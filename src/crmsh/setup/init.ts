@@ -75,7 +75,10 @@ export async function initializeCluster(session: Session, options: InitOptions):
   printOnlineNodes(session, last);
   return (
     (await addParts(session, last, options)) &&
-    printMissingParts(session, hosts, { hasFencing: options.sbd !== undefined })
+    printMissingParts(session, hosts, {
+      hasFencing: options.sbd !== undefined,
+      hasQuorumDevice: options.quorumDevice !== undefined,
+    })
   );
 }
 

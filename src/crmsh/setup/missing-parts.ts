@@ -16,7 +16,7 @@ const VIRTUAL_MACHINES: Readonly<Record<string, string>> = {
 export function printMissingParts(
   session: Session,
   hosts: readonly CandidateHost[],
-  { hasFencing }: { readonly hasFencing: boolean },
+  { hasFencing, hasQuorumDevice }: { readonly hasFencing: boolean; readonly hasQuorumDevice: boolean },
 ): true {
   const names = hosts.map(({ name }) => name);
   const lines = ['', 'Still missing:'];
@@ -32,7 +32,7 @@ export function printMissingParts(
   if (names.length === 1) {
     lines.push('', 'More nodes. On each further host:', `  crm cluster join -c ${names[0]}`);
   }
-  if (names.length === 2) {
+  if (names.length === 2 && !hasQuorumDevice) {
     lines.push(
       '',
       'A third vote: with a small further host, the half that it can reach continues after a lost connection.',

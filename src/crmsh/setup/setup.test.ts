@@ -213,7 +213,8 @@ test('init -y replaces an empty cluster only if it has another name or other lin
   assert.match(await succeed(cluster, 'cluster init -y -i eth0'), /exists already/);
   await succeed(cluster, 'cluster init -y -N node2 -i eth1');
   assert.deepEqual(listAddresses(cluster), ['10.0.1.1', '10.0.1.2']);
-  await succeed(cluster, 'cluster init -y -N node2 -n new --qnetd-hostname witness -S');
+  const output = await succeed(cluster, 'cluster init -y -N node2 -n new --qnetd-hostname witness -S');
+  assert.doesNotMatch(output, /A third vote/);
   assert.match(cluster.readConfiguration('node2'), /cluster_name: new.*witness/s);
   assert.ok(cluster.host('node2').active.has('sbd'));
 });
