@@ -55,7 +55,7 @@ function recordElement(
   resource: ResourceStatus | undefined,
 ): XmlElement {
   return element('operation', {
-    op: attribute(record.xml, 'operation_key'),
+    op: attribute(record.xml, 'operation_key') ?? attribute(record.xml, 'id'),
     node,
     call: record.call,
     rc: record.exitStatus,
