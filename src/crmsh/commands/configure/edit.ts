@@ -43,7 +43,9 @@ An active resource is deleted only with --force. The commit then stops it first;
         const [active] = session.options.force ? [] : await findActiveResources(session, [from]);
         return active === undefined
           ? renameObject(draft.cib, { from, to })
-          : failWith(`resource ${from} is active on node ${active.node}; stop it before you rename it`);
+          : failWith(
+              `resource ${from} is active on node ${active.node}; "crm --force" renames it anyway, ${active.hasMembers ? 'while its members continue' : 'which restarts it and the resources that depend on it'}`,
+            );
       });
     },
     complete: listIds,
@@ -146,8 +148,12 @@ async function deleteObjects(session: Session, words: readonly string[]): Promis
   // The primitives of a template are deleted with it.
   const primitiveIds = dependents.filter(({ kind }) => kind === 'primitive').map(({ id }) => id);
   const activeResources = isForced ? [] : await findActiveResources(session, [...ids, ...primitiveIds]);
-  for (const { id, node } of activeResources) {
-    session.error(`resource ${id} is active on node ${node}; stop it first or use --force`);
+  // The advice to stop it first would interrupt the later members of its group, and all other dependents.
+  for (const { id, node, hasMembers } of activeResources) {
+    const effect = hasMembers
+      ? 'deletes it, and keeps its members'
+      : 'ends and deletes it, while the resources that depend on it continue';
+    session.error(`resource ${id} is active on node ${node}; --force ${effect}`);
   }
   for (const id of missingIds) session.error(`object ${id} does not exist`);
   if (activeResources.length > 0 || missingIds.length > 0) return false;
@@ -245,7 +251,7 @@ function isNamedOperation(operation: XmlElement, text: string): boolean {
 async function findActiveResources(
   session: Session,
   ids: readonly string[],
-): Promise<readonly { readonly id: string; readonly node: string }[]> {
+): Promise<readonly { readonly id: string; readonly node: string; readonly hasMembers: boolean }[]> {
   const cib = await session.queryCib();
   if (cib === undefined || !listObjects(cib).some(object => ids.includes(object.id))) return [];
   const [{ readClusterStatus }, { hostTime }] = await Promise.all([
@@ -254,7 +260,9 @@ async function findActiveResources(
   ]);
   const status = readClusterStatus({ cib, ...hostTime() });
   return ids.flatMap(id => {
-    const node = status.resourceById.get(id)?.activeOn[0];
-    return node === undefined ? [] : [{ id, node: node.name }];
+    const { kind, activeOn: [node] = [] } = status.resourceById.get(id) ?? {};
+    return node === undefined
+      ? []
+      : [{ id, node: node.name, hasMembers: kind === 'group' || kind === 'clone' }];
   });
 }
