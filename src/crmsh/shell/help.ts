@@ -1,10 +1,11 @@
 import { lookUp } from '../../core/base/table.ts';
 import type { Command, Level } from '../session/command.ts';
+import { HELP_TOPICS } from '../session/help-topics.ts';
 import type { Session } from '../session/session.ts';
 import { findCommand, listCommandNames } from './find-command.ts';
 import { LEVELS, loadLevel, ROOT } from './levels.ts';
 
-/** Prints help for `help`, `help COMMAND`, `help LEVEL` or `help LEVEL COMMAND`, starting in the given level. */
+/** Prints help for `help`, `help COMMAND`, `help LEVEL`, `help LEVEL COMMAND` or `help TOPIC`, starting in the given level. */
 export async function printHelp(
   session: Session,
   levelName: string,
@@ -13,6 +14,12 @@ export async function printHelp(
   let level = await loadLevel(levelName);
   for (const topic of topics) {
     const match = findCommand(level, topic);
+    const name = (match.kind === 'none' ? topic.replace(/s?$/i, 's') : topic).toLowerCase();
+    const page = lookUp(HELP_TOPICS, name);
+    if (page !== undefined) {
+      session.write(`${name}: ${page.summary}\n\n${page.text}\n`);
+      return true;
+    }
     if (match.kind === 'none') return session.error(`no help for "${topic}"; "help" lists the commands`);
     if (match.kind === 'command') {
       session.write(formatCommandHelp(match.name, match.command));
@@ -36,7 +43,11 @@ function formatLevelHelp(level: Level): string {
       ? 'crm: the cluster shell'
       : `${level.name}: ${lookUp(LEVELS, level.name)?.summary ?? ''}`;
   const footer = '"help COMMAND" describes a command, "up" leaves the level, "quit" ends the shell.';
-  return `${title}\n\n${lines.join('')}\n  ${footer}\n`;
+  const hasTopics = level.name === ROOT || level.name === 'configure';
+  const topics = Object.entries(hasTopics ? HELP_TOPICS : {}).map(
+    ([name, { summary }]) => `  "help ${name}" explains ${summary}.\n`,
+  );
+  return `${title}\n\n${lines.join('')}\n  ${footer}\n${topics.join('')}`;
 }
 
 function formatCommandHelp(name: string, { summary, usage, aliases = [], help }: Command): string {

@@ -1,3 +1,5 @@
+import { RULE_SYNTAX } from '../../session/help-topics.ts';
+
 interface StatementHelp {
   readonly usage: string;
   readonly summary: string;
@@ -8,16 +10,14 @@ const ATTRIBUTES = `ATTRIBUTES are NAME=VALUE pairs. A score ("params 3: …") a
 while the rules match. "$id=ID" names the list, and "$id-ref=ID" reuses it in another place. A single value can be
 named and reused in the same way: $ID:NAME=VALUE, @ID.`;
 
-const RULES = `RULE is "rule [$id=ID] [$role=ROLE] [SCORE: | ATTRIBUTE:] EXPRESSION [{and | or} EXPRESSION …]".
-The default score is inf. EXPRESSION is one of
-  ATTRIBUTE [string: | number: | version:]{lt | gt | lte | gte | eq | ne} VALUE
-  defined ATTRIBUTE, not_defined ATTRIBUTE
-  date lt END, date gt START, date in start=START end=END, date in start=START FIELDS, date spec FIELDS
-FIELDS are NAME=VALUE pairs such as hours=9-17. The names are hours, monthdays, weekdays, yearsdays, months, weeks,
-years and weekyears.`;
+const RULE_TOPIC = '"crm help rules" explains rules, with examples.';
+const SET_TOPIC = '"crm help sets" explains SETS, with examples.';
+
+const RULES = `${RULE_SYNTAX}\n${RULE_TOPIC}`;
 
 const SETS = `More than two resources form resource sets. In "a b c", each resource depends on the previous one.
-The members of "( a b )" do not depend on each other. Of "[ a b ]", one active member is enough.`;
+The members of "( a b )" do not depend on each other. Of "[ a b ]", one active member is enough.
+${SET_TOPIC}`;
 
 /** Help for the statements of crm syntax. */
 export const STATEMENT_HELP: Readonly<Record<string, StatementHelp>> = {
@@ -53,7 +53,7 @@ the same as on a server with the package resource-agents.\n\n${ATTRIBUTES}\n\n${
   location: {
     usage: 'ID {RSC | /REGEX/ | { SETS }} [role=ROLE] [resource-discovery=…] {SCORE: NODE | RULE …}',
     summary: 'define the nodes that a resource prefers or avoids',
-    help: RULES,
+    help: `${RULES} ${SET_TOPIC}`,
   },
   colocation: {
     usage: 'ID SCORE: {RSC[:ROLE] WITH[:ROLE] | SETS} [node-attribute=NAME]',
@@ -86,8 +86,13 @@ the same as on a server with the package resource-agents.\n\n${ATTRIBUTES}\n\n${
   rsc_defaults: {
     usage: '[SET:] [RULE …] NAME=VALUE …',
     summary: 'set defaults for the meta attributes of resources',
+    help: RULE_TOPIC,
   },
-  op_defaults: { usage: '[SET:] [RULE …] NAME=VALUE …', summary: 'set defaults for operations' },
+  op_defaults: {
+    usage: '[SET:] [RULE …] NAME=VALUE …',
+    summary: 'set defaults for operations',
+    help: RULE_TOPIC,
+  },
   tag: { usage: 'NAME: ID …', summary: 'define a tag: a name for several objects' },
   fencing_topology: {
     usage: '{LEVEL … | TARGET LEVEL … [TARGET LEVEL …]}',
