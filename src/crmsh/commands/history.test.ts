@@ -39,3 +39,9 @@ test('a report does not show that nothing has happened outside its period', asyn
   assert.ok((await run('limit 01:00 02:00')) && (await run('story')));
   assert.equal(takeErrors(), 'INFO: the report has no incident in this period\n');
 });
+
+test('a report says that it has no event of a name', async context => {
+  const { run, takeErrors } = await openReport(context);
+  assert.ok(await run('resource web'));
+  assert.match(takeErrors(), /INFO: this period has no event of web/);
+});

@@ -28,6 +28,7 @@ import {
 } from '../history/source.ts';
 import { type Chronicle, describeLogs } from '../history/story.ts';
 import { formatIncident, toJson } from '../history/story-text.ts';
+import { describeUnknownSubject, querySubjects, type SubjectKind } from '../history/subjects.ts';
 import type { Command, Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
 
@@ -94,7 +95,11 @@ async function loadChronicle(session: Session): Promise<JoinedChronicle | undefi
 
 const createEventCommand = (
   description: Omit<Command, 'run' | 'hasPlan' | 'disturbsProcedures'>,
-  run: (session: Session, chronicle: JoinedChronicle, operands: readonly string[]) => boolean,
+  run: (
+    session: Session,
+    chronicle: JoinedChronicle,
+    operands: readonly string[],
+  ) => boolean | Promise<boolean>,
 ): Command => ({
   ...description,
   hasPlan: false,
@@ -134,10 +139,28 @@ const formatEvent = ({ time, node, text }: Step): { readonly text: string } => (
   text: `${formatLocalTime(time).slice(4, 19)} ${node}: ${text}`,
 });
 
-function printEventsOf(session: Session, { lines }: Chronicle, names: readonly string[]): boolean {
-  const isSelected = (subject: string): boolean =>
-    names.includes(subject) || names.includes(subject.replace(/:\d+$/, ''));
-  return printLines(session, lines.filter(({ subjects }) => subjects.some(isSelected)).map(formatEvent));
+/** A deleted resource or node keeps its events, so only a name without any can be a mistake. */
+async function printEventsOf(
+  session: Session,
+  { lines }: Chronicle,
+  { kind, names }: { readonly kind: SubjectKind; readonly names: readonly string[] },
+): Promise<boolean> {
+  if (names.length === 0) return session.error(`usage: ${kind} ${kind === 'node' ? 'NODE' : 'RSC'} …`);
+  const configured = getState(session).source === undefined ? await querySubjects(session, kind) : undefined;
+  const selected = new Set<Step>();
+  let ok = true;
+  for (const name of names) {
+    const wanted = configured?.get(name) ?? [name];
+    const isWanted = (subject: string): boolean =>
+      wanted.includes(subject) || wanted.includes(subject.replace(/:\d+$/, ''));
+    const own = lines.filter(({ subjects }) => subjects.some(isWanted));
+    for (const line of own) selected.add(line);
+    if (own.length > 0) continue;
+    if (configured === undefined || configured.has(name.replace(/:\d+$/, '')))
+      session.info(`this period has no event of ${name}; "history limit" selects another`);
+    else ok = session.error(describeUnknownSubject(kind, name, [...configured.keys()]));
+  }
+  return printLines(session, lines.filter(line => selected.has(line)).map(formatEvent)) && ok;
 }
 
 function printAgentMessages(session: Session, history: History, resources: readonly string[]): boolean {
@@ -374,11 +397,11 @@ export const HISTORY_LEVEL: Level = {
     ),
     node: createEventCommand(
       { usage: 'NODE …', summary: 'show the events of nodes', complete: listNodes },
-      printEventsOf,
+      (session, chronicle, names) => printEventsOf(session, chronicle, { kind: 'node', names }),
     ),
     resource: createEventCommand(
       { usage: 'RSC …', summary: 'show the events of resources', complete: listResources },
-      printEventsOf,
+      (session, chronicle, names) => printEventsOf(session, chronicle, { kind: 'resource', names }),
     ),
     agent: createCommand(
       {
