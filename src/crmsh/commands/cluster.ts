@@ -58,11 +58,11 @@ cluster. At the end, it prints the steps that are still missing.`,
       },
     },
     join: {
-      usage: '-c HOST [-i INTERFACE …] [-y] [-F]',
+      usage: '[-c HOST] [-i INTERFACE …] [-y] [-F]',
       summary: 'add this host to the cluster of another host',
       hasPlan: false,
       disturbsProcedures: false,
-      help: `-c, --cluster-node HOST    a node of the cluster, also as USER@HOST
+      help: `-c, --cluster-node HOST    a node of the cluster, also as USER@HOST; on a terminal, the command asks for it
 -i, --interface INTERFACE  interface or address of this host, once for each link of the cluster
 -y, --yes                  leave a stopped or empty cluster without a confirmation
 -F, --force                also leave a running cluster that has resources

@@ -168,11 +168,18 @@ function readQuorumDevice(
   };
 }
 
+/** Returns nothing without a terminal, or after an empty answer. */
+async function askForMember({ promptUser, options }: Session): Promise<string | undefined> {
+  if (options.answerNo) return undefined;
+  return (await promptUser?.('Name or address of a node of the cluster: '))?.trim() || undefined;
+}
+
 export async function runJoin(session: Session, words: readonly string[]): Promise<boolean> {
   const parsed = session.accept(parseSetup(session, words, JOIN_OPTIONS));
   if (parsed === undefined) return false;
   const { values, positionals, isForced } = parsed;
-  const member = values['cluster-node'] ?? positionals[0];
+  const member =
+    values['cluster-node'] ?? positionals[0] ?? (values.yes ? undefined : await askForMember(session));
   if (member === undefined) return session.error('usage: join -c HOST, where HOST is a node of the cluster');
   const { joinCluster } = await import('./join.ts');
   return runWithAnswers(session, values.yes, () =>

@@ -90,3 +90,16 @@ test('a failed join does not erase a host that has left with a service', async (
   assert.match(cluster.readConfiguration('node1'), /node4/);
   assert.deepEqual(cluster.shopHosts, ['node4']);
 });
+
+for (const [line, answer, expected] of [
+  ['cluster join', ' node1 ', /Online: node1, node2, node3, node4/],
+  ['cluster join', '', /usage: join -c HOST/],
+  ['cluster join -y', 'node1', /usage: join -c HOST/],
+  ['cluster join', undefined, /usage: join -c HOST/],
+] as const)
+  test(`"${line}" ${answer === undefined ? 'without a terminal' : `with the answer "${answer}"`}`, async () => {
+    const { crm, session } = createModelShell(new ModelCluster(3), { on: 'node4' });
+    if (answer !== undefined) session.promptUser = async () => answer;
+    const { output, errors } = await crm(line);
+    assert.match(output + errors, expected);
+  });
