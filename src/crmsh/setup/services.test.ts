@@ -193,3 +193,29 @@ test('beside hosts that are off, a start waits only the token time for a running
   assert.equal(status, 0, errors);
   assert.match(errors, /waiting for the other nodes.*start the other nodes now/s);
 });
+
+for (const [lonePauses, status, message] of [
+  [2, 0, /start the other nodes now/],
+  [1000, 1, /node1, node2 have started, but have not met/],
+] as const)
+  test(`a start of two nodes that are apart for ${lonePauses} pauses ends with ${status}`, async () => {
+    let pauses = 0;
+    const wrap =
+      (next: CommandRunner): CommandRunner =>
+      async command => {
+        const result = await next(command);
+        const alone = result.output
+          .replace(/^ +\d+ +1 +A,V,NMW (\w+)\n/gm, (line, name) => (name === command.host ? line : ''))
+          .replace(/Quorate:\s*Yes/, 'Quorate: No');
+        return {
+          ...result,
+          output: (pauses < lonePauses ? alone : result.output).replace(/dc-uuid="\w+"/, ''),
+        };
+      };
+    const cluster = stopNodes(new ModelCluster(3), 'node1', 'node2', 'node3');
+    const shell = createModelShell(cluster, { wrap, onWait: () => pauses++ });
+    const result = await shell.crm('cluster start node1 node2');
+    assert.equal(result.status, status, result.errors);
+    assert.match(result.errors, message);
+    assert.ok(pauses >= 2);
+  });

@@ -19,6 +19,7 @@ import {
   decideServices,
   findDanger,
   findStopObstacle,
+  listApart,
   type Peers,
   precedesOtherStarts,
   type ServiceGoal,
@@ -77,9 +78,16 @@ export async function controlServices(
   if (last === undefined) return false;
   const isEarly = precedesOtherStarts(last, goal, peers);
   // A look at a silent host would use up the time in which the other nodes must start.
-  if ((verb === 'start' || verb === 'restart') && !hasQuorum(last))
+  const isStart = verb === 'start' || verb === 'restart';
+  // A host whose answer about its votes was lost is not known to be apart.
+  const apart = isStart ? listApart(selectStates(last, selected).filter(({ votes }) => votes)) : [];
+  if (isStart && (!hasQuorum(last) || apart.length > 0))
     await warnOfSeparation(session, last, isEarly ? selected : undefined);
   const ok = reportResults(session, last, goal);
+  if (apart.length > 0)
+    return session.error(
+      `${listNames(apart)} have started, but have not met; "crm cluster health" checks their network`,
+    );
   if (isEarly)
     session.info(
       'start the other nodes now: after dc-deadtime, a cluster with quorum fences those that are absent',

@@ -92,22 +92,31 @@ test('the start of the first node does not wait for a quorum', () => {
   );
 });
 
-test('a start of some hosts beside a stopped one returns when they are linked, or after the token time', () => {
-  const decide = (hosts: HostState[], waitedMs = 0) => {
-    const now = observe({ hosts, status: undefined }, START);
-    return decideServices(
-      { ...now, waitedMs: new Map([['the other nodes', waitedMs]]) },
-      { verb: 'start', all: HOSTS, selected: hosts, first: now },
-      { ...ALONE, missing: { stopped: [N3], silent: [] } },
-    );
-  };
-  const apart = [createHost(1, [1]), createHost(2, [2])];
-  assert.partialDeepStrictEqual(decide(apart, 3600), waitFor('the other nodes'));
-  assert.equal(decide(apart, 3700), undefined);
-  assert.equal(decide([createHost(1, [1, 2]), createHost(2, [2])])?.kind, 'wait');
-  assert.equal(decide([createHost(1, [1, 2]), createHost(2, [1, 2])]), undefined);
-  assert.equal(decide([{ ...N1, votes: undefined }]), undefined);
-});
+for (const [verb, peers] of [
+  ['start', { ...ALONE, missing: { stopped: [N3], silent: [] } }],
+  ['restart', ALONE],
+] as const)
+  test(`a ${verb} of some hosts without a quorum waits 20 s until they have met`, () => {
+    const decide = (linked: HostState[], waitedMs = 0) => {
+      const hosts = linked.map(host => (host.votes ? withoutQuorum(host) : host));
+      const now = observe({ hosts, status: undefined }, START);
+      const waits = new Map([
+        ['the quorum', 30_000],
+        ['the started nodes to meet', waitedMs],
+      ]);
+      return decideServices(
+        { ...now, waitedMs: waits },
+        { verb, all: HOSTS, selected: hosts, first: now },
+        peers,
+      );
+    };
+    const apart = [createHost(1, [1]), createHost(2, [2])];
+    assert.partialDeepStrictEqual(decide(apart, 19_000), waitFor('the started nodes to meet'));
+    assert.equal(decide(apart, 21_000), undefined);
+    assert.equal(decide([createHost(1, [1, 2]), createHost(2, [2])])?.kind, 'wait');
+    assert.equal(decide([createHost(1, [1, 2]), createHost(2, [1, 2])]), undefined);
+    assert.equal(decide([{ ...N1, votes: undefined }]), undefined);
+  });
 
 test('the stop of Corosync can cost the others their quorum after pacemakerd has stopped', () => {
   const hosts = [WITHOUT_N3[0], { ...WITHOUT_N3[1], activeUnits: ['corosync'], stoppedUnits: ['pacemaker'] }];

@@ -91,10 +91,10 @@ function decideStart(now: Situation, goal: ServiceGoal, peers: Peers): Next {
   const broken = listUnvoted(hosts).filter(host => !isActive(host, 'corosync-qdevice'));
   const refusal = refuseIf(broken.length > 0 && describeUnvoted(broken));
   if (precedesOtherStarts(now, goal, peers))
-    return startNodes(now, hosts) ?? awaitLinks(now, hosts, peers) ?? refusal;
+    return startNodes(now, hosts) ?? awaitMeeting(now, hosts) ?? awaitLinks(now, peers) ?? refusal;
   return (
     startNodes(now, hosts) ??
-    (expectsQuorum ? awaitOnline(now, hosts) : awaitQuorum(now, goal, peers)) ??
+    (expectsQuorum ? awaitOnline(now, hosts) : (awaitQuorum(now, goal, peers) ?? awaitMeeting(now, hosts))) ??
     refusal ??
     awaitVotes(now, hosts)
   );
@@ -116,25 +116,34 @@ export function precedesOtherStarts(
   return selected.length === 1 && missing.silent.length > 0 && votes?.members.size !== all.length;
 }
 
-/**
- * The links of Corosync come up within the token time. If no peer answers, only they can show a running cluster. And until the
- * started hosts are linked, the next command, such as the confirmation of a fencing, reaches only one of them.
- */
-function awaitLinks(now: Situation, hosts: readonly HostState[], { missing }: Peers): Next {
-  const { tokenMs, nodeCount } = readCorosyncTimes(parseDocument(now.hosts[0]?.configuration ?? '').document);
+/** The links of Corosync come up within the token time. If no peer answers, only they can show a running cluster. */
+function awaitLinks(now: Situation, { missing }: Peers): Next {
+  const { tokenMs, nodeCount } = readTimes(now);
   const isAlone = missing?.silent.length === nodeCount - 1 && (now.votes?.members.size ?? 1) === 1;
-  return isAlone || !areLinked(hosts) ? waitAtMost(now, 'the other nodes', tokenMs) : undefined;
+  return isAlone ? waitAtMost(now, 'the other nodes', tokenMs) : undefined;
 }
 
-const areLinked = (hosts: readonly HostState[]): boolean =>
-  hosts.every(host =>
-    hosts.every(other => other === host || (other.votes && host.votes?.members.has(other.votes.ownId))),
+/** Until the started hosts have one membership, the next command, such as the confirmation of a fencing, reaches only one of them. */
+function awaitMeeting(now: Situation, hosts: readonly HostState[]): Next {
+  const { tokenMs, consensusMs } = readTimes(now);
+  return listApart(hosts).length === 0
+    ? undefined
+    : waitAtMost(now, 'the started nodes to meet', Math.max(tokenMs + consensusMs, QUORUM_MS));
+}
+
+/** The hosts whose membership is not seen to have all the others. */
+export const listApart = (hosts: readonly HostState[]): readonly HostState[] =>
+  hosts.filter(host =>
+    hosts.some(other => other !== host && !(other.votes && host.votes?.members.has(other.votes.ownId))),
   );
+
+const readTimes = ({ hosts }: Facts): ReturnType<typeof readCorosyncTimes> =>
+  readCorosyncTimes(parseDocument(hosts[0]?.configuration ?? '').document);
 
 /** Corosync's links come up after a part of the token time. Until then, a started node is alone beside running ones. */
 function awaitQuorum(now: Situation, { all, selected }: ServiceGoal, { mayRun }: Peers): Next {
   const hosts = selectStates(now, selected);
-  const { tokenMs, consensusMs } = readCorosyncTimes(parseDocument(hosts[0]?.configuration ?? '').document);
+  const { tokenMs, consensusMs } = readTimes(now);
   const ringMs = tokenMs + consensusMs;
   if (2 * hosts.length > all.length) return waitAtMost(now, 'the quorum', Math.max(ringMs, QUORUM_MS));
   return mayRun ? waitAtMost(now, 'the quorum', ringMs) : undefined;
