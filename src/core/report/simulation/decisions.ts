@@ -12,7 +12,7 @@ import { explainImpossible, explainStopped } from '../../scheduler/explain/obsta
 import { explainAbsence, explainPlacement } from '../../scheduler/explain/placement.ts';
 import { getPrimitives } from '../../scheduler/explain/plan-queries.ts';
 import { unmanagedReason } from '../../scheduler/explain/policy-reasons.ts';
-import type { Reason } from '../../scheduler/explain/reason.ts';
+import { flattenReasons, type Reason } from '../../scheduler/explain/reason.ts';
 import { is } from '../../scheduler/model/action-state.ts';
 import type { Cluster } from '../../scheduler/model/cluster.ts';
 import { ACTION } from '../../scheduler/model/flags.ts';
@@ -169,7 +169,13 @@ function explainChange(resource: Resource, change: Change): readonly Reason[] {
   if (kind === 'Start') {
     const placement =
       assignedNode === undefined ? [] : explainPlacement(startInquiry(cluster), resource, assignedNode);
-    return placement.filter(({ kind }) => kind === 'location');
+    // The preference of a resource that follows a partner is among the reasons for the partner's node.
+    return flattenReasons(placement).filter(
+      reason =>
+        reason.kind === 'location' &&
+        reason.score > 0 &&
+        (placement.includes(reason) || reason.resource === resource.id),
+    );
   }
   const source = from === undefined || from === to ? undefined : cluster.nodeByName.get(from);
   const absence =

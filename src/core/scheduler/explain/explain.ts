@@ -85,9 +85,23 @@ export function explain(
   }
   const resource = findResource(cluster, question.resource);
   if (resource === undefined) return { unknown: 'resource', name: question.resource };
-  return getPrimitives(resource).map(primitive =>
+  const explanations = getPrimitives(resource).map(primitive =>
     node === undefined ? explainResource(cluster, primitive) : explainOnNode(cluster, primitive, node),
   );
+  return explanations.map(explanation => dropRepeatedChoice(explanation, explanations));
+}
+
+/** The answer for a whole group has the reasons for its node once, at the first member. */
+function dropRepeatedChoice(explanation: Explanation, all: readonly Explanation[]): Explanation {
+  const isRepeated = (reason: Reason): boolean =>
+    reason.kind === 'colocation' &&
+    reason.score > 0 &&
+    reason.dependent === explanation.subject &&
+    all.some(({ subject }) => subject === reason.primary);
+  return {
+    ...explanation,
+    reasons: explanation.reasons.map(reason => (isRepeated(reason) ? { ...reason, because: [] } : reason)),
+  };
 }
 
 function explainAction(cluster: Cluster, action: Action): Explanation {

@@ -1,12 +1,14 @@
-import { MINUS_INFINITY } from '../../model/score.ts';
 /** Explains why a resource runs on its planned node and not on another one. */
+import { INFINITY, MINUS_INFINITY } from '../../model/score.ts';
+import type { Colocation } from '../model/constraints.ts';
 import { isAvailable, type Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
-import { follow, type Inquiry } from './inquiry.ts';
-import { explainAddend, explainConnectionTest, explainObstacles } from './obstacles.ts';
+import { follow, followOnce, type Inquiry } from './inquiry.ts';
+import { explainObstacles } from './obstacles.ts';
 import { getPossibleNodes, getPrimitives } from './plan-queries.ts';
-import type { Reason } from './reason.ts';
-import { getAddends } from './score-reasons.ts';
+import { distinctReasons, type Reason } from './reason.ts';
+import { explainLead } from './score-lead.ts';
+import { findPartner, getAddends, type Place, scoreReasons } from './score-reasons.ts';
 
 /** Why a resource is not assigned to a node: it cannot run there, or another node is better. */
 export function explainAbsence(inquiry: Inquiry, resource: Resource, node: Node): readonly Reason[] {
@@ -15,8 +17,17 @@ export function explainAbsence(inquiry: Inquiry, resource: Resource, node: Node)
   const deeper = follow(inquiry, primitive);
   if (deeper === undefined) return [];
   const { assignedNode } = primitive;
+  const isElsewhere = assignedNode !== undefined && assignedNode !== node;
+  const colocation = isElsewhere ? findBinding(primitive, node) : undefined;
+  const leader = colocation && findLeader(primitive, colocation);
+  if (colocation !== undefined && leader !== undefined)
+    return explainFollowing(
+      { resource: primitive, node },
+      { colocation, leader },
+      explainAbsence(deeper, leader, node),
+    );
   const obstacles = explainObstacles(deeper, { resource: primitive, node });
-  if (obstacles.length > 0 || assignedNode === undefined || assignedNode === node) return obstacles;
+  if (obstacles.length > 0 || !isElsewhere) return obstacles;
   return [betterNodeReason(deeper, primitive, { node, better: assignedNode })];
 }
 
@@ -30,7 +41,6 @@ function betterNodeReason(
 ): Reason {
   const [nodeScore, betterScore] = [getScore(resource, node), getScore(resource, better)];
   if (nodeScore === betterScore) return tieReason(resource, { node: better, other: node });
-  const { positive } = explainParts(inquiry, resource, better);
   return {
     kind: 'lower-score',
     resource: resource.id,
@@ -38,37 +48,7 @@ function betterNodeReason(
     nodeScore,
     betterNode: better.name,
     betterScore,
-    because: [
-      ...lostConnectionReasons(inquiry, positive, node),
-      ...positive,
-      ...explainParts(inquiry, resource, node).negative,
-    ],
-  };
-}
-
-/** A rule on the connectivity prefers one node only because the test fails on the `other`. */
-const lostConnectionReasons = (
-  inquiry: Inquiry,
-  preferences: readonly Reason[],
-  other: Node,
-): readonly Reason[] =>
-  preferences
-    .flatMap(reason => (reason.kind === 'location' ? reason.values : []))
-    .filter(({ name, value }) => other.attributes.has(name) && other.attributes.get(name) !== value)
-    .flatMap(({ name }) => explainConnectionTest(inquiry, other, { name, value: other.attributes.get(name) }))
-    .filter(reason => reason.kind === 'connection-test' && reason.isRunning)
-    // The repair only makes the nodes equal again.
-    .map(reason => ({ ...reason, undo: [] }));
-
-/** Reasons for the positive and for the negative parts of a score. */
-function explainParts(inquiry: Inquiry, resource: Resource, node: Node) {
-  const parts = getAddends(resource, node).map(addend => ({
-    value: addend.value,
-    reasons: explainAddend(inquiry, { resource, node }, addend),
-  }));
-  return {
-    positive: parts.filter(({ value }) => value > 0).flatMap(({ reasons }) => reasons),
-    negative: parts.filter(({ value }) => value < 0).flatMap(({ reasons }) => reasons),
+    because: explainLead(inquiry, resource, { node: better, other: node }),
   };
 }
 
@@ -92,20 +72,67 @@ function tieReason(
   };
 }
 
-/** Why a resource is assigned to a node, compared with the next best one. */
+/** Why a resource is assigned to a node. The comparison with the next best one comes first. */
 export function explainPlacement(inquiry: Inquiry, resource: Resource, node: Node): readonly Reason[] {
-  const deeper = follow(inquiry, node);
+  const deeper = followOnce(inquiry, resource, node);
   const candidate = resource.allowedNodes.peek(node);
   if (deeper === undefined || candidate === undefined) return [];
-  const { positive } = explainParts(deeper, resource, node);
-  const alternatives = [...resource.allowedNodes.values()]
+  const [best, ...others] = [...resource.allowedNodes.values()]
     .filter(other => other.node !== node && other.score >= 0 && isAvailable(other))
     .sort((left, right) => right.score - left.score);
-  const alternative = alternatives[0];
-  if (alternative === undefined) return [onlyNodeReason(deeper, resource, node), ...positive];
-  return alternative.score === candidate.score
-    ? [...positive, tieReason(resource, { node, other: alternative.node })]
-    : [...positive, ...lostConnectionReasons(deeper, positive, alternative.node)];
+  if (best === undefined) return explainWithoutChoice(deeper, resource, node);
+  return distinctReasons([
+    ...explainLead(deeper, resource, { node, other: best.node }),
+    ...(best.score === candidate.score ? [tieReason(resource, { node, other: best.node })] : []),
+    ...others.flatMap(other => explainLead(deeper, resource, { node, other: other.node })),
+  ]);
+}
+
+/** If only a partner keeps the resource off a node, that node is a spare for both, and the partner's choice is the reason. */
+function explainWithoutChoice(inquiry: Inquiry, resource: Resource, node: Node): readonly Reason[] {
+  const [colocation] = getPossibleNodes(resource).flatMap(other => findBinding(resource, other) ?? []);
+  if (colocation === undefined)
+    return [
+      onlyNodeReason(inquiry, resource, node),
+      ...explainLead(inquiry, resource, { node, other: undefined }),
+    ];
+  const leader = findLeader(resource, colocation);
+  if (leader === undefined) return onlyNodeReason(inquiry, resource, node).because ?? [];
+  return explainFollowing(
+    { resource, node },
+    { colocation, leader },
+    explainPlacement(inquiry, leader, node),
+  );
+}
+
+/** The mandatory colocation that keeps a resource off an available node, if nothing else does. */
+function findBinding(resource: Resource, node: Node): Colocation | undefined {
+  const bans = getAddends(resource, node).filter(({ value }) => value <= MINUS_INFINITY);
+  const bindings = bans.flatMap(({ origin }) =>
+    typeof origin !== 'string' &&
+    origin.kind === 'colocation' &&
+    origin.score >= INFINITY &&
+    findPartner(origin, resource).isDependent
+      ? origin
+      : [],
+  );
+  return isAvailable(node.defaultCandidate) && bindings.length === bans.length ? bindings[0] : undefined;
+}
+
+/** The primitive that has chosen the node: in a group, the first. None for a clone or bundle, which chooses several. */
+function findLeader({ parent }: Resource, { primary }: Colocation): Resource | undefined {
+  if (primary.kind === 'clone' || primary.kind === 'bundle') return undefined;
+  return getPrimitives(primary.parent === parent && parent?.kind === 'group' ? parent : primary)[0];
+}
+
+function explainFollowing(
+  place: Place,
+  { colocation, leader }: { readonly colocation: Colocation; readonly leader: Resource },
+  because: readonly Reason[],
+): readonly Reason[] {
+  const origin = colocation.constraint === undefined ? { ...colocation, primary: leader } : colocation;
+  const value = place.node === place.resource.assignedNode ? INFINITY : MINUS_INFINITY;
+  return scoreReasons(place, { origin, value }).map(reason => ({ ...reason, because }));
 }
 
 function onlyNodeReason(inquiry: Inquiry, resource: Resource, node: Node): Reason {
