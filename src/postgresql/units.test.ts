@@ -1,43 +1,45 @@
 import assert from 'node:assert/strict';
+import { basename } from 'node:path';
 import { test } from 'node:test';
 import { FakeDatabase, startStandby } from '../../test/support/hosts/fake-postgresql.ts';
+import { formatUnitReply } from '../../test/support/hosts/unit-replies.ts';
+import { getUnitPath } from '../system/systemd/unit-properties.ts';
 import { findPostmaster } from './server.ts';
 import { disableOwnUnits, findVariables, listStarters } from './units.ts';
 
-/** Each unit has the lines of `systemctl show`, in which `@@` is the folder of the test. */
+const { PATH } = process.env;
+
+/** Each unit has the lines for `formatUnitReply`, in which `@@` is the folder of the test. */
 function installUnits(context, db: FakeDatabase, units: Record<string, string>): void {
-  const { PATH } = process.env;
-  const texts = Object.entries(units).map(
-    ([name, text]) =>
-      `Id=${name}.service\nUnitFileState=enabled\n${text}${text.includes('MainPID') ? '' : '\nMainPID=0'}`,
+  for (const [name, text] of Object.entries(units)) {
+    const lines = `Id=${name}.service\nUnitFileState=enabled\nMainPID=0\n${text.replaceAll('@@', db.folder)}`;
+    db.write(basename(getUnitPath(`${name}.service`)), formatUnitReply(lines));
+  }
+  db.write(
+    'listed',
+    Object.keys(units)
+      .map(name => `${name}.service\n`)
+      .join(''),
   );
-  db.write('shown', texts.join('\n\n').replaceAll('@@', db.folder));
+  db.setProgram('busctl', 'cat "$(basename "$4")"');
   db.write('sysconfig', `# KEY=old\nFOLDER="${db.folder}/data/"\nKEY = 'a b'\r\n`);
   db.write('script', `#!/bin/sh\nsu postgres -c 'pg_ctl -D ${db.folder}/data start'`);
-  db.setProgram(
-    'systemctl',
-    'case $1 in list*) sed -n s/^Id=//p shown ;; show) cat shown ;; *) echo "$*" >>events ;; esac',
-  );
+  db.setProgram('systemctl', 'case $1 in list*) cat listed ;; *) echo "$*" >>events ;; esac');
   process.env.PATH = `${db.locate('bin')}:${PATH}`;
   context.after(() => Object.assign(process.env, { PATH }));
 }
 
-const SYSCONFIG = 'EnvironmentFiles=@@/sysconfig (ignore_errors=yes)';
+const SYSCONFIG = 'EnvironmentFiles=-@@/sysconfig';
 
 for (const [title, name, text, expected] of [
   ['of RHEL', 'postgresql-15', 'Environment=PGDATA=@@/data', 'disabled'],
   ['of SUSE', 'postgresql', SYSCONFIG, 'disabled'],
   ['of another database', 'postgresql', 'Environment=PGDATA=@@/data2', 'ignored'],
   ['that runs another process', 'postgresql', `${SYSCONFIG}\nMainPID=1`, 'reported'],
-  ['with the data in its command', 'db', 'ExecStart={ argv[]=/opt/bin/postgres -D@@/data ; }', 'reported'],
-  ['with a script', 'local', 'ExecStart={ path=@@/script ; }', 'reported'],
-  [
-    'of a backup',
-    'postgresql-backup',
-    'ExecStart={ argv[]=/bin/su postgres -c backup @@/data ; }',
-    'ignored',
-  ],
-  ['of an exporter', 'exporter', `ExecStart={ path=/bin/postgres_exporter ; }\n${SYSCONFIG}`, 'ignored'],
+  ['with the data in its command', 'db', 'ExecStartEx=/opt/bin/postgres -D@@/data', 'reported'],
+  ['with a script', 'local', 'ExecStartEx=@@/script', 'reported'],
+  ['of a backup', 'postgresql-backup', 'ExecStartEx=/bin/su postgres -c backup @@/data', 'ignored'],
+  ['of an exporter', 'exporter', `ExecStartEx=/bin/postgres_exporter\n${SYSCONFIG}`, 'ignored'],
 ])
   test(`a unit ${title} is ${expected}`, context => {
     const db = new FakeDatabase(context);
@@ -58,7 +60,7 @@ test('the unit whose main process is the server is disabled, and is still known 
   });
   disableOwnUnits(instance, listStarters(instance));
   assert.equal(db.events.at(-1), 'disable --now db.service');
-  db.write('shown', db.read('shown').replace(/MainPID=\d+/, 'MainPID=0'));
+  installUnits(context, db, { db: '', shop: 'Wants=a db.service' });
   assert.deepEqual(listStarters(instance), [
     { name: 'db.service', isOwn: false, isEnabled: true, dependents: ['shop.service'] },
   ]);
@@ -67,11 +69,11 @@ test('the unit whose main process is the server is disabled, and is still known 
 test('a stopped server has the variables of its unit, and a unit that stays enabled is an error', context => {
   const db = new FakeDatabase(context);
   const { instance } = db.context;
-  installUnits(context, db, { postgresql: `Environment=KEY=1 "TEXT=say \\"x=y\\""\n${SYSCONFIG}` });
+  installUnits(context, db, { postgresql: `Environment=KEY=1 "TEXT=say x=y"\n${SYSCONFIG}` });
   const starters = listStarters(instance);
   assert.deepEqual(findVariables(instance, starters), {
     KEY: 'a b',
-    TEXT: 'say "x=y"',
+    TEXT: 'say x=y',
     FOLDER: `${db.folder}/data/`,
   });
   db.setProgram('systemctl', 'echo read-only >&2; exit 1');
@@ -83,4 +85,11 @@ test('the variables that a server has from the cluster are not taken for its own
   context.after(() => delete process.env.OCF_RESOURCE_TYPE);
   const db = await startStandby(context);
   assert.equal(findVariables(db.context.instance, []).PATH, undefined);
+});
+
+test('units that systemd lists but does not describe are an error', context => {
+  const db = new FakeDatabase(context);
+  installUnits(context, db, { postgresql: SYSCONFIG });
+  db.setProgram('busctl', 'echo no bus >&2; exit 1');
+  assert.throws(() => listStarters(db.context.instance), /cannot read the units of systemd: no bus/);
 });

@@ -1,8 +1,14 @@
 /** The units of systemd that start a copy. With one of them, a fenced primary would boot writable beside its successor. */
+
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { AGENT } from '../core/postgresql/attributes.ts';
 import { readProcessFile } from '../system/process-table.ts';
+import {
+  listQueryWords,
+  parseUnitProperties,
+  type UnitProperties,
+} from '../system/systemd/unit-properties.ts';
 import { runAsRoot } from './account.ts';
 import type { Variables } from './environment.ts';
 import { listFolder, readText, writeDurably } from './files.ts';
@@ -20,22 +26,24 @@ export interface Starter {
   readonly dependents: readonly string[];
 }
 
-/** Returns a property. Several values have a line each. */
-type Unit = (property: string) => string;
-
-const PROPERTIES =
-  'Id,MainPID,User,UnitFileState,ExecStart,Environment,EnvironmentFiles,Wants,Requires,BindsTo';
 const OF_DISTRIBUTION = /^postgresql(?:-?\d+)?(?:@.+)?\.service$/;
 
 const runSystemctl = (...words: readonly string[]) =>
   runAsRoot(() => spawnSync('systemctl', words, { encoding: 'utf8', timeout: 300_000, maxBuffer: 2 ** 26 }));
 
-function showUnits(names: readonly string[]): readonly Unit[] {
-  if (names.length === 0) return [];
-  const { stdout } = runSystemctl('show', '-p', PROPERTIES, '--', ...new Set(names));
-  return (stdout ?? '')
-    .split('\n\n')
-    .map(text => property => text.match(new RegExp(`(?<=^${property}=).*`, 'gm'))?.join('\n') ?? '');
+/** A host without systemd has no units. */
+function readUnits(names: readonly string[]): readonly UnitProperties[] {
+  const replies = [...new Set(names)].map(name =>
+    runAsRoot(() => spawnSync('busctl', listQueryWords(name), { encoding: 'utf8', timeout: 30_000 })),
+  );
+  const units = replies.map(({ stdout }) => parseUnitProperties(stdout ?? '')).filter(unit => unit.has('Id'));
+  const [first] = replies;
+  // An unseen unit could start a second primary.
+  if (first !== undefined && units.length === 0 && runSystemctl('list-units', '--no-legend').stdout)
+    throw new Error(
+      `cannot read the units of systemd: ${first.error?.message ?? getLastLines(first.stderr)}`,
+    );
+  return units;
 }
 
 /** Each enabled service is loaded. Of the others, only those of PostgreSQL and of the administrator count: all would take seconds. */
@@ -51,32 +59,26 @@ function listServices(): readonly string[] {
   return lines.join('\n').match(/^\S*[^@\s]\.service(?!\S)/gm) ?? [];
 }
 
-function unquote(text: string): string {
-  if (/^'.*'$/s.test(text)) return text.slice(1, -1);
-  return text.replace(/^"(.*)"$/s, '$1').replace(/\\(["\\$`])/g, '$1');
-}
-
 const parseAssignments = (words: readonly string[]): Variables =>
   Object.fromEntries(words.filter(word => word.includes('=')).map(word => word.split(/=(.*)/s)));
 
-function readUnitVariables(unit: Unit): Variables {
-  const words = unit('Environment').match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? [];
-  const files = unit('EnvironmentFiles').match(/^.+(?= \(ignore_errors)/gm) ?? [];
-  const lines = files.flatMap(path => [
-    ...readSmallFile(path).matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*("(?:[^"\\]|\\.)*"|'[^']*'|.*)/gm),
-  ]);
-  const user = unit('User');
-  return parseAssignments([
-    ...(user === '' ? [] : [`USER=${user}`, `HOME=${expandHome(`~${user}`)}`]),
-    ...words.map(unquote),
-    ...lines.map(([, name, value = '']) => `${name}=${unquote(value.trim())}`),
-  ]);
+function readUnitVariables(unit: UnitProperties): Variables {
+  const user = unit.getText('User');
+  return {
+    ...(user !== '' && { USER: user, HOME: expandHome(`~${user}`) }),
+    ...unit.getVariables(unit.listEnvironmentFiles().map(({ path }) => readSmallFile(path))),
+  };
 }
 
 /** A backup or an exporter names the data, too. So the unit must also start a server. */
-function startsData(instance: Instance, unit: Unit): boolean {
-  const command = withScripts(unit('ExecStart'));
-  if (!OF_DISTRIBUTION.test(unit('Id')) && !STARTS_SERVER.test(command)) return false;
+function startsData(instance: Instance, unit: UnitProperties): boolean {
+  const command = withScripts(
+    unit
+      .listCommands('ExecStart')
+      .map(({ program, words }) => [program, ...words.slice(1)].join(' '))
+      .join('\n'),
+  );
+  if (!OF_DISTRIBUTION.test(unit.getText('Id')) && !STARTS_SERVER.test(command)) return false;
   return namesCopy(instance, command, Object.values(readUnitVariables(unit)));
 }
 
@@ -86,28 +88,28 @@ const readDisabled = (instance: Instance): readonly string[] =>
   readText(getNotePath(instance))?.match(/\S+/g) ?? [];
 
 /** A generator enables rc.local at each boot. Debian's does so for the servers with `auto` in start.conf, which has its own check. */
-const isEnabled = (unit: Unit): boolean =>
-  unit('UnitFileState') === 'enabled' ||
-  (unit('UnitFileState') === 'enabled-runtime' && !unit('Id').startsWith('postgresql@'));
+const isEnabled = (unit: UnitProperties): boolean =>
+  unit.getText('UnitFileState') === 'enabled' ||
+  (unit.getText('UnitFileState') === 'enabled-runtime' && !unit.getText('Id').startsWith('postgresql@'));
 
 export function listStarters(instance: Instance): readonly Starter[] {
   const debianUnits = instance.debianName === undefined ? [] : [`postgresql@${instance.debianName}.service`];
-  const units = showUnits([...listServices(), ...debianUnits]);
+  const units = readUnits([...listServices(), ...debianUnits]);
   const postmaster = findPostmaster(instance);
   const disabled = readDisabled(instance);
   // Debian's postgresql.service follows start.conf.
-  const enabled = units.filter(unit => isEnabled(unit) && unit('Id') !== 'postgresql.service');
+  const enabled = units.filter(unit => isEnabled(unit) && unit.getText('Id') !== 'postgresql.service');
   const starters = units.flatMap(unit => {
-    const name = unit('Id');
-    if (unit('UnitFileState') === 'masked' && unit('MainPID') === '0') return [];
+    const name = unit.getText('Id');
+    if (unit.getText('UnitFileState') === 'masked' && unit.getText('MainPID') === '0') return [];
     // The control group of the server proves nothing: it can be that of ssh or cron.
-    const isMain = Number(unit('MainPID')) === postmaster?.pid;
+    const isMain = Number(unit.getText('MainPID')) === postmaster?.pid;
     const isKnown = isMain || startsData(instance, unit);
     if (!isKnown && !disabled.includes(name)) return [];
     const dependents = enabled
-      .filter(other => ['Wants', 'Requires', 'BindsTo'].some(key => other(key).split(' ').includes(name)))
-      .map(other => other('Id'));
-    const isIdleServer = isKnown && OF_DISTRIBUTION.test(name) && unit('MainPID') === '0';
+      .filter(other => ['Wants', 'Requires', 'BindsTo'].some(key => other.list(key).includes(name)))
+      .map(other => other.getText('Id'));
+    const isIdleServer = isKnown && OF_DISTRIBUTION.test(name) && unit.getText('MainPID') === '0';
     return { name, isOwn: isMain || isIdleServer, isEnabled: isEnabled(unit), dependents };
   });
   // An alias shows its unit once more.
@@ -121,7 +123,7 @@ export function findVariables(instance: Instance, starters: readonly Starter[]):
   const running = text ? parseAssignments(text.split('\0')) : undefined;
   // A server that the agent has started has inherited the variables of the cluster.
   if (running !== undefined && running.OCF_RESOURCE_TYPE !== AGENT.type) return running;
-  const units = showUnits(starters.map(({ name }) => name)).filter(unit => startsData(instance, unit));
+  const units = readUnits(starters.map(({ name }) => name)).filter(unit => startsData(instance, unit));
   return Object.assign({}, ...units.map(readUnitVariables));
 }
 

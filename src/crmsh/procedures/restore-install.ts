@@ -4,7 +4,7 @@ import { readNodes } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument } from '../../core/corosync/document.ts';
 import { readSbdSettings } from '../../core/model/sbd-settings.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { getWatchdog, parseVariables } from '../../observation/settings-file.ts';
+import { getWatchdog } from '../../observation/settings-file.ts';
 import { OK } from '../../planning/procedures/decision.ts';
 import { RESTORE_ADVICE } from '../../planning/procedures/restore-steps.ts';
 import {
@@ -12,6 +12,7 @@ import {
   type InstallAction,
   type InstallFacts,
 } from '../../planning/procedures/setup/install-steps.ts';
+import { parseEnvironmentFile } from '../../system/systemd/environment-file.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { performOnNodes, performOperation } from '../hosts/operations.ts';
 import { combineOutcomes, type Outcome, performInTurn, printNotes } from '../hosts/outcome.ts';
@@ -131,7 +132,7 @@ function checkSavedDevices(session: Session, host: ClusterHost, backup: Backup):
   const file = selectHost(backup, host.name).files.find(({ path }) =>
     /^\/etc\/(?:default|sysconfig)\/sbd$/.test(path),
   );
-  const variables = parseVariables(readContent(file));
+  const variables = parseEnvironmentFile(readContent(file));
   return checkDevices(session, [host], getWatchdog({ variables }), readSbdSettings(variables).disks);
 }
 

@@ -1,10 +1,10 @@
 /** The commands of a service unit, and whether those of its stop have failed. systemd calls the stop job done in either case. */
 import { constants } from 'node:os';
-import type { Unit, UnitState } from './systemd-unit.ts';
+import type { CommandSetting, UnitCommand } from '../../system/systemd/unit-properties.ts';
+import { readServiceProperties, type Unit, type UnitState } from './systemd-unit.ts';
 
 export const START_SETTINGS = ['ExecStartPre', 'ExecStart', 'ExecStartPost'] as const;
 export const STOP_SETTINGS = ['ExecStop', 'ExecStopPost'] as const;
-type Setting = (typeof START_SETTINGS | typeof STOP_SETTINGS)[number];
 
 /** As the code of a process's end. With another code above 0, the status is a signal. */
 export const CLD_EXITED = 1;
@@ -15,25 +15,8 @@ const CLEAN_SIGNALS: readonly number[] = (['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGPI
 /** The results of a unit that a command can cause. */
 const COMMAND_RESULTS = ['exit-code', 'signal', 'core-dump', 'timeout'];
 
-/** Program, arguments, the prefix `-`, four times, and the id, code and status of the last process. */
-type CommandRow = readonly [
-  string,
-  readonly string[],
-  boolean,
-  bigint,
-  bigint,
-  bigint,
-  bigint,
-  number,
-  number,
-  number,
-];
-
-export interface UnitCommand {
-  readonly setting: Setting;
-  readonly program: string;
-  /** These two can contain a password. */
-  readonly words: readonly string[];
+export interface CommandRun extends UnitCommand {
+  /** It can contain a password. */
   readonly line: string;
   /** It has not run since the unit's start, or a reload of systemd has deleted its result. */
   readonly lacksResult: boolean;
@@ -44,20 +27,19 @@ export interface UnitCommand {
 export async function readCommands(
   unit: Unit,
   state: UnitState,
-  settings: readonly Setting[],
-): Promise<readonly UnitCommand[]> {
-  const lists = settings.map(async setting => {
-    const rows = (await unit.readProperty(state, `Service.${setting}`)) as readonly CommandRow[];
-    return rows.map(([program, words, mayFail, , , , , pid, code, status]) => ({
-      setting,
-      program,
-      words,
+  settings: readonly CommandSetting[],
+): Promise<readonly CommandRun[]> {
+  const properties = await readServiceProperties(unit, state, settings);
+  return properties.listCommands(...settings).map(command => {
+    const { words, flags, end } = command;
+    const mayFail = flags.includes('ignore-failure');
+    return {
+      ...command,
       line: words.join(' '),
-      lacksResult: !mayFail && pid === 0,
-      failure: mayFail || pid === 0 ? undefined : describeFailedEnd({ code, status }),
-    }));
+      lacksResult: !mayFail && end.pid === 0,
+      failure: mayFail || end.pid === 0 ? undefined : describeFailedEnd(end),
+    };
   });
-  return (await Promise.all(lists)).flat();
 }
 
 function describeFailedEnd({

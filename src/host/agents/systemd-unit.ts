@@ -1,6 +1,8 @@
 /** A unit as systemd reports it, and the settings that it has while it is a resource. */
+
 import { chmodSync, existsSync, mkdirSync, rmdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { UnitProperties } from '../../system/systemd/unit-properties.ts';
 import { Refusal, type SystemdConnection } from './systemd-connection.ts';
 
 const OVERRIDE_NAME = '50-pacemaker.conf';
@@ -136,6 +138,16 @@ export class Unit {
     const paths = (await this.readProperty(state, 'Unit.DropInPaths')) as readonly string[];
     return paths.some(path => path.endsWith(`/${OVERRIDE_NAME}`));
   }
+}
+
+/** Only these properties: all of them would take systemd much longer. */
+export async function readServiceProperties(
+  unit: Unit,
+  state: UnitState,
+  names: readonly string[],
+): Promise<UnitProperties> {
+  const values = names.map(async name => [name, await unit.readProperty(state, `Service.${name}`)] as const);
+  return new UnitProperties(await Promise.all(values));
 }
 
 const overridePath = (folder: string, unit: string): string => join(folder, `${unit}.d`, OVERRIDE_NAME);

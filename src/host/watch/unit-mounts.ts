@@ -7,11 +7,11 @@
  * 3. It is no automount, which any access brings, and which ends by itself.
  */
 import {
+  type CommandRun,
   describeStopFailure,
   readCommands,
   START_SETTINGS,
   STOP_SETTINGS,
-  type UnitCommand,
 } from '../agents/systemd-commands.ts';
 import type { Unit, UnitState } from '../agents/systemd-unit.ts';
 import { type HostObject, readMounts } from './host-objects.ts';
@@ -42,7 +42,7 @@ export async function listLeftMounts(unit: Unit): Promise<readonly string[]> {
 }
 
 /** The commands of a failed unit whose mount points count. */
-async function selectCommands(unit: Unit, state: UnitState): Promise<readonly UnitCommand[]> {
+async function selectCommands(unit: Unit, state: UnitState): Promise<readonly CommandRun[]> {
   if ((await describeStopFailure(unit, state)) !== undefined)
     return readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
   // An earlier failure can hide that of a stop command. Then the mount itself is the proof, if that command was to remove it.

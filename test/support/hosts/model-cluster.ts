@@ -8,7 +8,7 @@ import {
 import { hasQuorumDevice, setQuorumDevice } from '../../../src/core/corosync/quorum-device.ts';
 import { readSbdSettings } from '../../../src/core/model/sbd-settings.ts';
 import { COROSYNC_CONF } from '../../../src/crmsh/hosts/cluster-hosts.ts';
-import { parseVariables } from '../../../src/observation/settings-file.ts';
+import { parseEnvironmentFile } from '../../../src/system/systemd/environment-file.ts';
 import { FakeHost, FakeHosts } from './fake-hosts.ts';
 import { type Answer, type ClusterOperation, SBD_FILE } from './fake-operations.ts';
 import { answerOnModel } from './model-answers.ts';
@@ -59,7 +59,7 @@ export class ModelCluster extends FakeHosts<ModelHost> {
   /** The first `count` hosts are a running cluster, with `shop` on the last one. */
   constructor(count: number, { hasDevice = false, sbd = '', hasShop = count > 0 } = {}) {
     super(['node1', 'node2', 'node3', 'node4', 'witness'].map(name => new ModelHost(name)));
-    for (const disk of readSbdSettings(parseVariables(sbd)).disks)
+    for (const disk of readSbdSettings(parseEnvironmentFile(sbd)).disks)
       this.disks.set(disk, { watchdog: 10, allocate: 2, loop: 1, msgwait: 25 });
     const hosts = this.hosts.slice(0, count);
     const nodes = hosts.map(({ name }, i) => ({
