@@ -41,6 +41,7 @@ import { decideMove, type MoveQuestion, planProcedure } from './procedures/proce
 import type { ProcedureRequest } from './procedures/stage.ts';
 import { findSteps, type Place } from './remedy.ts';
 import { findReturns } from './returns.ts';
+import { findUnreadyPlaces } from './unready-places.ts';
 
 /** Each method is a kind of question; its argument and its result are plain data. */
 export type Kind = Exclude<keyof Planner, 'update'>;
@@ -77,6 +78,10 @@ export class Planner {
 
   places(_: null): Places {
     return findPlaces(this.#present.cluster);
+  }
+
+  unreadyPlaces(_: null): Places {
+    return findUnreadyPlaces(this.#status);
   }
 
   /** Empty if the subject does not exist. */

@@ -1,4 +1,5 @@
 /** All resources, with a column for each node. */
+
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import {
   type KeyboardEvent,
@@ -11,9 +12,10 @@ import {
   useState,
 } from 'react';
 import type { NodeSummary, Overview } from '../../core/health/overview.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { Places } from '../../planning/places.ts';
 import { type Selection, select } from '../data/selection.ts';
-import { CELL_TEXTS, NODE_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
+import { CELL_TEXTS, type EmptyCell, NODE_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
 import { isNotWell, listVisibleRows, type MatrixRow, showOnHosts } from './matrix-rows.ts';
 
 const isPhone = matchMedia('(max-width: 700px)');
@@ -24,9 +26,10 @@ interface MatrixProps {
   readonly selection: Selection;
   /** Absent until the scheduler has answered. */
   readonly places: Places | undefined;
+  readonly unreadyPlaces?: Places | undefined;
 }
 
-export function Matrix({ overview, selection, places }: MatrixProps): ReactNode {
+export function Matrix({ overview, selection, places, unreadyPlaces }: MatrixProps): ReactNode {
   const resources = useMemo(() => showOnHosts(overview.resources, overview.nodes), [overview]);
   const nodes = useColumns(overview);
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
@@ -96,6 +99,7 @@ export function Matrix({ overview, selection, places }: MatrixProps): ReactNode 
               nodes={nodes}
               selectedNode={selection.resource === row.resource.id ? selection.node : undefined}
               places={places && (places[row.resource.id] ?? []).join()}
+              unreadyPlaces={unreadyPlaces?.[stripInstanceNumber(row.resource.id)]?.join() ?? ''}
               top={start - virtualizer.options.scrollMargin}
               onToggle={toggle}
             />
@@ -215,13 +219,31 @@ interface RowProps extends MatrixRow {
   readonly selectedNode: string | undefined;
   /** With commas, so that an unchanged row is not rendered again. */
   readonly places: string | undefined;
+  readonly unreadyPlaces: string;
   readonly top: number;
   readonly onToggle: (id: string) => void;
 }
 
+function judgeEmptyCell(
+  { name, isOnline }: { readonly name: string; readonly isOnline: boolean },
+  { places, unreadyPlaces }: Pick<RowProps, 'places' | 'unreadyPlaces'>,
+): EmptyCell | undefined {
+  if (places === undefined) return undefined;
+  if (!isOnline || !places.split(',').includes(name)) return 'impossible';
+  return unreadyPlaces.split(',').includes(name) ? 'unready' : 'possible';
+}
+
 const Row = memo(RowContent);
 
-function RowContent({ nodes, selectedNode, places, top, onToggle, ...row }: RowProps): ReactNode {
+function RowContent({
+  nodes,
+  selectedNode,
+  places,
+  unreadyPlaces,
+  top,
+  onToggle,
+  ...row
+}: RowProps): ReactNode {
   const { resource, depth, hasMembers, isOpen } = row;
   const { id, agent, kind, state, remark, cells } = resource;
   const isSelected = selectedNode !== undefined;
@@ -274,9 +296,9 @@ function RowContent({ nodes, selectedNode, places, top, onToggle, ...row }: RowP
         </span>
       </div>
       {nodes.map(({ name, state: nodeState }) => {
-        const isPossible = nodeState === 'online' && places?.split(',').includes(name);
         const cell =
-          cells[name] ?? (places === undefined ? undefined : isPossible ? 'possible' : 'impossible');
+          cells[name] ??
+          judgeEmptyCell({ name, isOnline: nodeState === 'online' }, { places, unreadyPlaces });
         return (
           <button
             key={name}

@@ -11,14 +11,15 @@ import { Panel } from './panel.tsx';
 export function OverviewPage({ overview }: PageProps): ReactNode {
   const selection = useSelection();
   const { answer: places } = usePlanner('places', null);
+  const { answer: unreadyPlaces } = usePlanner('unreadyPlaces', null);
   return (
     <div className="with-panel">
       <div className="page">
         <h2 className="hidden">Overview</h2>
         <Attention overview={overview} />
-        <Matrix overview={overview} selection={selection} places={places} />
+        <Matrix overview={overview} selection={selection} places={places} unreadyPlaces={unreadyPlaces} />
         <p className="legend wide">
-          {(['running', 'promoted', 'unpromoted', 'possible', 'impossible'] as const).map(name => (
+          {(['running', 'promoted', 'unpromoted', 'possible', 'unready', 'impossible'] as const).map(name => (
             <span key={name}>
               <StateSymbol name={name} />
               {CELL_TEXTS[name]}

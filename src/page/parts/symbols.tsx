@@ -4,7 +4,10 @@ import type { NodeState } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
 import type { CellState, RowState } from '../../core/health/rows.ts';
 
-export type SymbolName = CellState | RowState | 'possible' | 'impossible' | 'changed';
+/** The states of a cell on whose node the resource is not active. */
+export type EmptyCell = 'possible' | 'unready' | 'impossible';
+
+export type SymbolName = CellState | RowState | EmptyCell | 'changed';
 
 const SHAPES: Readonly<Record<SymbolName, ReactNode>> = {
   running: <circle cx="8" cy="8" r="5" />,
@@ -27,6 +30,7 @@ const SHAPES: Readonly<Record<SymbolName, ReactNode>> = {
   ),
   changed: <path d="M7 2h2v5h5v2H9v5H7V9H2V7h5z" />,
   possible: <circle cx="8" cy="8" r="2" />,
+  unready: <path className="outline" d="M8 3.5 13 12.5H3Z" />,
   impossible: <path className="outline" d="m4.5 4.5 7 7m0-7-7 7" />,
 };
 
@@ -54,7 +58,7 @@ export const PROBLEM_SYMBOLS: Readonly<Record<Problem['severity'], SymbolName>> 
 };
 
 /** The texts of the symbols in cells. */
-export const CELL_TEXTS: Readonly<Record<CellState | 'possible' | 'impossible', string>> = {
+export const CELL_TEXTS: Readonly<Record<CellState | EmptyCell, string>> = {
   running: 'runs here',
   promoted: 'promoted',
   unpromoted: 'unpromoted',
@@ -62,5 +66,6 @@ export const CELL_TEXTS: Readonly<Record<CellState | 'possible' | 'impossible', 
   unknown: 'state unknown',
   failed: 'failed here',
   possible: 'could run here',
+  unready: 'not ready here',
   impossible: 'may not run here',
 };
