@@ -1,10 +1,11 @@
 /** Whether a host can run the agent of a resource, a fence device or an alert. */
-import { type HostFact, type HostFinding, MISSING, PASSED } from '../core/cib/node-checks.ts';
+import { type HostFact, type HostFinding, PASSED } from '../core/cib/node-checks.ts';
 import type { AgentName } from '../core/status/cluster-status.ts';
 import { formatAgent } from '../planning/agents/metadata-checks.ts';
 import { listAgentPaths } from '../tools/shared/installed-agents.ts';
+import { findPath, locate, readAgentSettings } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
-import { USUAL_PATH } from './question-scripts.ts';
+import { findProgramFault } from './programs.ts';
 
 export type AgentState =
   /** It is a unit, or on the cluster's storage, or the host has not answered. */
@@ -14,13 +15,17 @@ export type AgentState =
   | { readonly kind: 'present'; readonly path: string };
 
 export async function examineAgent(inquiry: Inquiry, agent: AgentName): Promise<AgentState> {
-  const candidates = listAgentPaths({ OCF_ROOT: 'OCF_ROOT' }, agent);
-  const path = candidates.length === 0 ? '' : await inquiry.ask('locate', ...candidates);
+  if (agent.standard === 'systemd') return { kind: 'unknown' };
+  const { ocfRoot } = await readAgentSettings(inquiry);
+  const candidates = listAgentPaths({ OCF_ROOT: ocfRoot }, agent);
+  const path = await findPath(inquiry, candidates);
   // Without an init script, that class means a unit.
-  if (path === '' || (path === MISSING && agent.standard === 'service')) return { kind: 'unknown' };
-  if (path === MISSING)
+  if (path === undefined && (candidates.length === 0 || agent.standard === 'service'))
+    return { kind: 'unknown' };
+  if (path === undefined)
     return { kind: 'missing', reason: `the agent ${formatAgent(agent)} is not installed` };
-  const reason = await inquiry.ask('program', path);
+  if ((await locate(inquiry, path)) === undefined) return { kind: 'unknown' };
+  const reason = await findProgramFault(inquiry, path);
   return reason === '' ? { kind: 'present', path } : { kind: 'broken', reason };
 }
 
@@ -36,14 +41,15 @@ export async function testAgent(
     !(standard === 'ocf' || (standard === 'stonith' && type.startsWith('fence_')))
   )
     return [];
-  const answer = await inquiry.ask('metadata', state.path, provider, type);
+  const { ocfRoot, searchPath } = await readAgentSettings(inquiry);
+  const answer = await inquiry.ask('metadata', state.path, provider, type, ocfRoot, searchPath);
   const value = answer === PASSED ? PASSED : `${state.path} fails to print its metadata`;
   return answer === '' ? [] : [{ kind: 'test', name: 'agent', value }];
 }
 
 /** A call would send an alert. */
 export async function examineAlertAgent(inquiry: Inquiry, path: string): Promise<readonly HostFinding[]> {
-  const reason = await inquiry.ask('program', path, 'hacluster', '', USUAL_PATH);
+  const reason = await findProgramFault(inquiry, path, { account: ['hacluster', ''], searchPath: 'usual' });
   return reason === ''
     ? []
     : [{ level: 'warning', text: `its alerts are lost, because ${reason}`, alert: path }];

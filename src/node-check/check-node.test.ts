@@ -19,7 +19,6 @@ import {
 import { listRejections } from '../crmsh/agents/before-write.ts';
 import { checkHealth } from '../crmsh/commands/cluster-health.ts';
 import { checkNodes } from '../crmsh/commands/node-checks.ts';
-import { Inquiry } from './inquiry.ts';
 
 const SECRET = `${OCF} params key="lrm://"`;
 const EXPORTED = `primitive volumes LVM-activate\n${MOUNT} device=/dev/nfs/files\nprimitive nfs nfsserver nfs_shared_infodir=@/data/state
@@ -97,9 +96,9 @@ test('the second look waits for the package manager', OPTIONS, async context => 
 
 test('a file is recorded as missing only if it still is after the pause', OPTIONS, async context => {
   const store = duringPause =>
-    createCluster(context, `${OCF} params file=/etc/corosync/shop`, '', { duringPause }).store();
+    createCluster(context, `${OCF} params file=/etc/shop`, '', { duringPause }).store();
   assert.match(await store(''), /missing/);
-  assert.doesNotMatch(await store('touch shop'), /missing/);
+  assert.doesNotMatch(await store('mkdir etc; touch etc/shop'), /missing/);
 });
 
 test(
@@ -107,7 +106,7 @@ test(
   OPTIONS,
   async context => {
     const setup =
-      'starts "/bin/cat /etc/passwd"; unit User=nobody; script bin/setpriv \'case "$*" in *passed*) echo failed ;; esac\'';
+      'starts "/bin/cat /etc/passwd"; unit User=nobody; script bin/setpriv \'printf "failed r/etc/passwd\\\\0"\'';
     assert.match(
       await createCluster(context, UNIT, setup).store(),
       /account nobody may not read \/etc\/passwd/,
@@ -146,20 +145,6 @@ test(
     assert.doesNotMatch(await store(UNIT, 'unit User=nobody'), /fails at/);
   },
 );
-
-test('a digest needs a key, and depends on it and on the content', OPTIONS, async context => {
-  const { root, run, session, hosts } = createCluster(context, '', 'echo 1234 >pin');
-  const digest = async key =>
-    (await new Inquiry(session, SPARE, { storage: [], key }).ask('file', `${root}/pin`)).split(' ')[2];
-  assert.equal(await digest(undefined), undefined);
-  assert.notEqual(await digest('first-key'), await digest('second-key'));
-  assert.doesNotMatch(hosts.commands.join(), /first-key/);
-  run('echo random >authkey');
-  const regular = await digest(undefined);
-  assert.equal(await digest('first-key'), regular);
-  run('echo 1235 >pin');
-  assert.notEqual(await digest(undefined), regular);
-});
 
 for (const [title, configuration, setup, expected] of [
   [

@@ -7,11 +7,13 @@
  * 3. A peer that has left meanwhile is no finding.
  * 4. A service in maintenance gets no new finding about its start. An earlier one stays until its repair.
  */
+
 import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { readAlerts } from '../core/cib/alerts.ts';
 import {
   formatNodeCheck,
+  type HostFact,
   type HostFinding,
   MISSING,
   type NodeCheck,
@@ -33,6 +35,8 @@ import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { hostTime } from '../system/clock.ts';
 import { examineAlertAgent } from './agent-programs.ts';
 import { observeServices } from './check-services.ts';
+import { type Comparison, identifyKey } from './file-facts.ts';
+import { locate, readAgentSettings } from './host-lookups.ts';
 import { Inquiry } from './inquiry.ts';
 import { judgeNode, NODE_PROBES } from './node-findings.ts';
 import { examineReadiness, type Readiness } from './readiness.ts';
@@ -78,14 +82,14 @@ export interface CheckOutcome {
   readonly isFull: boolean;
 }
 
-type Look = Pick<NodeCheck, 'findings' | 'services' | 'keyId'>;
+type Look = Pick<NodeCheck, 'findings' | 'services' | 'keyId' | 'contentKeyId'>;
 
 export const pause = ({ io }: CheckSession, milliseconds: number): Promise<void> =>
   (io.clock?.sleep ?? wait)(milliseconds);
 
 export async function checkNode(session: CheckSession, target: CheckTarget): Promise<CheckOutcome> {
   const { status, node, host } = target;
-  const access = await observeHost(session, host, ACCESS_PROBES);
+  const access = await observeHost(session, host, ACCESS_PROBES, { skipsClock: true });
   const { account, hasTimer } = access.facts;
   const gap = Number(account) > 0 ? 'it needs root' : access.failure;
   const isFull = account === '0' && !session.usesCibFile;
@@ -109,6 +113,7 @@ export async function checkNode(session: CheckSession, target: CheckTarget): Pro
     incarnation: readIncarnation(status, node),
     hasTimer,
     keyId: look.keyId,
+    contentKeyId: look.contentKeyId ?? '',
     findings: [...look.findings, ...(gap === undefined ? [] : [describeGap(gap)])].map(cleanFinding),
     services: [
       ...look.services.filter(({ id }) => !moving.has(id)),
@@ -135,8 +140,9 @@ const isGap = ({ text }: HostFinding): boolean => text.startsWith(INCOMPLETE);
 const describeGap = (reason: string): HostFinding => ({ level: 'warning', text: `${INCOMPLETE}: ${reason}` });
 
 /** The texts have names from the host, and become a part of the CIB and of a line for Nagios. */
+const clean = (text: string): string => text.replace(/[\p{C}|]/gu, '?').slice(0, MAX_TEXT_LENGTH);
+
 function cleanFinding(finding: HostFinding): HostFinding {
-  const clean = (text: string) => text.replace(/[\p{C}|]/gu, '?').slice(0, MAX_TEXT_LENGTH);
   return {
     ...finding,
     text: clean(finding.text),
@@ -149,20 +155,26 @@ async function lookAtHost(
   { status, node, host, key }: CheckTarget,
   { services, isFull }: { readonly services: readonly Service[]; readonly isFull: boolean },
 ): Promise<Look> {
-  const inquiry = new Inquiry(session, host, { storage: listStorageFolders(status, node), key });
+  const inquiry = new Inquiry(session, host, { storage: listStorageFolders(status, node) });
   const isMember = node.kind === 'cluster';
-  const ofNode = isMember ? await observeHost(session, host, NODE_PROBES) : undefined;
-  const units = isFull ? await readUnits(inquiry, services) : undefined;
+  const ofNode = isMember ? await observeHost(session, host, NODE_PROBES, { skipsClock: true }) : undefined;
+  // The settings are requested here, so that they need no script of their own.
+  const [units, ownKey] = await Promise.all([
+    readUnits(inquiry, services),
+    isFull ? inquiry.ask('key') : '',
+    isFull && readAgentSettings(inquiry),
+  ]);
+  const comparison = prepareComparison(status, node, ownKey || (key ?? ''));
   const ofServices = await observeServices(session, host, services, units);
   const neighbours = listServices(status, node);
   const previous = readNodeChecks(status.cib).get(node.name)?.services ?? [];
   const examineStart = async (service: Service): Promise<Readiness | undefined> => {
     const look = async (): Promise<Readiness> => {
-      const [{ findings, facts }, strays] = await Promise.all([
-        examineReadiness(inquiry, service),
+      const [readiness, strays] = await Promise.all([
+        examineReadiness(inquiry, service, comparison),
         findStray(inquiry, service, neighbours),
       ]);
-      return { findings: [...strays, ...findings], facts };
+      return { ...readiness, findings: [...strays, ...readiness.findings] };
     };
     if (service.resource.flags.managed && !node.maintenance) return look();
     const known = previous.find(({ id }) => id === service.id);
@@ -173,6 +185,8 @@ async function lookAtHost(
     const readiness = isFull ? await examineStart(service) : undefined;
     const observed = ofServices.select(service);
     return {
+      ...readiness,
+      ...(readiness?.notes && { notes: readiness.notes.map(clean) }),
       id,
       definition: digestService(status, resource, node),
       findings: [...observed.findings, ...(readiness?.findings ?? [])].map(cleanFinding),
@@ -180,8 +194,7 @@ async function lookAtHost(
     };
   };
   const alerts = isMember && isFull ? readAlerts(status.cib, createRuleContext(status.rules, {})) : [];
-  const [keyId, ofAlerts, results] = await Promise.all([
-    isFull ? inquiry.ask('key') : '',
+  const [ofAlerts, results] = await Promise.all([
     Promise.all([...new Set(alerts.map(({ path }) => path))].map(path => examineAlertAgent(inquiry, path))),
     Promise.all(services.map(examine)),
   ]);
@@ -191,30 +204,47 @@ async function lookAtHost(
     ...(ofNode === undefined || ofNode.failure !== undefined ? [] : judgeNode(ofNode.facts, status)),
     ...ofAlerts.flat(),
   ];
-  return { keyId, findings, services: results };
+  const contentKeyId = identifyKey(comparison.key);
+  return { keyId: comparison.needsOldDigests ? contentKeyId : '', contentKeyId, findings, services: results };
+}
+
+function prepareComparison(status: ClusterStatus, node: NodeStatus, key: string): Comparison {
+  const others = [...readNodeChecks(status.cib)].flatMap(([name, check]) =>
+    name !== node.name && status.nodeByName.has(name) ? check : [],
+  );
+  const facts = others.flatMap(({ services }) => services).flatMap(service => service.facts);
+  return {
+    key,
+    needsOldDigests: others.some(({ contentKeyId }) => contentKeyId === undefined),
+    publicPaths: new Set(facts.map(({ name }) => name)),
+  };
 }
 
 const isSuspect = ({ findings, facts }: ServiceCheck): boolean =>
   findings.length > 0 || facts.some(({ kind, value }) => kind === 'test' && value !== PASSED);
 
-const listMissingFiles = ({ services }: Look): readonly string[] =>
-  services.flatMap(({ facts }) => facts.flatMap(({ name, value }) => (value === MISSING ? name : [])));
+/** Only these can become a warning. Most optional files, and most words of a command, are missing on each host. */
+const isMissingFile = ({ name, value, isOptional }: HostFact): boolean =>
+  value === MISSING && name !== '' && !isOptional;
 
-/** Many units name an optional file. A whole second look at each would double the cost of a sound host. */
+const listMissingFiles = ({ services }: Look): readonly string[] =>
+  services.flatMap(({ facts }) => facts.filter(isMissingFile)).map(({ name }) => name);
+
+/** A whole second look would double the cost of a sound host. */
 async function confirmMissingFiles(
   session: CheckSession,
   { status, node, host }: CheckTarget,
   look: Look,
 ): Promise<Look> {
   const inquiry = new Inquiry(session, host, { storage: listStorageFolders(status, node) });
-  const answers = new Map(
+  const kinds = new Map(
     await Promise.all(
-      listMissingFiles(look).map(async path => [path, await inquiry.ask('locate', path)] as const),
+      listMissingFiles(look).map(async path => [path, (await locate(inquiry, path))?.kind] as const),
     ),
   );
   const services = look.services.map(service => ({
     ...service,
-    facts: service.facts.filter(({ name, value }) => value !== MISSING || answers.get(name) === MISSING),
+    facts: service.facts.filter(fact => !isMissingFile(fact) || kinds.get(fact.name) === 'missing'),
   }));
   return { ...look, services };
 }
@@ -240,7 +270,7 @@ function confirm(first: Look, second: Look): Look {
   const isOpen = second.services.some(({ findings }) => findings.length > 0);
   const gap = second.findings.find(isGap) ?? (isOpen ? first.findings.find(isGap) : undefined);
   const findings = intersect(first.findings, second.findings).filter(finding => !isGap(finding));
-  return { keyId: first.keyId, findings: gap === undefined ? findings : [gap, ...findings], services };
+  return { ...first, findings: gap === undefined ? findings : [gap, ...findings], services };
 }
 
 /** A second copy and a digest are true only with the time and the key of their own check. */

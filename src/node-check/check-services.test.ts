@@ -8,6 +8,7 @@ import { answerProbes, NEW_HOST } from '../../test/support/hosts/probe-outputs.t
 import { SimulatedHosts } from '../../test/support/hosts/simulated-hosts.ts';
 import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { createTestSession } from '../../test/support/hosts/test-session.ts';
+import { formatUnitReply } from '../../test/support/hosts/unit-replies.ts';
 import { listRejections } from '../crmsh/agents/before-write.ts';
 import { checkNodes } from '../crmsh/commands/node-checks.ts';
 import { COROSYNC_CONF } from '../planning/procedures/setup/operations.ts';
@@ -21,14 +22,7 @@ const start = (text: string) =>
   );
 
 const PROGRAMS = `timeout() { shift; "$@"; }; env() { shift 2; "$@"; }; ssh() { :; }; getent() { echo mysql:x:105:110; }
-systemctl() {
-  [ $1 = show ] || return
-  shift 6
-  for unit; do case $unit in
-    mysql*) printf 'Id=mariadb.service\\nLoadState=loaded\\n\\n' ;;
-    *) printf 'Id=%s\\nLoadState=%s\\n\\n' "$unit" "\${state:-loaded}" ;;
-  esac; done
-}
+systemctl() { :; }
 ip() {
   case $2 in
     link) echo "2: eth0@if7: <\${flags:-BROADCAST,UP,LOWER_UP}> mtu 1500"; echo '3: eth1: <NO-CARRIER,BROADCAST,UP> mtu 1500' ;;
@@ -37,17 +31,28 @@ ip() {
   esac
 }`;
 
-/** The real scripts run in a folder with these files, where `->` makes a link. `shell` changes the programs. */
-function createHosts(context, { shell = '', ...files }) {
+/** Only those about units get an answer. mysql is an alias. */
+function answerQuestions(input, state) {
+  const answers = input.match(/^ask_\w+(?: '|;).*/gm).map(line => {
+    const name = /unit\/(\w+)/
+      .exec(line)?.[1]
+      .replace(/_(..)/g, (_, code) => Buffer.from(code, 'hex').toString());
+    return name ? formatUnitReply(`Id=${name.replace(/mysqld?/, 'mariadb')}\nLoadState=${state}`) : '';
+  });
+  return answers.map(answer => `${answer}\n-- crm: answer --\n`).join('');
+}
+
+/** The real scripts run in a folder with these files, where `->` makes a link. `shell` changes the programs, and `states` the units of both nodes. */
+function createHosts(context, { shell = '', states = ['loaded', 'loaded'], ...files }) {
   const root = createTestFolder(context);
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(root + path), { recursive: true });
     if (text.startsWith('->')) symlinkSync(text.slice(2), root + path);
     else writeFileSync(root + path, text.replaceAll('/dev/', `${root}/dev/`));
   }
-  const answer = (host, { script, operation: { probes } }) => {
+  const answer = (host, { script, input, operation: { probes } }) => {
     // The other parts of the check have their own tests.
-    if (probes === undefined) return '';
+    if (probes === undefined) return answerQuestions(input, states[host === 'node1' ? 0 : 1]);
     if (probes.every(name => name in NEW_HOST) && !probes.includes('names'))
       return answerProbes(probes, { ...NEW_HOST, units: 'enabled corosync\nenabled pacemaker' });
     const text = script.replace(/\/(?:etc|run|dev)\/(?!null)/g, `${root}$&`);
@@ -164,32 +169,27 @@ for (const [title, configuration, host, expected] of [
     ENABLED,
     /^WARNING: node1: /,
   ],
-  [
-    'a missing unit',
-    SHOP,
-    { shell: '[ $host = node1 ] || state=not-found' },
-    /^WARNING: node2: .*not installed/,
-  ],
+  ['a missing unit', SHOP, { states: ['loaded', 'not-found'] }, /^WARNING: node2: .*not installed/],
   [
     'a missing unit on a banned node',
     `${SHOP}\nlocation ban shop -inf: node2`,
-    { shell: '[ $host = node1 ] || state=not-found' },
+    { states: ['loaded', 'not-found'] },
     NONE,
   ],
   [
     'a unit on a shared disk',
     `${FILES}\n${SHOP}\ngroup site files shop`,
-    { shell: 'state=not-found', '/etc/systemd/system/shop.service': '->/srv/data/unit' },
+    { states: ['not-found', 'not-found'], '/etc/systemd/system/shop.service': '->/srv/data/unit' },
     NONE,
   ],
   [
     'a missing unit beside a shared disk',
     `${FILES}\n${SHOP}\ngroup site files shop`,
-    { shell: 'state=not-found' },
+    { states: ['not-found', 'not-found'] },
     /not installed/,
   ],
-  ['a unit with a mistake', SHOP, { shell: 'state=bad-setting' }, /has a bad setting/],
-  ['a masked unit', SHOP, { shell: 'state=masked' }, /shop.service is masked/],
+  ['a unit with a mistake', SHOP, { states: ['bad-setting', 'bad-setting'] }, /has a bad setting/],
+  ['a masked unit', SHOP, { states: ['masked', 'masked'] }, /shop.service is masked/],
   [
     'a folder in fstab',
     FILES,

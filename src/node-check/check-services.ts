@@ -10,8 +10,7 @@ import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
 import type { Readiness } from './readiness.ts';
 import type { Service } from './services.ts';
-import type { Unit } from './unit-properties.ts';
-import { checkUnits } from './units.ts';
+import { checkUnits, type Units } from './units.ts';
 
 /** Each returns nothing if no service needs it. */
 const CHECKS = {
@@ -38,10 +37,10 @@ export async function observeServices(
   session: HostAccess,
   host: ClusterHost,
   services: readonly Service[],
-  knownUnits?: readonly Unit[],
+  units: Units,
 ): Promise<ServiceObservation> {
   const checks = Object.entries(CHECKS).flatMap(([key, create]) => {
-    const check = create(services, knownUnits);
+    const check = create(services, units);
     return check === undefined ? [] : [[key, check] as const];
   });
   const { facts = {}, failure } =
@@ -49,6 +48,7 @@ export async function observeServices(
       ? {}
       : await observeHost(session, host, Object.fromEntries(checks), {
           ...GLANCE,
+          skipsClock: true,
           loginSeconds: LOGIN_SECONDS,
         });
   const byService = Map.groupBy(failure === undefined ? Object.values(facts).flat() : [], ([id]) => id);

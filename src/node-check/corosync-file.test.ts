@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { findCorosyncRefusal, findUnloadedValues } from './corosync-file.ts';
+import { COROSYNC_PROBES, findCorosyncRefusal, findUnloadedValues } from './corosync-file.ts';
 
 const FILE =
   'totem {\ntoken: 3000\n}\nquorum {\ntwo_node: 1\n}\nnodelist {\nnode {\nname: a\nring0_addr: 10.0.0.1\n}\n}\n';
@@ -29,3 +30,14 @@ test('a stopped Corosync, and a refused file, are not compared', () => {
   assert.deepEqual(findUnloadedValues(facts), []);
   assert.match(findCorosyncRefusal(facts).join(), /refuses corosync.conf: no name$/);
 });
+
+for (const [status, expected] of [
+  [0, ''],
+  [8, 'parse error'],
+  [9, 'parse error'],
+  [124, ''],
+])
+  test(`the status ${status} of corosync -t is ${expected ? 'a' : 'no'} refusal`, () => {
+    const script = `timeout() { echo 'a notice b'; echo parse error; return ${status}; }\n${COROSYNC_PROBES.refusal.script}`;
+    assert.equal(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout.trim(), expected);
+  });

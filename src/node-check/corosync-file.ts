@@ -1,15 +1,14 @@
 /** Corosync reads its file only at a start or a reload, so a mistake in it shows at the next boot. */
+
 import { formatList } from '../core/base/text.ts';
 import { findSections, findValue, parseDocument } from '../core/corosync/document.ts';
 import { type FactsOf, probeText } from '../observation/observe.ts';
 import { selectProbes } from '../observation/probes.ts';
+import { readShellFile } from '../system/ssh/shell-files.ts';
 
 export const COROSYNC_PROBES = {
   ...selectProbes('configuration'),
-  /** Other statuses than 8 are no verdict on the file. */
-  refusal: probeText(
-    `text=$(timeout 20 corosync -t 2>&1); [ $? != 8 ] || printf '%s\\nno reason\\n' "$text" | grep -v ' notice ' | grep -m 1 .`,
-  ),
+  refusal: probeText(readShellFile('node-check/scripts/corosync-refusal.sh')),
   loadedValues: probeText(
     "timeout 10 corosync-cmapctl totem. quorum. nodelist.node. | grep -v '^totem.key '",
   ),

@@ -1,58 +1,45 @@
 /** What a start of a service needs on its host, by the parameters of its agent. `unit-needs.ts` has the same for a unit. */
 import { lookUp } from '../core/base/table.ts';
 import { hideValue } from '../core/model/secrets.ts';
+import type { Account, Execution } from './programs.ts';
+import { APACHE, NGINX, NGINX_FILE, type Server } from './servers.ts';
 import type { Service } from './services.ts';
-
-/** An empty group is that of the user. */
-export type Account = readonly [user: string, group: string];
-
-/** Where `env` looks for the interpreter of a script. */
-export interface Search {
-  /** The value of `PATH`, or `USUAL_PATH`. Empty if it is unknown. */
-  readonly path: string;
-  /** Each can set another one. */
-  readonly variableFiles: readonly string[];
-  /** Nothing runs before the program that could write those files, or fill the folders of a search path of its own. */
-  readonly isFinal: boolean;
-}
 
 /** A `path` can be a file or a folder. An `output` is a file that need not exist, but must be writable. */
 type PathKind = 'path' | 'file' | 'folder' | 'output';
 
 export type Need =
   /** One of these paths or names is enough. */
-  | {
-      readonly kind: 'program';
-      readonly paths: readonly string[];
-      readonly account?: Account | undefined;
-      readonly search?: Search | undefined;
-    }
-  | { readonly kind: PathKind | 'absence'; readonly path: string }
+  | ({ readonly kind: 'program'; readonly paths: readonly string[] } & Execution)
+  | { readonly kind: PathKind; readonly path: string }
   | { readonly kind: 'entry'; readonly path: string; readonly account: Account }
   | { readonly kind: 'account' | 'group' | 'unit'; readonly name: string }
   | { readonly kind: 'source'; readonly device: string; readonly type: string };
 
-export interface OwnTest {
-  readonly kind: 'nginx' | 'haproxy' | 'apache';
-  /** The first one that exists. */
-  readonly programs: readonly string[];
-  readonly words: readonly string[];
+/** A file or folder that the service may read, write or create. */
+export interface NamedPath {
+  readonly path: string;
+  /** `declared`: in `same-files`. `word`: in its command. `optional`: a start can do without it. */
+  readonly need?: 'declared' | 'word' | 'secret' | 'optional';
+  /** It is a word or a value that need not be a path at all. */
+  readonly isGuess?: boolean;
+  /** The files in this folder are compared. */
+  readonly hasSettings?: boolean;
 }
 
 export interface Needs {
   /** The start fails without each of these. */
   readonly required: readonly Need[];
-  /** Files and folders that the service may read, write or create. */
-  readonly paths: readonly string[];
-  /** Those of them that a start can do without, or may create. */
-  readonly optional?: readonly string[];
-  /** Those of them in which it keeps its logs or its state. */
+  readonly paths: readonly NamedPath[];
+  /** A unit does not start while one of these exists. */
+  readonly forbidden?: readonly string[];
+  /** The folders in which systemd keeps the logs or the state of a unit. */
   readonly ownFolders?: readonly string[];
-  /** The files in the command line of a service that has only the rights of this account. */
-  readonly inputs?: { readonly paths: readonly string[]; readonly account: Account } | undefined;
+  /** The paths in the command of a service that has only the rights of this account. */
+  readonly reader?: { readonly paths: readonly string[]; readonly account: Account } | undefined;
   /** The account that owns the data of a unit. */
   readonly user?: string | undefined;
-  readonly test?: OwnTest | undefined;
+  readonly server?: Server | undefined;
 }
 
 type Value = string | undefined;
@@ -71,16 +58,6 @@ export const needPath = (path: Value, kind: PathKind = 'path'): readonly Need[] 
 /** A number needs no entry. */
 export const needName = (kind: 'account' | 'group', name: Value): readonly Need[] =>
   name && /^[a-z_][\w.@-]*$/i.test(name) ? [{ kind, name }] : [];
-
-export const NGINX_FILE = '/etc/nginx/nginx.conf';
-const NGINX = ['/usr/sbin/nginx', '/usr/local/sbin/nginx'];
-export const APACHE = [
-  '/usr/sbin/apache2',
-  '/usr/sbin/httpd',
-  '/usr/sbin/httpd2',
-  '/usr/sbin/apache',
-  '/opt/IBMHTTPServer/bin/httpd',
-];
 
 type Parameters = Readonly<Record<string, Value>>;
 
@@ -126,18 +103,13 @@ const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => readonly 
   VirtualDomain: ({ config }) => [needProgram('virsh'), needPath(config)],
 };
 
-/** Further options or variables could change the outcome. */
-function findOwnTest(
-  type: string,
-  { httpd, configfile, options, envfiles }: Parameters,
-): OwnTest | undefined {
-  if (options || envfiles) return undefined;
+function findServer(kind: string, { httpd, configfile, options, envfiles }: Parameters): Server | undefined {
   const chosen = httpd ? [httpd] : [];
-  if (type === 'nginx')
-    return { kind: type, programs: [...chosen, ...NGINX], words: [configfile || NGINX_FILE] };
-  if (type === 'apache')
-    return { kind: type, programs: [...chosen, ...APACHE], words: configfile ? ['-f', configfile] : [] };
-  return undefined;
+  const skipReason = options || envfiles ? 'the resource has further options or variables' : undefined;
+  if (kind === 'nginx')
+    return { kind, programs: [...chosen, ...NGINX], files: [configfile || NGINX_FILE], skipReason };
+  if (kind !== 'apache') return undefined;
+  return { kind, programs: [...chosen, ...APACHE], files: configfile ? [configfile] : [], skipReason };
 }
 
 /** The paths in a command line, also as in `--config=/etc/shop.conf`. A password can begin with a slash. */
@@ -146,7 +118,7 @@ export const listPaths = (name: string, text: string): readonly string[] =>
 
 export function listAgentNeeds({ agent: { provider = '', type }, parameters }: Service): Needs {
   const paths = [...parameters].flatMap(([name, value]) =>
-    /^state|pid|lock$|sock/i.test(name) ? [] : listPaths(name, value),
+    /^state|pid|lock$|sock/i.test(name) ? [] : listPaths(name, value).map(path => ({ path })),
   );
   // Another provider can have another agent of the same name.
   if (!['heartbeat', 'pacemaker', 'linbit'].includes(provider)) return { required: [], paths };
@@ -154,6 +126,6 @@ export function listAgentNeeds({ agent: { provider = '', type }, parameters }: S
   return {
     required: lookUp(AGENT_NEEDS, type)?.(values).flat() ?? [],
     paths,
-    test: findOwnTest(type, values),
+    server: findServer(type, values),
   };
 }

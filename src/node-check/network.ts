@@ -1,4 +1,5 @@
 /** The network of an address. Its agent reports success as long as the interface has the address, even without a cable. */
+
 import { isIP } from 'node:net';
 import {
   type InterfaceAddress,
@@ -7,6 +8,7 @@ import {
   parseAddresses,
 } from '../observation/addresses.ts';
 import { listValues } from '../observation/observe.ts';
+import { readShellFile } from '../system/ssh/shell-files.ts';
 import {
   type Check,
   hasAgent,
@@ -15,18 +17,6 @@ import {
   warnOf,
   warnOfObstacle,
 } from './services.ts';
-
-/** Those of ifupdown, systemd-networkd and NetworkManager. netplan writes to /run. */
-const SETTINGS = [
-  '/etc/network/interfaces /etc/network/interfaces.d/*',
-  '/etc/systemd/network/*.network /run/systemd/network/*.network',
-  '/etc/NetworkManager/system-connections/* /etc/sysconfig/network*/ifcfg-*',
-].join(' ');
-
-const SCRIPT = `ip -o link | sed -En 's/^[0-9]+: ([^:@]+)[^<]*<([^>]*)>.*/link \\1 \\2/p'
-ip -o addr | while read -r _ device _ address _; do echo "$device $address"; done
-{ ip -o route; ip -o -6 route; } | sed -En 's/^([0-9a-f.:/]+) dev ([^ ]+).*/\\2 \\1/p' | sed '/\\//!{/:/s|$|/128|; /:/!s|$|/32|}'
-grep -HiEos "^[[:space:]]*(address|ipaddr)[0-9]*[[:space:]=\\"']+[0-9a-f.:]+" ${SETTINGS} | sed 's/^/static /'`;
 
 /** These create no interface and no route. Any other agent may do so before the address starts. */
 const NO_NETWORK_AGENTS =
@@ -70,7 +60,7 @@ export function checkAddresses(all: readonly Service[]): Check | undefined {
       ...describeStaticAddress(service, files),
     ]);
   };
-  return { script: SCRIPT, read };
+  return { script: readShellFile('node-check/scripts/network.sh'), read };
 }
 
 /** The interface that has the address, else those that the agent can choose. */

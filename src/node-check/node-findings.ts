@@ -20,7 +20,7 @@ export const NODE_PROBES = {
   ...SBD_PROBES,
   ...COROSYNC_PROBES,
   ...selectProbes('agentSettings', 'votes'),
-  usedPercent: probeNumber('df --output=pcent /var/lib/pacemaker | tail -n 1'),
+  usedPercent: probeNumber('set -- $(df --output=pcent /var/lib/pacemaker); echo "$2"'),
   folders: CHECK_FOLDERS,
   domains: CHECK_DOMAINS,
   brokenLinks: { script: 'corosync-cfgtool -s', read: readBrokenLinks },

@@ -7,14 +7,14 @@ import { type FactsOf, listValues, type Probe, probeLines, probeText } from '../
 import { selectProbes } from '../observation/probes.ts';
 import { getWatchdog } from '../observation/settings-file.ts';
 import { MEMBER_UNITS } from '../planning/procedures/setup/operations.ts';
+import { readShellFile } from '../system/ssh/shell-files.ts';
 
 export const MAX_DISK_PERCENT = 95;
 
 const IN_MEMORY = /^(?:tmpfs|ramfs)$/;
 
 export const CHECK_FOLDERS: Probe<readonly string[]> = {
-  script: `echo run $(findmnt -n -o FSTYPE,USE% -T /run | tail -n 1)
-echo cib $(findmnt -n -o FSTYPE,OPTIONS -T /var/lib/pacemaker/cib | tail -n 1)`,
+  script: readShellFile('node-check/scripts/folders.sh'),
   read: output => {
     const [runType, used = ''] = listValues(output, 'run')[0]?.split(' ') ?? [];
     const [cibType = '', options = ''] = listValues(output, 'cib')[0]?.split(' ') ?? [];

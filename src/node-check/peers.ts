@@ -2,21 +2,21 @@
 
 import { splitLines } from '../observation/observe.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
+import { formatShellCall } from '../system/ssh/shell-files.ts';
 import { type Check, hasAgent, type Service, type ServiceResult, warnOf } from './services.ts';
 
-/** `list` has the names that a service needs, and `test` succeeds for a good `$name`. */
+/** `list` has the names that a service needs, and `test` is that of `scripts/peer-names.sh`. */
 function checkNames(
   services: readonly Service[],
   list: (service: Service) => readonly string[],
-  test: string,
+  test: 'login' | 'resolve',
   describe: (service: Service, name: string) => ServiceResult,
 ): Check | undefined {
   const names = [...new Set(services.filter(({ mayRunHere }) => mayRunHere).flatMap(list))];
   if (names.length === 0) return undefined;
   const listUsers = (name: string) => services.filter(service => list(service).includes(name));
   return {
-    // A timeout proves nothing.
-    script: `for name in ${names.map(quoteForShell).join(' ')}; do { timeout 10 ${test} >/dev/null || [ $? = 124 ] || echo "$name"; } & done; wait`,
+    script: formatShellCall('node-check/scripts/peer-names.sh', test, ...names),
     read: output =>
       splitLines(output)
         .toSorted()
@@ -39,12 +39,7 @@ function describeFailedLogin({ id, migrationTargets }: Service, name: string): S
 }
 
 export const checkMigrationLogins = (services: readonly Service[]): Check | undefined =>
-  checkNames(
-    services,
-    listSshTargets,
-    'env -u SSH_AUTH_SOCK ssh -n -oBatchMode=yes -- "$name" true',
-    describeFailedLogin,
-  );
+  checkNames(services, listSshTargets, 'login', describeFailedLogin);
 
 const listGaleraPeers = (service: Service): readonly string[] =>
   hasAgent(service, /^galera$/)
@@ -52,7 +47,7 @@ const listGaleraPeers = (service: Service): readonly string[] =>
     : [];
 
 export const checkGaleraNames = (services: readonly Service[]): Check | undefined =>
-  checkNames(services, listGaleraPeers, 'getent hosts "$name"', ({ id }, name) =>
+  checkNames(services, listGaleraPeers, 'resolve', ({ id }, name) =>
     warnOf(id, `the name ${name} does not resolve, which ${id} needs`),
   );
 

@@ -1,36 +1,33 @@
-/** Whether a host has what one service needs for a start. */
-import { isIP } from 'node:net';
-import { unreachable } from '../core/base/assert.ts';
-import {
-  type HostFact,
-  type HostFinding,
-  MISSING,
-  PASSED,
-  type ServiceCheck,
-} from '../core/cib/node-checks.ts';
-import { describeObstacle } from '../core/health/host-facts.ts';
+/** Whether a host has what one service needs for a start, and the facts that only the active node can judge. */
+import { type HostFact, type HostFinding, PASSED, type ServiceCheck } from '../core/cib/node-checks.ts';
+import { describeObstacle, listSameFiles } from '../core/health/host-facts.ts';
 import { pathsOf } from '../core/model/node-paths.ts';
 import { HIDDEN_VALUE, hideInText, SECRET_MARK } from '../core/model/secrets.ts';
-import { examineAgent, testAgent } from './agent-programs.ts';
-import { type EarlierServices, providesNeed, qualifyLack, readEarlierServices } from './earlier-services.ts';
+import { type AgentState, examineAgent, testAgent } from './agent-programs.ts';
+import { type Comparison, readFileFacts } from './file-facts.ts';
+import { locate, readEntry, readUnit } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
-import { listAgentNeeds, type Need, type Needs, type OwnTest } from './needs.ts';
-import { parseDiskTag, type Service } from './services.ts';
+import { examineRoom, findLack, isVisible } from './lacks.ts';
+import { listAgentNeeds, type NamedPath, type Needs } from './needs.ts';
+import { type Account, hasRight } from './programs.ts';
+import { listSettingsFolders, testServer } from './servers.ts';
+import type { Service } from './services.ts';
 import { listUnitNeeds } from './unit-needs.ts';
-import { readUnit } from './unit-properties.ts';
 import { listUnits } from './units.ts';
 
-export type Readiness = Pick<ServiceCheck, 'findings' | 'facts'>;
+export type Readiness = Pick<ServiceCheck, 'findings' | 'facts' | 'notes' | 'folders'>;
 
-/** No cluster mounts these folders. */
-const SYSTEM_PATH = /^(?!\/)|^\/(?:etc|s?bin|lib|usr\/(?:local\/)?(?:s?bin|lib\w*))\//;
-/** A running service changes these. */
-const CHANGING_PATH = /^\/(?:var|tmp|dev)\/|\.(?:pid|log|lock|sock|state|db|sqlite3?)$/;
-const MAX_PATHS = 20;
-const MIN_FREE_BYTES = 64 * 1024 * 1024;
+/** A running service creates and changes these. */
+const CHANGING_PATH =
+  /^\/(?:var\/(?!www\/|opt\/|lib\/)|tmp\/|dev\/)|\.(?:pid|log|lock|sock|state|db|sqlite3?)$/;
+export const MAX_PATHS = 50;
 
-export async function examineReadiness(inquiry: Inquiry, service: Service): Promise<Readiness> {
-  const { id, agent, storage } = service;
+export async function examineReadiness(
+  inquiry: Inquiry,
+  service: Service,
+  comparison: Comparison,
+): Promise<Readiness> {
+  const { id, agent } = service;
   const state = await examineAgent(inquiry, agent);
   if (!service.mayRunHere) {
     if (state.kind !== 'broken' || agent.standard === 'stonith') return { findings: [], facts: [] };
@@ -40,64 +37,69 @@ export async function examineReadiness(inquiry: Inquiry, service: Service): Prom
     };
   }
   if ('reason' in state) return { findings: [describeObstacle(id, state.reason)], facts: [] };
-  const needs = await listNeeds(inquiry, service, state.kind === 'unknown');
-  const paths = [...new Set(needs.paths)]
-    .filter(path => isVisible(service, path) && hideInPath(path) === path)
-    .slice(0, MAX_PATHS);
-  const programs = needs.required.flatMap(need => (need.kind === 'program' ? need.paths : []));
-  const secrets = listSecretFiles(service);
-  const [reasons, fullDisks, facts] = await Promise.all([
-    Promise.all([
-      ...needs.required.map(async need => {
-        const reason = await findLack(inquiry, service, need);
-        return qualifyLack('path' in need ? hideInPath(reason) : reason, need, needs.earlier);
-      }),
-      ...secrets.map(async ([name, path]) =>
-        (await inquiry.ask('secret', path)).replace(/.+/, word => `the secret ${name} is ${word}`),
-      ),
-    ]),
-    Promise.all(
-      paths.flatMap(path =>
-        SYSTEM_PATH.test(path) || path.startsWith('/dev/') || programs.includes(path)
-          ? []
-          : examineRoom(inquiry, id, path, needs),
-      ),
-    ),
-    Promise.all([
-      // The agent of a site can load a file of its service at each call.
-      storage === 'present' || agent.provider === 'heartbeat' ? testAgent(inquiry, agent, state) : [],
-      storage === 'present' && needs.test !== undefined ? runOwnTest(inquiry, needs.test) : [],
-      readOwnerFact(inquiry, service, needs),
-      ...paths.filter(path => !CHANGING_PATH.test(path)).map(path => testReading(inquiry, path, needs)),
-      ...[...paths.filter(path => !CHANGING_PATH.test(path)), ...secrets.map(([, path]) => path)].map(path =>
-        readFileFact(inquiry, path, needs),
-      ),
-    ]),
+  const needs = await listNeeds(inquiry, service, state);
+  const all = listPaths(service, needs);
+  const paths = all.slice(0, MAX_PATHS);
+  const compared = paths.filter(named => isCompared(named, needs));
+  const [findings, tests, files] = await Promise.all([
+    listFindings(inquiry, service, { ...needs, paths }),
+    runTests(inquiry, service, { ...needs, paths: compared }, state),
+    Promise.all(compared.map(named => readFileFacts(inquiry, named, comparison))),
   ]);
-  const obstacles = [...new Set(reasons)].filter(Boolean).map(reason => describeObstacle(id, reason));
-  return { findings: [...obstacles, ...fullDisks.flat().slice(0, 1)], facts: facts.flat() };
+  const notes = [
+    ...tests.filter(outcome => typeof outcome === 'string'),
+    ...files.flatMap(({ note }) => note ?? []),
+    ...(all.length > MAX_PATHS ? [`only ${MAX_PATHS} of its paths are compared`] : []),
+  ];
+  return {
+    findings,
+    facts: [
+      ...tests.filter(outcome => typeof outcome !== 'string'),
+      ...files.flatMap(({ fact }) => fact ?? []),
+    ],
+    ...(notes.length > 0 && { notes }),
+    folders: new Map(files.flatMap(({ fact, entries }) => (fact && entries ? [[fact.name, entries]] : []))),
+  };
 }
 
-const isVisible = ({ storage }: Service, path: string): boolean =>
-  storage !== 'unknown' || SYSTEM_PATH.test(path);
-
-async function listNeeds(
-  inquiry: Inquiry,
-  service: Service,
-  mayBeUnit: boolean,
-): Promise<Needs & { readonly earlier: EarlierServices }> {
-  const [name] = mayBeUnit && /^(?:systemd|service)$/.test(service.agent.standard) ? listUnits(service) : [];
-  const unit = name === undefined ? undefined : await readUnit(inquiry, name);
-  const earlier = await readEarlierServices(inquiry, service, unit);
-  const { required, ...rest } = unit ? await listUnitNeeds(inquiry, unit, earlier) : listAgentNeeds(service);
+async function listNeeds(inquiry: Inquiry, service: Service, state: AgentState): Promise<Needs> {
+  const { standard } = service.agent;
+  const [name] = state.kind === 'unknown' && /^(?:systemd|service)$/.test(standard) ? listUnits(service) : [];
+  if (name === undefined) return listAgentNeeds(service);
+  const needs = await listUnitNeeds(inquiry, await readUnit(inquiry, name));
   // `units.ts` finds the missing units of the class `systemd`.
-  const ownUnit: readonly Need[] =
-    name !== undefined && service.agent.standard === 'service' ? [{ kind: 'unit', name }] : [];
-  return {
-    ...rest,
-    earlier,
-    required: [...ownUnit, ...required.filter(need => !providesNeed(earlier, need))],
-  };
+  return standard === 'service' ? { ...needs, required: [{ kind: 'unit', name }, ...needs.required] } : needs;
+}
+
+/** Each one once, the most important first. The administrator has declared that all nodes have those of `same-files`. */
+function listPaths(service: Service, { paths, server }: Needs): readonly NamedPath[] {
+  const declared: readonly NamedPath[] = listSameFiles(service.resource).map(path => ({
+    path,
+    need: 'declared' as const,
+  }));
+  const named: readonly NamedPath[] = [
+    ...(server ? listSettingsFolders(server) : []).map(path => ({
+      path,
+      need: 'optional' as const,
+      hasSettings: true,
+    })),
+    ...listSecretFiles(service).map(([, path]) => ({ path, need: 'secret' as const })),
+    ...paths.filter(({ isGuess }) => !isGuess),
+    ...paths.filter(({ isGuess }) => isGuess),
+  ];
+  const usable = named.filter(
+    ({ path }) => /^\/[^*?[$\p{C}]*$/u.test(path) && isVisible(service, path) && hideInPath(path) === path,
+  );
+  return [...Map.groupBy([...declared, ...usable], ({ path }) => path).values()].map(same =>
+    Object.assign({}, ...same.toReversed(), { isGuess: same[0]?.isGuess }),
+  );
+}
+
+function isCompared({ path, need }: NamedPath, { ownFolders = [] }: Needs): boolean {
+  if (need === 'declared' || need === 'secret') return true;
+  if (CHANGING_PATH.test(path) || ownFolders.includes(path)) return false;
+  // That folder has the data of services, but also some of their scripts.
+  return need === 'word' || !path.startsWith('/var/lib/');
 }
 
 /** systemd takes all of `EnvironmentFile=/etc/shop PASSWORD=x` for one path. */
@@ -115,135 +117,66 @@ const listSecretFiles = ({
         value === SECRET_MARK ? [[name, `${pathsOf(undefined).secretFolder}/${id}/${name}`] as const] : [],
       );
 
-const nameIfMissing = async (name: string, answer: Promise<string>): Promise<string> =>
-  (await answer) === MISSING ? `${name} is missing` : '';
-
-/** Empty if the host has it, or if that cannot be known before the start. */
-async function findLack(inquiry: Inquiry, service: Service, need: Need): Promise<string> {
-  switch (need.kind) {
-    case 'program':
-      return findProgramFault(inquiry, service, need);
-    case 'file':
-    case 'folder':
-      return isVisible(service, need.path) ? inquiry.ask('form', need.path, need.kind) : '';
-    case 'output':
-      return isVisible(service, need.path) ? inquiry.ask('output', need.path) : '';
-    case 'entry':
-      return isVisible(service, need.path) ? inquiry.ask('enter', need.path, ...need.account) : '';
-    case 'absence':
-      return isVisible(service, need.path) && (await inquiry.ask('locate', need.path)).startsWith('/')
-        ? `${need.path} forbids its start`
-        : '';
-    case 'path':
-      return isVisible(service, need.path) ? nameIfMissing(need.path, inquiry.ask('locate', need.path)) : '';
-    case 'account':
-    case 'group':
-      return nameIfMissing(
-        `the ${need.kind} ${need.name}`,
-        inquiry.ask('entry', need.kind === 'group' ? 'group' : 'passwd', need.name),
-      );
-    case 'unit': {
-      const [state] = (await readUnit(inquiry, need.name))('LoadState');
-      if (state === 'masked') return `${need.name} is masked`;
-      return state === 'not-found' && service.storage === 'present' ? `${need.name} is not installed` : '';
-    }
-    case 'source':
-      // Any other resource before the mount may provide its disk.
-      return service.listRequiredAgents().every(({ type }) => /^(?:IPaddr2?|Dummy|Filesystem)$/.test(type))
-        ? findMissingSource(inquiry, need)
-        : '';
-    default:
-      return unreachable(need);
-  }
-}
-
-async function findProgramFault(
+async function listFindings(
   inquiry: Inquiry,
   service: Service,
-  { paths, account = ['', ''], search }: Extract<Need, { kind: 'program' }>,
-): Promise<string> {
-  // Unknown storage can bring any folder of the search path.
-  const isFinal = search?.isFinal && service.storage !== 'unknown';
-  const words = search ? [search.path, search.variableFiles.join(' '), isFinal ? 'final' : ''] : [];
-  const answers = await Promise.all(
-    paths.map(path => (isVisible(service, path) ? inquiry.ask('program', path, ...account, ...words) : '')),
-  );
-  return answers.includes('') ? '' : (answers[0] ?? '');
-}
-
-async function findMissingSource(
-  inquiry: Inquiry,
-  { device, type }: Extract<Need, { kind: 'source' }>,
-): Promise<string> {
-  const tag = parseDiskTag(device);
-  if (tag !== undefined)
-    return nameIfMissing(`the disk ${tag.text}`, inquiry.ask('disk', tag.link, tag.text));
-  if (/^\/[^/]/.test(device)) return nameIfMissing(device, inquiry.ask('locate', device));
-  const [, server] = /^(?:\/\/)?([\w.-]+):?\//.exec(device) ?? [];
-  if (server === undefined || !/^(?:nfs4?|cifs)$/.test(type)) return '';
-  if (isIP(server) === 0 && (await inquiry.ask('entry', 'ahosts', server)) === MISSING)
-    return `the name ${server} does not resolve`;
-  return type === 'cifs' ? '' : inquiry.ask('program', `mount.${type}`);
-}
-
-/** A large disk has room with less than 1 %, and a small one with a few megabytes. Some file systems count no inodes. */
-async function examineRoom(
-  inquiry: Inquiry,
-  id: string,
-  path: string,
-  { ownFolders }: Needs,
+  needs: Needs,
 ): Promise<readonly HostFinding[]> {
-  if (ownFolders?.includes(path) && (await inquiry.ask('read_only', path)) === 'yes')
-    return [{ level: 'warning', text: `the disk of ${path} is read-only, which ${id} uses` }];
-  const [size = 0, blocks = 0, free = 0, inodes = 0, freeInodes] = (await inquiry.ask('room', path))
-    .split(' ')
-    .map(Number);
-  const isFull = (free * 100 < blocks && free * size < MIN_FREE_BYTES) || (inodes > 0 && freeInodes === 0);
-  return isFull ? [{ level: 'warning', text: `the disk of ${path} is full, which ${id} uses` }] : [];
+  const [reasons, fullDisks] = await Promise.all([
+    Promise.all([
+      ...needs.required.map(async need => {
+        const reason = await findLack(inquiry, service, need);
+        return 'path' in need ? hideInPath(reason) : reason;
+      }),
+      ...listSecretFiles(service).map(async ([name, path]) =>
+        (await inquiry.ask('secret', path)).replace(/.+/, word => `the secret ${name} is ${word}`),
+      ),
+    ]),
+    examineRoom(inquiry, service, needs),
+  ]);
+  return [
+    ...[...new Set(reasons)].filter(Boolean).map(reason => describeObstacle(service.id, reason)),
+    ...fullDisks,
+  ];
 }
 
-const TEST_NAMES = { nginx: 'nginx -t', haproxy: 'haproxy -c', apache: 'apachectl -t' };
-
-/** The message of a test can quote a password, so only its first path leaves the host. */
-async function runOwnTest(
+/** A text says why a test was skipped. */
+async function runTests(
   inquiry: Inquiry,
-  { kind, programs, words }: OwnTest,
-): Promise<readonly HostFact[]> {
-  const program = await inquiry.ask('locate', ...programs);
-  const [outcome, path = ''] = program.startsWith('/')
-    ? (await inquiry.ask(kind, program, ...words)).split(' ')
-    : [];
-  // That file can exist at the time of the start.
-  if (!outcome || inquiry.isOnStorage(path) || /^(?:\/var)?\/run\//.test(path)) return [];
-  const value = outcome === PASSED ? PASSED : `"${TEST_NAMES[kind]}" fails${path && ` at ${path}`}`;
-  return [{ kind: 'test', name: kind, value }];
+  service: Service,
+  { server, forbidden = [], reader, paths, user }: Needs,
+  state: AgentState,
+): Promise<readonly (HostFact | string)[]> {
+  const { agent, storage } = service;
+  const isInput = ({ path }: NamedPath): boolean => reader?.paths.includes(path) === true;
+  const outcomes = await Promise.all([
+    // The agent of a site can load a file of its service at each call.
+    storage === 'present' || agent.provider === 'heartbeat' ? testAgent(inquiry, agent, state) : [],
+    server
+      ? testServer(inquiry, storage === 'present' ? server : { ...server, skipReason: 'its storage moves' })
+      : [],
+    // The files on a disk that moves between the hosts belong to a number.
+    user !== undefined && storage !== 'present' ? readOwnerFact(inquiry, user) : [],
+    ...forbidden.filter(path => isVisible(service, path)).map(path => testAbsence(inquiry, path)),
+    ...paths.filter(isInput).map(({ path }) => (reader ? testReading(inquiry, path, reader.account) : [])),
+  ]);
+  return outcomes.flat();
 }
 
-async function testReading(inquiry: Inquiry, path: string, { inputs }: Needs): Promise<readonly HostFact[]> {
-  if (!inputs?.paths.includes(path)) return [];
-  const answer = await inquiry.ask('readable', path, ...inputs.account);
-  const value = answer === PASSED ? PASSED : `the account ${inputs.account[0]} may not read ${path}`;
-  return answer === '' ? [] : [{ kind: 'test', name: path, value }];
+async function testAbsence(inquiry: Inquiry, path: string): Promise<readonly HostFact[]> {
+  const location = await locate(inquiry, path);
+  const value = location?.kind === 'missing' ? PASSED : `${path} forbids its start`;
+  return location === undefined ? [] : [{ kind: 'test', name: `!${path}`, value }];
 }
 
-/** The files on a disk that moves between the hosts belong to a number. */
-async function readOwnerFact(
-  inquiry: Inquiry,
-  { storage }: Service,
-  { user }: Needs,
-): Promise<readonly HostFact[]> {
-  if (user === undefined || storage === 'present') return [];
-  const value = await inquiry.ask('uid', user);
-  return value === '' ? [] : [{ kind: 'owner', name: user, value }];
+async function testReading(inquiry: Inquiry, path: string, account: Account): Promise<readonly HostFact[]> {
+  const mayRead =
+    (await locate(inquiry, path))?.kind === 'file' ? await hasRight(inquiry, account, `r${path}`) : undefined;
+  const value = mayRead ? PASSED : `the account ${account[0]} may not read ${path}`;
+  return mayRead === undefined ? [] : [{ kind: 'test', name: path, value }];
 }
 
-async function readFileFact(
-  inquiry: Inquiry,
-  name: string,
-  { optional }: Needs,
-): Promise<readonly HostFact[]> {
-  const [state, changed, digest = ''] = (await inquiry.ask('file', name)).split(' ');
-  if (state === MISSING)
-    return [{ kind: 'file', name, value: MISSING, ...(optional?.includes(name) && { isOptional: true }) }];
-  return Number(changed) >= 0 ? [{ kind: 'file', name, value: digest, changed: Number(changed) }] : [];
+async function readOwnerFact(inquiry: Inquiry, user: string): Promise<readonly HostFact[]> {
+  const value = (await readEntry(inquiry, 'passwd', user))?.[2];
+  return value === undefined ? [] : [{ kind: 'owner', name: user, value }];
 }

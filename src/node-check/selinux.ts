@@ -1,5 +1,7 @@
 /** With SELinux, the daemons need the domain of Pacemaker: see packaging/selinux. */
+
 import { listValues, type Probe } from '../observation/observe.ts';
+import { formatShellCall } from '../system/ssh/shell-files.ts';
 
 const FOLDER = '/usr/lib/pacemaker-ts';
 const INSTALLER = `${FOLDER}/scripts/selinux-module`;
@@ -17,14 +19,8 @@ const listOtherTypes = (lines: readonly string[], types: readonly string[]): str
     })
     .join(', ');
 
-/** Also in permissive mode, which a command or a boot can end. */
 export const CHECK_DOMAINS: Probe<readonly string[]> = {
-  script: `if [ -e /sys/fs/selinux/enforce ] && [ -e ${INSTALLER} ]; then
-  for file in bin/pacemakerd bin/pacemaker-execd scripts/service-control; do echo label $file $(stat -c %C ${FOLDER}/$file); done
-  for unit in pacemaker pacemaker-execd; do
-    echo domain $unit.service $(tr -d '\\0' </proc/$(systemctl show -P MainPID $unit)/attr/current)
-  done
-fi`,
+  script: formatShellCall('node-check/scripts/selinux.sh', FOLDER),
   read: output => {
     const labels = listOtherTypes(listValues(output, 'label'), LABELS);
     const domains = listOtherTypes(listValues(output, 'domain'), DOMAINS);

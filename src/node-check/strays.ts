@@ -3,11 +3,10 @@ import { isIPv4 } from 'node:net';
 import type { HostFinding } from '../core/cib/node-checks.ts';
 import { isTrue } from '../core/model/boolean.ts';
 import { isInNetwork, parseAddresses } from '../observation/addresses.ts';
-import { splitLines } from '../observation/observe.ts';
+import { listMounts, readUnit } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
 import { getAddress, isAddress } from './network.ts';
 import { hasAgent, normalizeFolder, parseDiskTag, type Service } from './services.ts';
-import { readUnit } from './unit-properties.ts';
 import { listUnits } from './units.ts';
 
 interface Trace {
@@ -25,11 +24,8 @@ function listTraces(service: Service): readonly Trace[] {
 }
 
 async function isPresent(inquiry: Inquiry, { kind, name }: Trace): Promise<boolean> {
-  if (kind === 'unit') return (await readUnit(inquiry, name))('ActiveState').includes('active');
-  if (kind === 'mount')
-    return splitLines(await inquiry.ask('mounts'))
-      .map(normalizeFolder)
-      .includes(name);
+  if (kind === 'unit') return (await readUnit(inquiry, name)).getText('ActiveState') === 'active';
+  if (kind === 'mount') return (await listMounts(inquiry)).some(({ folder }) => folder === name);
   return parseAddresses(await inquiry.ask('addresses')).some(
     ({ device, address }) => address === name && device !== 'lo',
   );

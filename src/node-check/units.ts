@@ -2,6 +2,9 @@
 
 import { listValues } from '../observation/observe.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
+import { formatShellCall } from '../system/ssh/shell-files.ts';
+import type { UnitProperties } from '../system/systemd/unit-properties.ts';
+import { readUnit } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
 import {
   type Check,
@@ -11,7 +14,6 @@ import {
   warnOf,
   warnOfObstacle,
 } from './services.ts';
-import { listPropertyValues, readUnit, type Unit } from './unit-properties.ts';
 
 interface PackagedServer {
   readonly agents: RegExp;
@@ -45,21 +47,14 @@ const PACKAGED_SERVERS: readonly PackagedServer[] = [
 
 /** A unit that only another target wants does not count: the cluster may manage that target. */
 export const BOOT_TARGETS =
-  'default graphical multi-user basic sysinit sockets timers paths local-fs remote-fs network-online machines';
-
-/** The second folder has the links for /etc/fstab, the third those for init scripts. */
-const LIST_BOOT_LINKS = `for folder in /etc/systemd/system /run/systemd/generator /run/systemd/generator.late; do
-  for target in ${BOOT_TARGETS}; do
-    for link in $folder/$target.target.wants/* $folder/$target.target.requires/*; do [ ! -L "$link" ] || printf 'link %s\\n' "$link"; done
-  done
-done`;
-
-const LIST_LINKED_UNITS = `for link in /etc/systemd/system/*; do [ ! -L "$link" ] || printf 'linked %s\\n' "\${link##*/}"; done`;
+  'default graphical multi-user basic sysinit sockets timers paths local-fs remote-fs network-online machines'.split(
+    ' ',
+  );
 
 export function listUnits(service: Service): readonly string[] {
   const { agent, parameters } = service;
   if (/^(?:systemd|service|lsb)$/.test(agent.standard)) {
-    // systemctl refuses all names if one is invalid, or is that of a template.
+    // No unit has an invalid name, or that of a template.
     if (!/^[\w:.\\-]+(?:@[\w:\\-][\w:.\\@-]*)?$/.test(agent.type)) return [];
     return [/\.(?:service|socket|mount|timer|path)$/.test(agent.type) ? agent.type : `${agent.type}.service`];
   }
@@ -69,34 +64,25 @@ export function listUnits(service: Service): readonly string[] {
   return path && !configuration?.[1].test(path) ? [] : units.map(unit => `${unit}.service`);
 }
 
-const listUnitNames = (services: readonly Service[]): readonly string[] => [
-  ...new Set(services.flatMap(listUnits)),
-];
+/** By their names in the configuration. A unit for which the host has not answered is left out. */
+export type Units = ReadonlyMap<string, UnitProperties>;
 
-/** systemd loads a stopped unit anew for each query, so the check of a node shares one answer. Nothing if an answer is missing. */
-export async function readUnits(
-  inquiry: Inquiry,
-  services: readonly Service[],
-): Promise<readonly Unit[] | undefined> {
-  const units = await Promise.all(listUnitNames(services).map(name => readUnit(inquiry, name)));
-  return units.every(unit => unit('Id').length === 1) ? units : undefined;
+export async function readUnits(inquiry: Inquiry, services: readonly Service[]): Promise<Units> {
+  const units = await Promise.all(
+    services.flatMap(listUnits).map(async name => [name, await readUnit(inquiry, name)] as const),
+  );
+  return new Map(units.filter(([, unit]) => unit.has('Id')));
 }
 
-/** `known` is from `readUnits`, for the same services. */
-export function checkUnits(services: readonly Service[], known?: readonly Unit[]): Check | undefined {
-  const names = listUnitNames(services);
-  if (names.length === 0) return undefined;
+export function checkUnits(services: readonly Service[], units: Units): Check | undefined {
+  if (units.size === 0) return undefined;
   const read = (output: string): readonly ServiceResult[] => {
     const links = new Map(listValues(output, 'link').map(path => [path.replace(/.*\//, ''), path]));
     const linked = listValues(output, 'linked');
-    const [ids, states] = ['Id', 'LoadState'].map(
-      key => known?.map(unit => unit(key).join()) ?? listPropertyValues(output, key),
-    );
-    if (ids?.length !== names.length) return [];
-    const units = new Map(names.map((name, i) => [name, { unit: ids[i] ?? name, state: states?.[i] }]));
     return services.flatMap(service =>
       listUnits(service)
         .flatMap(name => units.get(name) ?? [])
+        .map(properties => ({ unit: properties.getText('Id'), state: properties.getText('LoadState') }))
         .flatMap(({ unit, state }) =>
           state === 'loaded'
             ? describeStarters(service, unit, links)
@@ -107,8 +93,7 @@ export function checkUnits(services: readonly Service[], known?: readonly Unit[]
         ),
     );
   };
-  const query = known ? [] : [`systemctl show -p Id -p LoadState -- ${names.map(quoteForShell).join(' ')}`];
-  return { script: [...query, LIST_BOOT_LINKS, LIST_LINKED_UNITS].join('\n'), read };
+  return { script: formatShellCall('node-check/scripts/boot-links.sh', ...BOOT_TARGETS), read };
 }
 
 /** The name of a mount unit can have a backslash, which a shell would drop. */
@@ -143,7 +128,7 @@ function describeStarters(
 function describeAbsence(
   { id, agent, mayRunHere, storage }: Service,
   unit: string,
-  { state, isLinked }: { readonly state: string | undefined; readonly isLinked: boolean },
+  { state, isLinked }: { readonly state: string; readonly isLinked: boolean },
 ): readonly ServiceResult[] {
   if (agent.standard !== 'systemd' || !mayRunHere) return [];
   if (state === 'masked') return [warnOfObstacle(id, `${unit} is masked`)];

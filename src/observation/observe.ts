@@ -35,6 +35,8 @@ interface Options<Table> {
   readonly required?: readonly (keyof Table)[];
   readonly timeoutSeconds?: number;
   readonly loginSeconds?: number;
+  /** Saves two programs, if `clockOffset` is not needed. */
+  readonly skipsClock?: boolean;
 }
 
 /** For advice beside a command: a host that is off must not hold that command up for long. */
@@ -46,14 +48,15 @@ export async function observeHost<Table extends Probes>(
   session: HostAccess,
   host: ClusterHost,
   probes: Table,
-  { required = [], ...limits }: Options<NoInfer<Table>> = {},
+  { required = [], skipsClock = false, ...limits }: Options<NoInfer<Table>> = {},
 ): Promise<Observation<Table>> {
   const sections = Object.entries(probes).map(
     ([name, { script }]) =>
       `printf '${formatHeading(name)}'; {\n${script}\n} ${required.includes(name) ? '|| exit 1' : '2>/dev/null'}`,
   );
   const title = `# observe ${Object.keys(probes).join(' ')}`;
-  const script = [title, PRINT_TIME, ...sections, `printf '${formatHeading('end')}'`, PRINT_TIME].join('\n');
+  const time = skipsClock ? ':' : PRINT_TIME;
+  const script = [title, time, ...sections, `printf '${formatHeading('end')}'`, time].join('\n');
   const operation = { kind: 'observe', probes: Object.keys(probes) };
   const { clockOffset, output, status, errors } = await runWithClock(session, host, {
     script,

@@ -4,17 +4,14 @@ import { parseVotes } from '../core/corosync/votes.ts';
 import { readSbdSettings, type SbdSettings } from '../core/model/sbd-settings.ts';
 import type { UnitStates } from '../planning/procedures/setup/facts.ts';
 import { COROSYNC_CONF, UNITS } from '../planning/procedures/setup/operations.ts';
+import { formatShellCall, readShellFile } from '../system/ssh/shell-files.ts';
+import { parseEnvironmentFile, type Variables } from '../system/systemd/environment-file.ts';
 import { parseAddresses } from './addresses.ts';
 import { formatAgentSettingScript } from './agent-settings.ts';
 import { listValues, type Probe, probeLines, probeNumber, probeTest, probeText } from './observe.ts';
-import { parseVariables, type Variables } from './settings-file.ts';
 
 const units: Probe<UnitStates> = {
-  script: `units='${UNITS.join(' ')}'
-set -- $(systemctl is-active $units); [ $# = ${UNITS.length} ] && for unit in $units; do
-  echo "$1 $unit"; shift
-  for link in /etc/systemd/system/*/$unit.service; do [ ! -L "$link" ] || echo "enabled $unit"; done
-done`,
+  script: formatShellCall('observation/scripts/units.sh', ...UNITS),
   read: output => ({
     activeUnits: listValues(output, 'active|reloading'),
     stoppedUnits: listValues(output, 'inactive|failed|unknown'),
@@ -42,14 +39,11 @@ export interface SbdFile {
 }
 
 const sbd: Probe<SbdFile> = {
-  script: `path=$(systemctl show --value -p EnvironmentFiles sbd | sed -n '1s/ .*//p')
-echo "$path"
-echo "$(systemctl show --value -p StateChangeTimestamp sbd)"
-[ ! -e "$path" ] || cat "$path"`,
+  script: readShellFile('observation/scripts/sbd.sh'),
   read: output => {
     const [path = '', since = '', ...lines] = output.split('\n');
     const text = lines.join('\n');
-    const variables = parseVariables(text);
+    const variables = parseEnvironmentFile(text);
     return { path, since, text, variables, settings: readSbdSettings(variables) };
   },
 };

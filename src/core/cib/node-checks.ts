@@ -37,20 +37,40 @@ const FINDING = record(
 const FACT = record(
   {
     kind: oneOf('test', 'file', 'owner'),
+    /** Empty for a missing file that has only its `mark`. */
     name: TEXT,
-    /** Of a test: `PASSED`, or the obstacle. Of a file: `MISSING`, its digest, or empty without a key. Of an owner: `UID[:GID]`. */
+    /** Of a test: `PASSED`, or the obstacle. Of a file or folder: `MISSING`, the digest of 0.6.0, or empty. Of an owner: `UID[:GID]`. */
     value: TEXT,
     /** The last change of a file, in seconds since 1970. */
     changed: optional(COUNT),
     /** A start can do without this missing file, or may create it. */
     isOptional: optional(BOOLEAN),
+    /** A start needs this path, wherever it is: it is `declared` in `same-files`, or a `word` of the command. */
+    need: optional(TEXT),
+    /** The digest of a file, or of the files in a folder. */
+    content: optional(TEXT),
+    isFolder: optional(BOOLEAN),
+    /** `MODE OWNER:GROUP`, by name. */
+    access: optional(TEXT),
+    /** The digest of a name that is stored only where it exists, because it may be a password instead of a path. */
+    mark: optional(TEXT),
   },
   OPEN,
 );
 export const PASSED = 'passed';
 export const MISSING = 'missing';
 
-const SERVICE = record({ id: TEXT, definition: TEXT, findings: list(FINDING), facts: list(FACT) }, OPEN);
+const SERVICE = record(
+  {
+    id: TEXT,
+    definition: TEXT,
+    findings: list(FINDING),
+    facts: list(FACT),
+    /** The parts of its check that were skipped. */
+    notes: optional(list(TEXT)),
+  },
+  OPEN,
+);
 
 const NODE_CHECK = record(
   {
@@ -60,8 +80,9 @@ const NODE_CHECK = record(
     incarnation: TEXT,
     /** Otherwise `crm cluster health` has checked a host that will not renew the result. */
     hasTimer: BOOLEAN,
-    /** Only digests with the same key can be compared. */
+    /** Only digests with the same key can be compared. This is the key of `value`, and the next one that of `content`. */
     keyId: TEXT,
+    contentKeyId: optional(TEXT),
     findings: list(FINDING),
     services: list(SERVICE),
   },
@@ -71,8 +92,15 @@ const NODE_CHECK = record(
 export type Peer = TypeOf<typeof PEER>;
 export type HostFinding = TypeOf<typeof FINDING>;
 export type HostFact = TypeOf<typeof FACT>;
-export type ServiceCheck = TypeOf<typeof SERVICE>;
-export type NodeCheck = TypeOf<typeof NODE_CHECK>;
+/** The kind, access and content of each entry, by its path in the folder. */
+export type FolderEntries = ReadonlyMap<string, string>;
+export type ServiceCheck = TypeOf<typeof SERVICE> & {
+  /** By the name of a fact. Only a fresh result has these: they are never stored. */
+  readonly folders?: ReadonlyMap<string, FolderEntries>;
+};
+export type NodeCheck = Omit<TypeOf<typeof NODE_CHECK>, 'services'> & {
+  readonly services: readonly ServiceCheck[];
+};
 
 /** Characters for the services of one node: each tool reads the whole CIB. */
 const MAX_LENGTH = 64 * 1024;
@@ -81,7 +109,8 @@ const MAX_LENGTH = 64 * 1024;
 const swapQuotes = (text: string): string => text.replace(/["']/g, quote => (quote === '"' ? "'" : '"'));
 
 /** The findings get their room before the facts. */
-function limitServices(services: readonly ServiceCheck[]): readonly ServiceCheck[] {
+function limitServices(fresh: readonly ServiceCheck[]): readonly ServiceCheck[] {
+  const services = fresh.map(({ folders: _, ...service }) => service);
   let room = MAX_LENGTH;
   const fits = (part: unknown): boolean => {
     room -= JSON.stringify(part).length;
@@ -92,7 +121,7 @@ function limitServices(services: readonly ServiceCheck[]): readonly ServiceCheck
   );
   return services.flatMap(service => {
     if (faulty.has(service)) return fits(service.facts) ? service : { ...service, facts: [] };
-    return service.facts.length > 0 && fits(service) ? service : [];
+    return (service.facts.length > 0 || service.notes) && fits(service) ? service : [];
   });
 }
 

@@ -1,12 +1,22 @@
 /** Compares the facts about a service on a spare node with those on a node where it works. */
 
 import { unreachable } from '../base/assert.ts';
-import { type HostFact, type HostFinding, MISSING, type NodeCheck, PASSED } from '../cib/node-checks.ts';
+import { formatList } from '../base/text.ts';
+import {
+  type HostFact,
+  type HostFinding,
+  MISSING,
+  type NodeCheck,
+  PASSED,
+  type ServiceCheck,
+} from '../cib/node-checks.ts';
+import type { ResourceStatus } from '../status/cluster-status.ts';
 
 export interface CheckedNode {
   readonly name: string;
-  readonly check: Pick<NodeCheck, 'time' | 'keyId'>;
+  readonly check: Pick<NodeCheck, 'time' | 'keyId' | 'contentKeyId'>;
   readonly facts: readonly HostFact[];
+  readonly folders?: ServiceCheck['folders'];
 }
 
 export type Difference = Omit<HostFinding, 'level'> & { readonly level: HostFinding['level'] | 'note' };
@@ -17,8 +27,12 @@ export const describeObstacle = (id: string, obstacle: string): HostFinding => (
   obstacle,
 });
 
+/** The paths that the administrator has declared. */
+export const listSameFiles = ({ meta }: ResourceStatus): readonly string[] =>
+  (meta.get('same-files')?.match(/(?<!\S)\/\S*/g) ?? []).map(path => path.replace(/(?<=.)\/+$/, ''));
+
 /** Elsewhere, the service may have created the file itself. */
-export const INSTALLED_FILE = /^\/(?:etc|usr)\//;
+const INSTALLED_FILE = /^\/(?:etc|usr)\//;
 
 const DROP_IN = /\/systemd\/system[^/]*\/[^/]+\.d\/[^/]+\.conf$/;
 
@@ -48,8 +62,10 @@ function listLoneDropIns(
 const compareCommonFacts = (id: string, spare: CheckedNode, active: CheckedNode): readonly Difference[] =>
   spare.facts.flatMap((fact): Difference | readonly Difference[] => {
     const { kind, name, value } = fact;
-    const model = active.facts.find(other => other.kind === kind && other.name === name);
-    if (model === undefined || model.value === value) return [];
+    const model = active.facts.find(
+      other => other.kind === kind && (name === '' ? other.mark === fact.mark : other.name === name),
+    );
+    if (model === undefined || (kind !== 'file' && model.value === value)) return [];
     switch (kind) {
       case 'test':
         // A test that fails beside the working service says nothing about a start.
@@ -59,22 +75,54 @@ const compareCommonFacts = (id: string, spare: CheckedNode, active: CheckedNode)
         const text = `the account ${name} has different numbers (${numbers}), so it cannot read its files after a move`;
         return { level: 'warning', text };
       }
-      case 'file': {
-        // A file that has changed after the check of the other node may have changed there, too.
-        const isOutdated = isChangedAfter(fact, active) || isChangedAfter(model, spare);
-        if (isOutdated || model.value === MISSING) return [];
-        if (value === MISSING) {
-          const text = `${name} is missing, which ${id} has on ${active.name}`;
-          if (fact.isOptional || !INSTALLED_FILE.test(name)) return { level: 'note', text };
-          return { level: 'warning', text, obstacle: `${name} is missing` };
-        }
-        if (spare.check.keyId !== active.check.keyId) return [];
-        return { level: 'note', text: `${name} differs from the file that ${id} has on ${active.name}` };
-      }
+      case 'file':
+        return compareFile(id, { ...spare, fact }, { ...active, fact: model });
       default:
         return unreachable(kind);
     }
   });
+
+type CheckedFile = CheckedNode & { readonly fact: HostFact };
+
+function compareFile(id: string, spare: CheckedFile, active: CheckedFile): readonly Difference[] {
+  const { name, access, value, need = spare.fact.need } = active.fact;
+  // A file that has changed after the check of the other node may have changed there, too.
+  if (value === MISSING || isChangedAfter(spare.fact, active) || isChangedAfter(active.fact, spare))
+    return [];
+  if (spare.fact.value === MISSING) {
+    const text = `${name} is missing, which ${id} has on ${active.name}`;
+    const isNeeded = need !== undefined || (INSTALLED_FILE.test(name) && !spare.fact.isOptional);
+    return [isNeeded ? { level: 'warning', text, obstacle: `${name} is missing` } : { level: 'note', text }];
+  }
+  if (hasOtherContent(spare, active)) {
+    const text = `${name} differs from the ${active.fact.isFolder ? 'folder' : 'file'} that ${id} has on ${active.name}${nameEntries(spare, active)}`;
+    return [{ level: 'note', text }];
+  }
+  if (access === undefined || spare.fact.access === undefined || spare.fact.access === access) return [];
+  return [
+    {
+      level: 'note',
+      text: `${name} has the mode and owner ${spare.fact.access}, and ${access} on ${active.name}`,
+    },
+  ];
+}
+
+function hasOtherContent({ fact, check }: CheckedFile, other: CheckedFile): boolean {
+  if (fact.content !== undefined && other.fact.content !== undefined)
+    return check.contentKeyId === other.check.contentKeyId && fact.content !== other.fact.content;
+  const hasOldDigests = fact.value !== '' && other.fact.value !== '' && check.keyId === other.check.keyId;
+  return hasOldDigests && fact.value !== other.fact.value;
+}
+
+/** The entries in which a folder differs, if both results are fresh. */
+function nameEntries(...files: readonly [CheckedFile, CheckedFile]): string {
+  const [left, right] = files.map(({ folders, fact }) => folders?.get(fact.name));
+  if (left === undefined || right === undefined) return '';
+  const names = [...new Set([...left.keys(), ...right.keys()])]
+    .filter(name => left.get(name) !== right.get(name))
+    .sort();
+  return `, in ${formatList(names).replace(/\p{C}/gu, '?')}`;
+}
 
 const isChangedAfter = ({ changed = 0 }: HostFact, { check }: CheckedNode): boolean =>
   changed * 1000 > check.time;

@@ -193,3 +193,14 @@ for (const [title, active, spare, expected, keyId = 'key'] of [
       expected,
     );
   });
+
+test('a declared path counts until it leaves same-files', () => {
+  const declared = change(START, 'primitive shop systemd:shop meta same-files=/srv/data');
+  const check = (status, node, value) =>
+    withCheck(status, node, {
+      services: [{ id: 'shop', facts: [file(value, { ...DATA, need: 'declared' })] }],
+    });
+  const status = check(check(declared, 'node1', ''), 'node2', 'missing');
+  assert.match(list(status), /^attention node2 is not ready for shop: \/srv\/data is missing/);
+  assert.equal(list(change(status, 'primitive shop systemd:shop meta same-files=/etc/shop')), '');
+});

@@ -15,7 +15,7 @@ import { attribute, childrenNamed } from '../xml/element.ts';
 import { findAcceptance } from './acceptance.ts';
 import { findBarredPrimitives } from './barred-primitives.ts';
 import { isStoppedOnPurpose } from './expectations.ts';
-import { compareFacts, type Difference } from './host-facts.ts';
+import { compareFacts, type Difference, listSameFiles } from './host-facts.ts';
 import type { Finding } from './problems.ts';
 import { indexResources } from './ties.ts';
 
@@ -80,7 +80,12 @@ export function listNodeFindings(
     check.services.flatMap(service => {
       const resource = indexResources(status).get(service.id);
       const isSame = resource !== undefined && service.definition === digestService(status, resource, node);
-      return isSame ? { ...service, node, name: node.name, check } : [];
+      if (!isSame) return [];
+      // The digest has no meta attributes, so a path can have left `same-files` since.
+      const facts = service.facts.filter(
+        ({ name, need }) => need !== 'declared' || listSameFiles(resource).includes(name),
+      );
+      return { ...service, facts, node, name: node.name, check };
     }),
   );
   const active = new Map(
@@ -97,7 +102,11 @@ export function listNodeFindings(
       // A missing program also fails its test.
       const isExplained = findings.some(({ obstacle }) => obstacle !== undefined);
       const differences = isSpare && !isExplained ? compareFacts(id, service, model) : [];
-      return [...findings, ...differences].map(finding => ({
+      const notes = (isSpare ? (service.notes ?? []) : []).map(text => ({
+        level: 'note' as const,
+        text: `for ${id}, ${text}`,
+      }));
+      return [...findings, ...differences, ...notes].map(finding => ({
         ...finding,
         node,
         resource: id,
@@ -237,7 +246,7 @@ function findMissingChecks(status: ClusterStatus): readonly Finding[] {
     subject: names.length === 1 ? names.join() : '',
     text: `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} not been checked`,
     details:
-      'A node checks itself about a minute after its start, unless it has Pacemaker or a release up to 0.5.0.',
+      'A node checks itself about two minutes after its start, unless it has Pacemaker or a release up to 0.5.0.',
   };
   return [...stale, note];
 }

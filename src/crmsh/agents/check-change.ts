@@ -1,4 +1,5 @@
 /** Looks at the hosts before the shell adds a primitive, or gives one another agent or other parameters. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { PASSED } from '../../core/cib/node-checks.ts';
@@ -12,6 +13,7 @@ import type { CheckTarget } from '../../node-check/check-node.ts';
 import { LOGIN_SECONDS, observeServices } from '../../node-check/check-services.ts';
 import { Inquiry } from '../../node-check/inquiry.ts';
 import { listServices, listStorageFolders } from '../../node-check/services.ts';
+import { readUnits } from '../../node-check/units.ts';
 import type { ChangedPrimitive } from '../../planning/agents/changed-agents.ts';
 import type { Risk } from '../../planning/risks/risk.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -55,12 +57,14 @@ async function tryOnHost(
     changes.map(({ primitive, old }) => [primitive.id, !isDeepStrictEqual(primitive.agent, old?.agent)]),
   );
   const services = listServices(status, node).filter(({ id }) => hasNewAgent.has(id));
-  const observation = await observeServices(session, host, services);
-  if (observation.failure !== undefined) return [];
   const inquiry = new Inquiry(session, host, {
     storage: listStorageFolders(status, node),
     loginSeconds: LOGIN_SECONDS,
   });
+  const units = await readUnits(inquiry, services);
+  if (inquiry.failures.size > 0) return [];
+  const observation = await observeServices(session, host, services, units);
+  if (observation.failure !== undefined) return [];
   return Promise.all(
     services.map(async service => {
       const state = hasNewAgent.get(service.id) ? await examineAgent(inquiry, service.agent) : undefined;
