@@ -1,4 +1,4 @@
-/** The processor time of three hosts whose database has no client. Each figure has all processes of a host. */
+/** The processor time of three hosts whose database gets one commit a second. Each figure has all processes of a host. */
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { MANAGERS } from './database-judge/managers.ts';
@@ -27,26 +27,42 @@ async function measureHourlyCheck(servers: Servers): Promise<number> {
   return (await measureDuring(servers, () => servers.executeOnNodes(() => command))) / 3600;
 }
 
+/** One session, so that no start of a client counts. */
+async function startWriter(servers: Servers, primary: string): Promise<void> {
+  await servers.query(primary, 'CREATE TABLE ticks (id int)');
+  await servers.hosts.writeFile('/run/ticks.sql', 'INSERT INTO ticks VALUES (1) \\watch 1\n');
+  await servers.hosts.execute(
+    primary,
+    'systemd-run -q --unit=ticks --uid=postgres psql -Xq -f /run/ticks.sql -o /dev/null',
+  );
+}
+
 /** Milliseconds for each second and host. */
 async function measure(servers: Servers, manager: keyof typeof MANAGERS): Promise<number> {
   await MANAGERS[manager].start(servers, {});
   const { primary } = await servers.waitForRoles();
   const checkCost = manager === 'agent' ? await measureHourlyCheck(servers) : 0;
+  await startWriter(servers, primary);
   await wait(45_000);
   const cost = checkCost + (await measureDuring(servers, () => wait(1000 * SECONDS))) / SECONDS;
   assert.equal((await servers.waitForRoles()).primary, primary);
+  await servers.hosts.execute(primary, 'systemctl stop ticks');
+  const [commits] = await servers.query(primary, 'SELECT count(*) FROM ticks');
+  assert.ok(Number(commits) > SECONDS, `only ${commits} commits`);
   console.log(`${manager}: ${cost.toFixed(1)} ms of processor time per second`);
   return cost;
 }
 
 testOnHosts(
-  "an idle host costs at most three times Patroni's processor time",
+  "with one commit a second, a host costs at most twice Patroni's processor time",
   4,
   async hosts => {
     const servers = new Servers(hosts);
     const cost = await measure(servers, 'agent');
     await hosts.execute('node1', 'crm cluster stop --all');
-    assert.ok(cost <= 3 * (await measure(servers, 'patroni')));
+    const ratio = cost / (await measure(servers, 'patroni'));
+    console.log(`ratio: ${ratio.toFixed(2)}`);
+    assert.ok(ratio <= 2);
   },
   MANAGERS.patroni.files,
 );

@@ -1,4 +1,4 @@
-/** Follows `docs/operating/upgrades.md` with a database of 0.5.0, while a client writes. */
+/** Follows `docs/operating/upgrades.md` with a database of 0.6.0, while a client writes. */
 import assert from 'node:assert/strict';
 import { waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
@@ -36,10 +36,10 @@ async function losePrimary(site: DatabaseSite): Promise<void> {
 }
 
 testOnHosts(
-  'a database of 0.5.0 is upgraded and goes back, without a restart or a new copy',
+  'a database of 0.6.0 is upgraded and goes back, without a restart or a new copy',
   3,
   async (hosts, context) => {
-    const oldPackage = sharePackage(hosts, buildReleasedPackage('0.5.0'));
+    const oldPackage = sharePackage(hosts, buildReleasedPackage('0.6.0'));
     const newPackage = buildPresentPackage(hosts);
     const site = await createSite(hosts, oldPackage);
     const waitForLine = (node: string, pattern: string) =>
@@ -66,6 +66,15 @@ testOnHosts(
       assert.equal(await site.run('node1', 'crmadmin -qD'), 'node2\n');
       assert.match(await site.run('node1', 'crm_mon -s; true'), /^CLUSTER WARN: mail is down/);
     });
+    await context.test('each release switches the primary over to the other', async () => {
+      for (const [from, to] of [
+        ['node2', 'node1'],
+        ['node1', 'node2'],
+      ]) {
+        await site.run(from, `crm resource switchover postgresql ${to}`);
+        assert.deepEqual(await site.expectWhole(), [to, from]);
+      }
+    });
     await context.test('the new DC continues the attempts', async () => {
       await installUnnoticed(site, 'node2', newPackage);
       await hosts.executeOnAll('touch /srv/repaired');
@@ -75,7 +84,7 @@ testOnHosts(
         ).includes(true);
       await waitUntil('mail runs', isActive, 400_000);
     });
-    await context.test('0.5.0 continues on a timeline of this release, and can fail over', async () => {
+    await context.test('0.6.0 continues on a timeline of this release, and can fail over', async () => {
       await site.run('node1', 'crm resource switchover postgresql node1');
       await site.run('node1', 'crm configure rsc_defaults self-heal=false');
       for (const node of site.nodes) await installUnnoticed(site, node, oldPackage);

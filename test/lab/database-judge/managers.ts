@@ -1,4 +1,6 @@
 /** Each leaves a primary with standbys that have these settings, and admit passwords from the lab's network. */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { CREATE_RUN_FOLDER, DATA } from '../postgresql.ts';
 import { createSite } from '../postgresql-site.ts';
 import type { Servers } from './servers.ts';
@@ -42,12 +44,14 @@ const configurePatroni = (nodes: readonly string[], name: string, settings: Sett
   },
 });
 
-/** The reference, with its default times. */
+/** The reference, with its default times. `PATRONI_SOURCE` names the source of a release, which replaces Debian's. */
 async function startPatroni(servers: Servers, settings: Settings): Promise<void> {
   const { hosts, nodes } = servers;
+  const source = process.env.PATRONI_SOURCE;
+  if (source) cpSync(join(source, 'patroni'), servers.locate('python/patroni'), { recursive: true });
   await hosts.writeFile(
     '/etc/systemd/system/patroni.service.d/lab.conf',
-    `[Service]\nExecStartPre=+sh -c '${CREATE_RUN_FOLDER}'\n`,
+    `[Service]\nEnvironment=PYTHONPATH=${servers.locate('python')}\nExecStartPre=+sh -c '${CREATE_RUN_FOLDER}'\n`,
   );
   await servers.executeOnNodes(
     node => `echo '${JSON.stringify(configurePatroni(nodes, node, settings))}' >/etc/patroni/config.yml
