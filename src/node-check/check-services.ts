@@ -25,6 +25,8 @@ const CHECKS = {
   owners: probeOwners,
 };
 
+export type SetupCheck = keyof typeof CHECKS;
+
 /** Each change waits this long if a firewall drops ssh. The health has logged in before. */
 export const LOGIN_SECONDS = 5;
 

@@ -68,40 +68,41 @@ const listMysqlNeeds = ({ binary, user, config }: Parameters) => [
 ];
 
 /** By the type of an OCF agent, with its defaults. */
-const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => readonly (readonly Need[])[]>> = {
-  anything: ({ binfile, user, workdir }) => [
-    needProgram(binfile?.match(/^\/.*/)?.[0]),
-    needName('account', user),
-    needPath(workdir, 'folder'),
-  ],
-  apache: ({ httpd, configfile }) => [needProgram(httpd, ...APACHE), needPath(configfile)],
-  docker: () => [needProgram('docker')],
-  drbd: ({ drbdconf }) => [needProgram('drbdadm'), needPath(drbdconf)],
-  exportfs: () => [needProgram('exportfs')],
-  Filesystem: ({ device = '', fstype = '' }) => [[{ kind: 'source', device, type: fstype }]],
-  galera: listMysqlNeeds,
-  'LVM-activate': () => [needProgram('lvm')],
-  mariadb: listMysqlNeeds,
-  mysql: listMysqlNeeds,
-  nginx: ({ httpd, configfile }) => [needProgram(httpd, ...NGINX), needPath(configfile)],
-  pgsql: ({ pgctl, pgdba, config }) => [
-    needProgram(pgctl),
-    needName('account', pgdba ?? 'postgres'),
-    needPath(config),
-  ],
-  pgsqlms: ({ bindir, system_user }) => [
-    needProgram(bindir && `${bindir}/pg_ctl`),
-    needName('account', system_user ?? 'postgres'),
-  ],
-  podman: () => [needProgram('podman')],
-  PostgreSQL: ({ bindir, user }) => [needProgram(bindir && `${bindir}/pg_ctl`), needName('account', user)],
-  redis: ({ bin, user, config }) => [
-    needProgram(bin ?? '/usr/bin/redis-server'),
-    needName('account', user ?? 'redis'),
-    needPath(config),
-  ],
-  VirtualDomain: ({ config }) => [needProgram('virsh'), needPath(config)],
-};
+export const AGENT_NEEDS: Readonly<Record<string, (parameters: Parameters) => readonly (readonly Need[])[]>> =
+  {
+    anything: ({ binfile, user, workdir }) => [
+      needProgram(binfile?.match(/^\/.*/)?.[0]),
+      needName('account', user),
+      needPath(workdir, 'folder'),
+    ],
+    apache: ({ httpd, configfile }) => [needProgram(httpd, ...APACHE), needPath(configfile)],
+    docker: () => [needProgram('docker')],
+    drbd: ({ drbdconf }) => [needProgram('drbdadm'), needPath(drbdconf)],
+    exportfs: () => [needProgram('exportfs')],
+    Filesystem: ({ device = '', fstype = '' }) => [[{ kind: 'source', device, type: fstype }]],
+    galera: listMysqlNeeds,
+    'LVM-activate': () => [needProgram('lvm')],
+    mariadb: listMysqlNeeds,
+    mysql: listMysqlNeeds,
+    nginx: ({ httpd, configfile }) => [needProgram(httpd, ...NGINX), needPath(configfile)],
+    pgsql: ({ pgctl, pgdba, config }) => [
+      needProgram(pgctl),
+      needName('account', pgdba ?? 'postgres'),
+      needPath(config),
+    ],
+    pgsqlms: ({ bindir, system_user }) => [
+      needProgram(bindir && `${bindir}/pg_ctl`),
+      needName('account', system_user ?? 'postgres'),
+    ],
+    podman: () => [needProgram('podman')],
+    PostgreSQL: ({ bindir, user }) => [needProgram(bindir && `${bindir}/pg_ctl`), needName('account', user)],
+    redis: ({ bin, user, config }) => [
+      needProgram(bin ?? '/usr/bin/redis-server'),
+      needName('account', user ?? 'redis'),
+      needPath(config),
+    ],
+    VirtualDomain: ({ config }) => [needProgram('virsh'), needPath(config)],
+  };
 
 function findServer(kind: string, { httpd, configfile, options, envfiles }: Parameters): Server | undefined {
   const chosen = httpd ? [httpd] : [];

@@ -71,34 +71,76 @@ export const findMember = (
     ? status?.nodes.find(node => node.id === nodeId && node.online)?.name
     : undefined;
 
+interface NodeRule {
+  readonly level: HostFinding['level'];
+  /** For the manual. */
+  readonly text: string;
+  /** A procedure of the set-up changes the files first, and reloads or restarts afterwards. */
+  readonly pausesDuringSetup?: true;
+  readonly find: (facts: NodeFacts, status: ClusterStatus | undefined) => readonly string[];
+}
+
+export const NODE_RULES: readonly NodeRule[] = [
+  { level: 'error', text: 'a corosync.conf that `corosync -t` refuses', find: findCorosyncRefusal },
+  {
+    level: 'error',
+    text: `a disk of the CIB that is more than ${MAX_DISK_PERCENT} % full`,
+    find: ({ usedPercent }) =>
+      usedPercent > MAX_DISK_PERCENT
+        ? [`the file system of /var/lib/pacemaker is ${usedPercent} % full`]
+        : [],
+  },
+  {
+    level: 'warning',
+    text: 'other nodes, timeouts, ciphers or rules of the quorum in that file than in the running Corosync',
+    pausesDuringSetup: true,
+    find: findUnloadedValues,
+  },
+  {
+    level: 'warning',
+    text: 'a disconnected link to a member that another link reaches',
+    pausesDuringSetup: true,
+    find: (facts, status) => describeBrokenLinks(facts.brokenLinks, link => findMember(facts, status, link)),
+  },
+  {
+    level: 'warning',
+    text: 'an sbd that lacks its watchdog, is disabled, or is hidden by `hidepid`',
+    pausesDuringSetup: true,
+    find: findSbdProblems,
+  },
+  {
+    level: 'warning',
+    text: 'a quorum of at most half the votes of three or more nodes',
+    pausesDuringSetup: true,
+    find: ({ configuration, votes }) => findDoubleQuorum(configuration, votes?.quorum),
+  },
+  { level: 'warning', text: 'wrong labels or domains of SELinux', find: ({ domains }) => domains },
+  {
+    level: 'advice',
+    text: 'a cluster that does not start at boot, or with the agent `pgsqlms` one that does',
+    find: ({ units }, status) =>
+      judgeStartAtBoot(units.enabledUnits, status).flatMap(({ level, text }) =>
+        level === 'warn' ? text : [],
+      ),
+  },
+  {
+    level: 'advice',
+    text: 'limits or variables of `pacemaker.service` that the agents do not get',
+    find: ({ agentSettings }) => listAgentSettings(agentSettings),
+  },
+  {
+    level: 'advice',
+    text: 'a `/run` that is full or not in memory; a CIB in memory or with `nobarrier`',
+    find: ({ folders }) => folders,
+  },
+];
+
 /** Without a status, the cluster does not run on the host of the shell. */
 export function judgeNode(facts: NodeFacts, status: ClusterStatus | undefined): readonly HostFinding[] {
-  const withLevel = (level: HostFinding['level'], texts: readonly string[]) =>
-    texts.map(text => ({ level, text }));
-  // A procedure of the set-up changes the files first, and reloads or restarts afterwards.
   const isChanging =
     status !== undefined &&
     listProcedures(status.cib, status.now).some(({ kind, state }) => kind === 'other' && state === 'running');
-  const ofSetup = [
-    ...findUnloadedValues(facts),
-    ...describeBrokenLinks(facts.brokenLinks, link => findMember(facts, status, link)),
-    ...findSbdProblems(facts),
-    ...findDoubleQuorum(facts.configuration, facts.votes?.quorum),
-  ];
-  const isFull = facts.usedPercent > MAX_DISK_PERCENT;
-  return [
-    ...withLevel('error', findCorosyncRefusal(facts)),
-    ...withLevel(
-      'error',
-      isFull ? [`the file system of /var/lib/pacemaker is ${facts.usedPercent} % full`] : [],
-    ),
-    ...withLevel('warning', [...(isChanging ? [] : ofSetup), ...facts.domains]),
-    ...withLevel('advice', [
-      ...judgeStartAtBoot(facts.units.enabledUnits, status).flatMap(({ level, text }) =>
-        level === 'warn' ? text : [],
-      ),
-      ...listAgentSettings(facts.agentSettings),
-      ...facts.folders,
-    ]),
-  ];
+  return NODE_RULES.filter(({ pausesDuringSetup }) => !(pausesDuringSetup && isChanging)).flatMap(
+    ({ level, find }) => find(facts, status).map(text => ({ level, text })),
+  );
 }

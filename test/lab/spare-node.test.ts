@@ -60,7 +60,7 @@ const SOUND_SERVICES = [
   },
   { id: 'stored', agent: 'systemd:stored' },
   { id: 'sound', agent: 'systemd:sound' },
-  { id: 'prepared', agent: 'systemd:prepared' },
+  { id: 'prepared', agent: 'systemd:prepared meta accept-service-check=fetched' },
   { id: 'token', agent: 'systemd:token' },
   { id: 'ignored', agent: 'systemd:ignored' },
   { id: 'signal', agent: 'ocf:heartbeat:Dummy params state=/srv/ready' },
@@ -172,6 +172,24 @@ async function checkMistakes(hosts: Hosts): Promise<void> {
   assert.doesNotMatch(await run(hosts, 'cibadmin -Q'), /hunter/);
 }
 
+/** A deployment and a new site have reached only the active node. */
+async function compareFolders(hosts: Hosts): Promise<void> {
+  await hosts.executeOnAll('systemctl start ssh');
+  await hosts.execute(
+    'node1',
+    'touch /etc/declared/new /etc/nginx/conf.d/new.conf /etc/apache2/new /etc/haproxy/new; sleep 1',
+  );
+  const output = await run(hosts, 'crm cluster health');
+  await hosts.executeOnAll('systemctl stop ssh');
+  assertIncludes(output, [
+    '/etc/declared differs from the folder that declared has on node1, in new',
+    '/etc/nginx differs from the folder that web has on node1, in conf.d/new.conf',
+    '/etc/apache2 differs from the folder that pages has on node1, in new',
+    '/etc/haproxy differs from the folder that proxy has on node1, in new',
+  ]);
+  assert.match(await readLine(hosts), /^CLUSTER OK/);
+}
+
 async function checkActiveNode(hosts: Hosts): Promise<void> {
   const output = await run(
     hosts,
@@ -251,6 +269,7 @@ testOnHosts(
       checkSoundHosts(hosts),
     );
     await context.test('finds each mistake of the node, until its repair', () => checkMistakes(hosts));
+    await context.test('names the files in which a folder differs', () => compareFolders(hosts));
     await context.test('finds the missing output folder of a running unit', () => checkActiveNode(hosts));
     await context.test('finds nothing while services move', () => moveDuringChecks(hosts));
     await context.test('reports an agent that hangs, and holds up no restart', () =>
@@ -309,6 +328,11 @@ testOnHosts('the timer of the check', 3, async (hosts, context) => {
     for (const node of ['node1', 'node3']) await waitForResult(hosts, node);
     for (const node of ['node1', 'node2']) assert.match(await run(hosts, 'crm_mon -s', node), /^CLUSTER OK/);
     assert.match(await run(hosts, 'crm_mon -1 --include=health'), /node2 has not been checked/);
+  });
+  await context.test('does not run again after a reload of systemd', async () => {
+    const readStart = 'systemctl show -P ExecMainStartTimestampMonotonic pacemaker-check';
+    const before = await hosts.execute('node1', readStart);
+    assert.equal(await hosts.execute('node1', `systemctl daemon-reload; sleep 140; ${readStart}`), before);
   });
   await context.test('is not needed by the health, or by the try of a new agent', async () => {
     const setMode = (mode: string) =>

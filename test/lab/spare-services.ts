@@ -71,6 +71,27 @@ export const SERVICES: readonly BrokenService[] = [
     '/opt/script.sh is missing',
   ),
   unit(
+    'relative',
+    ['WorkingDirectory=/srv/relative', 'ExecStart=/bin/sh main.sh', 'ExecStartPost=/bin/sleep 1'],
+    'mkdir /srv/relative; echo exec sleep infinity >/srv/relative/main.sh',
+    'rm /srv/relative/main.sh',
+    '/srv/relative/main.sh is missing',
+  ),
+  service(
+    'declared',
+    'systemd:declared meta same-files=/etc/declared',
+    `mkdir /etc/declared; ${writeUnit('declared', SLEEP, 'ExecStartPre=/bin/sh -c "cd /etc/declared"')}`,
+    'rm -r /etc/declared',
+    '/etc/declared is missing',
+  ),
+  unit(
+    'listener',
+    [SLEEP, '[Unit]', 'Requires=listener.socket'],
+    "printf '[Socket]\\nListenStream=/run/listener\\n' >/etc/systemd/system/listener.socket",
+    'rm /etc/systemd/system/listener.socket',
+    'listener.socket is not installed',
+  ),
+  unit(
     'venv',
     ['ExecStart=/opt/venv'],
     `cp /bin/sh /opt/shell; printf '#!/opt/shell\\nexec sleep infinity\\n' >/opt/venv; chmod +x /opt/venv`,

@@ -1,0 +1,32 @@
+/** The texts of docs/reference/requirements.md about services. A new kind of need, or a new check, does not compile without its text. */
+import type { SetupCheck } from './check-services.ts';
+import type { Need } from './needs.ts';
+
+export const NEED_TEXTS: Readonly<Record<Need['kind'], string>> = {
+  program: "each program of a unit and its interpreter, executable for the unit's account",
+  account: 'the account',
+  group: 'the groups',
+  file: 'each required `EnvironmentFile`',
+  folder: 'the `WorkingDirectory`, and the folder of a file for `StandardOutput` or `StandardError`',
+  entry: 'the right of the account to enter its working folder',
+  output: 'a writable place for that output',
+  path: 'the paths of `ReadWritePaths` and `ReadOnlyPaths`, and the configuration file of an agent',
+  unit: 'each unit of `Requires`, `Requisite` and `BindsTo`, of any type',
+  source: 'the device, label, UUID or file server of a mount, unless another resource provides it',
+};
+
+/** What the check finds. */
+export const SETUP_TEXTS: Readonly<Record<SetupCheck, string>> = {
+  serviceUnits:
+    'a unit that is missing, masked or invalid; an enabled unit, socket, timer, path or automount that starts the service, or the server of its agent',
+  bootMounts:
+    'a line of `/etc/fstab` or a mount unit by which a boot mounts the disk or folder of a `Filesystem`',
+  autostart: '`virsh autostart` for a virtual machine',
+  postgresql: "`auto` in Debian's `start.conf` of PostgreSQL",
+  network:
+    "for an address: a link that is down, a missing interface or network, or the address in the host's own settings",
+  nfs: 'an init script that makes the stop of an NFS server fail',
+  logins: 'an `ssh` for a live migration that fails or asks a question',
+  names: 'a name in `wsrep_cluster_address` of Galera that does not resolve',
+  owners: 'other numbers for the account of `mysql` or `pgsql` on a shared disk',
+};
