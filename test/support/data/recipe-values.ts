@@ -3,8 +3,5 @@ import type { Template } from '../../../src/core/crm-language/recipes/templates.
 
 export const createExampleValues = ({ parameters }: Template): Record<string, string> =>
   Object.fromEntries(
-    Object.entries(parameters).flatMap(([key, parameter]) => {
-      const value = parameter.default ?? parameter.type?.example;
-      return value === undefined ? [] : [[key, value]];
-    }),
+    Object.entries(parameters).map(([key, { default: preset, type }]) => [key, preset ?? type.example]),
   );

@@ -1,10 +1,10 @@
 /** Checks the values that a user gives to a recipe. */
 import { type Failure, failWith, failWithAny } from '../../base/failure.ts';
 import { findSimilarName } from '../../base/similar-name.ts';
-import { ID, type ParameterType, TEXT, type Values } from './parameter-types.ts';
+import { ID, type ParameterType, type Values } from './parameter-types.ts';
 
 export interface TemplateParameter {
-  readonly type?: ParameterType;
+  readonly type: ParameterType;
   readonly help: string;
   /** Without a default, the parameter is required, unless it is optional. */
   readonly default?: string;
@@ -35,7 +35,7 @@ export function readValues(
   const values = new Map<string, string>();
   const problems: string[] = [];
   const implied: Record<string, string> = {};
-  for (const [key, { type = TEXT, default: preset }] of Object.entries(parameters)) {
+  for (const [key, { type, default: preset }] of Object.entries(parameters)) {
     const text = texts[key] ?? implied[key] ?? preset;
     if (text === undefined) continue;
     const value = /\p{Cc}/u.test(text) ? undefined : type.read(text, texts);
