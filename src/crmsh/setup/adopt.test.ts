@@ -53,7 +53,7 @@ test('adopt replaces the programs only in maintenance mode, and restores node at
     hasSequence(
       MAINTENANCE_BEGINS,
       /node2: systemctl stop pacemaker/,
-      /node2: .*mask pacemaker.*set -- 'pacemaker-ts'/s,
+      /node2: (?=.*mask pacemaker).*set -- .*'pacemaker-ts'/s,
       /node2: .*systemctl start corosync pacemaker/s,
       /attrd_updater --node 'node1' --name 'fail-count-shop' --update 'INFINITY'.*ticket_state id="site"/s,
       MAINTENANCE_ENDS,

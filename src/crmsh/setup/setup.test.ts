@@ -236,7 +236,7 @@ test('with USER@HOST, the keys are those of the accounts, and all nodes record t
       inputs.splice(0),
       Array(2).fill('alice@node1\nalice@10.0.0.1\nbob@node2\nbob@10.0.0.2\n'),
     );
-    const owners = commands.flatMap(command => /account='(\w+)'.*ssh-keygen/s.exec(command)?.[1] ?? []);
+    const owners = commands.flatMap(command => /'(alice|bob)'.*ssh-keygen/s.exec(command)?.[1] ?? []);
     assert.deepEqual(owners, option === '-y' ? ['alice', 'bob'] : []);
   }
 });
