@@ -1,9 +1,12 @@
+import { instant } from '../../core/base/time.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, element, walk, type XmlElement } from '../../core/xml/element.ts';
 import { copyLimitsOf } from '../configuration.ts';
+import { isAddressOfDownService } from '../self-heal/coverage.ts';
 import { type FaultKind, primitivesOf } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
@@ -108,8 +111,16 @@ export class UnjustifiedStopChecker extends Checker {
     return (
       FAMILY_CAUSES.find(cause => this.#has(family, cause)) ??
       NODE_CAUSES.find(cause => nodes.some(name => this.#has(name, cause))) ??
-      (this.#findDestinations(run).some(name => this.#has(name, 'new-node')) ? 'new-node' : undefined)
+      (this.#findDestinations(run).some(name => this.#has(name, 'new-node')) ? 'new-node' : undefined) ??
+      (this.#followsFailedApplication(run) ? 'failed-operation' : undefined)
     );
+  }
+
+  /** With `self-heal`, the failure of an application is the cause for the moves of its address, for as long as it is down. */
+  #followsFailedApplication(run: AgentRun): boolean {
+    const plan = this.#plans.findFor(run);
+    if (plan === undefined || !this.#failedFamilies.has(this.#families.of(run.service))) return false;
+    return isAddressOfDownService(readClusterStatus({ cib: plan.cib, now: instant(0) }), run.service);
   }
 
   /** The nodes to which the transition of the stop moves services of the family, if that is not pinned. */
