@@ -12,7 +12,7 @@ import { getSidePath } from './data-folder.ts';
 import { MEGABYTE, measureDisk, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { TARGET_SETTINGS } from './recovery-targets.ts';
-import { formatSettings } from './settings-file.ts';
+import { formatSettings, unlessUnreadable } from './settings-file.ts';
 
 export const REPLICATION_ROLE = 'pacemaker_replication';
 /** In the strict mode, commits wait for this name while there is no standby. No node has it. */
@@ -96,7 +96,8 @@ const listManaged = (context: Context, { awaited, source }: RoleSettings): Recor
 
 const HEADER = '# The cluster writes this file. Edit the included one.\n';
 
-export const isAgentSettingsFile = (path: string): boolean => readText(path)?.startsWith(HEADER) === true;
+export const isAgentSettingsFile = (path: string): boolean =>
+  unlessUnreadable(() => readText(path))?.startsWith(HEADER) === true;
 
 /** Returns whether a file has changed. */
 export function writeSettings(context: Context, role: RoleSettings): boolean {

@@ -16,7 +16,7 @@ import { replaceInFs } from '../../test/support/hosts/service-host.ts';
 import { SCORES } from '../core/postgresql/attributes.ts';
 import { ACTIONS } from './actions.ts';
 import type { ServerFacts } from './queries.ts';
-import { findPostmaster } from './server.ts';
+import { findPostmaster, stopServer } from './server.ts';
 import { MAX_LAG_BYTES, observeStandby, setSource, tendStandby } from './standby.ts';
 
 test('a standby outside the record has a score only close behind the primary, and with room on its disk', async context => {
@@ -177,4 +177,17 @@ test('a backup has a position only when it has its first WAL file', async contex
   db.write('data/pg_wal/04', '');
   assert.equal(observe().backup, undefined);
   assert.equal(observe().position.lsn, 256);
+});
+
+test('the state of a waiting copy shows whether it has a server', async context => {
+  const db = await startStandby(context);
+  db.record = 'system=7 generation=2 primary=b';
+  await tendStandby(db.context);
+  assert.equal(db.attributes.get('db-state'), 'waiting: only b is known to have all commits');
+  await stopServer(db.context.instance, 1000);
+  await tendStandby(db.context);
+  assert.match(
+    db.attributes.get('db-state') ?? '',
+    /^waiting: only b .*; its server accepts no connections$/,
+  );
 });

@@ -67,3 +67,19 @@ test('the cluster is not well during a fencing that a person has requested', asy
   simulation.run(20);
   assert.equal(await (await app.request('/health/cluster')).text(), `${target} is being fenced\n`);
 });
+
+for (const [state, status] of [
+  ['standby', 200],
+  ['repairing: a copy is due', 503],
+] as const)
+  test(`a copy of PostgreSQL that is "${state}" answers ${status} for reads`, async context => {
+    const cluster = startCluster(
+      'primitive pg ocf:pacemaker:PostgreSQL\nclone shop pg meta promotable=true target-role=Unpromoted',
+    );
+    const { app, simulation, node } = await startServer(context, cluster);
+    const request = { kind: 'attribute', operation: 'update', name: 'pg-state', value: state } as const;
+    node.supervisor.request(request, 'agent', () => undefined);
+    simulation.run(1000);
+    assert.equal((await app.request('/role/shop/unpromoted')).status, status);
+    assert.equal((await app.request('/role/shop/running')).status, 200);
+  });

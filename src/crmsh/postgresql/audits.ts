@@ -78,6 +78,10 @@ const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => 
   ...(audit?.starters ?? []).flatMap(describeStarter),
   ...(audit?.cronJobs ?? []).map(describeCronJob),
   ...(audit?.pendingSettings ?? []).map(name => `the new value of ${name} does not apply before a restart`),
+  ...(audit?.loweredLimits ?? []).map(
+    name =>
+      `the lower value of ${name} has no effect, because a start by the cluster keeps that of the data; to lower it, first restart the primary by hand in maintenance`,
+  ),
 ];
 
 function listUndoneSetup(id: string, { audit, password }: HostFacts): readonly string[] {

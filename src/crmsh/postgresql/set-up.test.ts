@@ -28,6 +28,14 @@ test('the first run warns of unlogged tables, admits addresses for names, and ac
   );
 });
 
+test('the set-up warns of a log among the data and of a misread variable, and continues', async () => {
+  const hosts = new DatabaseHosts({ text: NODES });
+  hosts.copies.a.audit = { ...AUDIT, logsIntoData: true, misreadLines: ['/environment, line 2'] };
+  const { status, errors } = await hosts.crm(SET_UP);
+  assert.match(errors, /a: log_directory is inside.*\n.*a: \/environment, line 2 is not read/);
+  assert.equal(status, 0);
+});
+
 for (const [title, node, change, reason] of [
   [
     'an unknown unit starts the data',

@@ -9,12 +9,8 @@ export interface Audited {
 
 /** The settings of one host that do not have the effect that a person expects. */
 export function listSettingWarnings({ audit }: Audited): readonly string[] {
-  const { loweredLimits = [], hasSlotName, logsIntoData, misreadLines = [] } = audit ?? {};
+  const { hasSlotName, logsIntoData, misreadLines = [] } = audit ?? {};
   return [
-    ...loweredLimits.map(
-      name =>
-        `the lower value of ${name} has no effect, because a start by the cluster keeps that of the data; to lower it, first restart the primary by hand in maintenance`,
-    ),
     ...(hasSlotName ? ['primary_slot_name has no effect, because the standbys use no slots; delete it'] : []),
     ...(logsIntoData
       ? [
