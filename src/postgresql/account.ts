@@ -15,10 +15,15 @@ const ROOT = { uid: 0, gid: 0 };
 
 export const isRoot = (): boolean => process.getuid?.() === 0;
 
+/** For the resident. The ids of an account stay while its server runs. */
+const foundAccounts = new Map<string, Account>();
+
 export function findAccount(name: string): Account | undefined {
+  if (foundAccounts.has(name)) return foundAccounts.get(name);
   const { stdout } = spawnSync('getent', ['passwd', '--', name], { encoding: 'utf8' });
   const [, , uid, gid] = (stdout ?? '').split(':');
-  return gid === undefined ? undefined : { name, uid: Number(uid), gid: Number(gid) };
+  if (gid !== undefined) foundAccounts.set(name, { name, uid: Number(uid), gid: Number(gid) });
+  return foundAccounts.get(name);
 }
 
 /** For the rest of the process. */
@@ -32,9 +37,10 @@ export function joinGroups({ name }: Account): void {
 function switchTo({ uid, gid }: typeof ROOT): typeof ROOT {
   const previous = { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 };
   if (isRoot() && previous.uid !== uid) {
-    process.seteuid?.(0);
+    // Each of these calls interrupts all threads.
+    if (previous.uid !== 0) process.seteuid?.(0);
     process.setegid?.(gid);
-    process.seteuid?.(uid);
+    if (uid !== 0) process.seteuid?.(uid);
   }
   return previous;
 }

@@ -21,7 +21,6 @@ import {
 import { moveDurably } from './files.ts';
 import { returnTimelines } from './free-timeline.ts';
 import { deleteRole } from './hand-start.ts';
-import { allowIdleMonitors } from './idle.ts';
 import { rememberWalFolder } from './layout.ts';
 import { attempt, logDecision } from './log.ts';
 import { addAccepted, findManualWork, noticeNewData } from './manual-work.ts';
@@ -248,9 +247,8 @@ async function monitor(context: Context): Promise<number> {
     );
   }
   const isSettled = await tend(context, { mayRepair: !isProbe });
-  const status = isPromoted(context) ? OCF.runningPromoted : OCF.ok;
-  if (isSettled && !isProbe) await attempt(() => allowIdleMonitors(context, status));
-  return status;
+  if (isSettled && !isProbe) context.onSettled?.();
+  return isPromoted(context) ? OCF.runningPromoted : OCF.ok;
 }
 
 /** After a repair, with or without success. */

@@ -201,7 +201,7 @@ export function isWritten(path: string, lsn: number): boolean {
 }
 
 /** With less than the usual size of a WAL file, the server can fail at any commit. */
-export const FULL_DISK_BYTES = 16 * MEGABYTE;
+const FULL_DISK_BYTES = 16 * MEGABYTE;
 
 export const findFullFolder = ({ data }: Instance): string | undefined =>
   [data, join(data, 'pg_wal')].find(folder => measureDisk(folder).free < FULL_DISK_BYTES);

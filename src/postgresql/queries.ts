@@ -3,6 +3,7 @@
 import type { PlacedReport } from '../core/postgresql/decision.ts';
 import { type Position, parseLsn } from '../core/postgresql/position.ts';
 import { readTimelines } from './data-folder.ts';
+import { type Login, queryDirectly } from './direct-query.ts';
 import type { Instance } from './instance.ts';
 import { runProgram } from './programs.ts';
 import { findPostmaster } from './server.ts';
@@ -10,10 +11,12 @@ import { formatConnection, formatSource } from './settings.ts';
 
 export const PSQL = ['psql', '-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d'] as const;
 
-export function formatLocalConnection(instance: Instance, timeoutMs: number): string {
+const QUERY_TIMEOUT_MS = 10_000;
+
+function findLocalLogin(instance: Instance, timeoutMs: number): Login {
   const postmaster = findPostmaster(instance);
   if (postmaster === undefined) throw new Error('PostgreSQL has ended');
-  return formatConnection({
+  return {
     host: postmaster.socketFolder || 'localhost',
     port: postmaster.port,
     user: instance.account.name,
@@ -25,11 +28,14 @@ export function formatLocalConnection(instance: Instance, timeoutMs: number): st
       '--default_transaction_read_only=off --default_transaction_isolation=read\\ committed',
       '--log_statement=none --log_min_error_statement=panic --log_min_duration_statement=-1',
     ].join(' '),
-  });
+  };
 }
 
-export const query = (instance: Instance, input: string, timeoutMs = 10_000): string =>
-  runProgram(instance, [...PSQL, formatLocalConnection(instance, timeoutMs)], { input, timeoutMs });
+export const query = (instance: Instance, input: string, timeoutMs = QUERY_TIMEOUT_MS): string =>
+  runProgram(instance, [...PSQL, formatConnection(findLocalLogin(instance, timeoutMs))], {
+    input,
+    timeoutMs,
+  });
 
 export const formatRepairSource = (instance: Instance, { node, address }: PlacedReport): string =>
   formatSource(instance, address ?? { host: node, port: 5432 }, 'pacemaker repair');
@@ -96,7 +102,7 @@ export interface ServerFacts {
 }
 
 /** Only `IDENTIFY_SYSTEM` has the present timeline of a standby. */
-export const FACTS = `SELECT jsonb_build_object(
+const FACTS = `SELECT jsonb_build_object(
   'isStandby', pg_is_in_recovery(),
   'replayed', pg_last_wal_replay_lsn() - '0/0',
   'isStreaming', EXISTS (SELECT FROM pg_stat_get_wal_receiver() WHERE status = 'streaming' AND sender_host IS NOT NULL),
@@ -119,8 +125,12 @@ export const FACTS = `SELECT jsonb_build_object(
   'pageBytes', current_setting('wal_block_size')::int);
 IDENTIFY_SYSTEM;`;
 
-export function readServerFacts(instance: Instance, timeoutMs?: number): ServerFacts {
-  const [json = '', identity = ''] = query(instance, FACTS, timeoutMs).split('\n');
+export function readServerFacts(instance: Instance, timeoutMs = QUERY_TIMEOUT_MS): ServerFacts {
+  const direct =
+    process.geteuid?.() === instance.account.uid
+      ? queryDirectly(findLocalLogin(instance, timeoutMs), FACTS.split(';\n'), timeoutMs)
+      : undefined;
+  const [json = '', identity = ''] = (direct ?? query(instance, FACTS, timeoutMs)).split('\n');
   const [system = '', timeline, end = ''] = identity.split('|');
   const facts: Omit<ServerFacts, 'position' | 'flushed'> & { readonly replayed: number } = JSON.parse(json);
   const flushed = parseLsn(end);

@@ -49,7 +49,7 @@ interface RunState {
     | undefined;
 }
 
-type RunFile = 'state' | 'postgresql.conf' | 'progress' | 'stamp' | 'archive-problem' | 'look' | 'idle';
+type RunFile = 'state' | 'postgresql.conf' | 'progress' | 'stamp' | 'archive-problem';
 
 export class RunFolder {
   readonly path: string;

@@ -45,7 +45,7 @@ export const listTablespaceFolders = (instance: Instance): readonly string[] =>
 const readFilledLinks = (instance: Instance): readonly string[] =>
   readSideFile(instance, 'tablespaces')?.split('\n') ?? [];
 
-/** Each full monitor calls this, and a database can have a million files. So it reads only up to the first table. */
+/** Each monitor calls this, and a database can have a million files. So it reads only up to the first table. */
 function hasLoggedTable(database: string): boolean {
   const entries = opendirSync(database);
   try {
