@@ -36,7 +36,7 @@ function findRequestProblem(
   if (parameters !== undefined) {
     const address = status.resourceById.get(`${id}-address`);
     const present: Values = { strict: 'false', ...parameters, ...(address && readPairs(address.xml)) };
-    const read = (pairs: Values, key: string) => SETUP.parameters[key]?.type?.read(pairs[key] ?? '', pairs);
+    const read = (pairs: Values, key: string) => SETUP.parameters[key]?.type.read(pairs[key] ?? '', pairs);
     const changed = ['ip', 'cidr_netmask', 'strict', 'pgdata', 'bindir'].find(
       key => key in values && read(values, key) !== read(present, key),
     );
@@ -63,7 +63,7 @@ function listRivals({ status, parameters }: Database, { pgdata }: Copy, { ip }: 
       (folder.replace(/\/$/, '') === pgdata || folder.startsWith('/etc/'));
     const hasAddress = type.startsWith('IPaddr') && pairs.ip === ip;
     return hasServer || hasAddress
-      ? `${idOf(primitive)} manages ${hasServer ? 'PostgreSQL' : ip} already: stop and delete that resource first`
+      ? `${idOf(primitive)} manages ${hasServer ? 'PostgreSQL' : ip} already: remove it first, with "crm --force configure delete ${idOf(primitive)}"`
       : [];
   });
 }
