@@ -1,4 +1,5 @@
 /** The daemon `pacemaker-execd`: runs the executor machine and connects it to agents, remote nodes, `pacemakerd` and the disk. */
+
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
@@ -9,6 +10,7 @@ import type { AlertRunner } from './agents/alert-runner.ts';
 import { ActiveResourceStore } from './executor/active-resource-store.ts';
 import { ExecutorListener } from './executor/executor-listener.ts';
 import { RemoteLinks } from './executor/remote-links.ts';
+import { requestUrl } from './executor/request-url.ts';
 import { BusClient } from './local-bus/bus-client.ts';
 import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
@@ -88,6 +90,10 @@ export class PacemakerExecd {
         void this.#parts
           .kill(service)
           .then(kill => this.#loop.post({ kind: 'service-killed', effect, ...kill })),
+      'request-url': ({ effect, resource, url }) =>
+        void requestUrl(url).then(answer =>
+          this.#loop.post({ kind: 'url-answered', effect, resource, answer }),
+        ),
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),
       'spawn-alert': effect => void this.#alerts.spawn(effect),
       'kill-group': ({ effect, signal, isTimeout }) => {

@@ -78,3 +78,20 @@ test('rules select agents and times', () => {
   assert.deepEqual(table, { b: { killsService: true } });
   assert.equal(nextChange, Date.UTC(2031, 0, 1));
 });
+
+test('the check is not inherited, a wrong value is ignored, and an unmanaged resource is not restarted', () => {
+  const checkUrl = 'http://127.0.0.1/';
+  const check = (restart = '20s') => meta({ 'check-url': checkUrl, 'check-restart': restart });
+  const { table } = read(
+    `<group id="g">${check()}${primitive('member')}${primitive('own', meta({ 'check-url': checkUrl }))}</group>
+    <group id="h">${meta({ 'is-managed': 'false' })}${primitive('unmanaged', check())}</group>
+    ${primitive('web', check())}${primitive('cut', check('1.5min'))}${primitive('wrong', meta({ 'check-url': 'x' }))}`,
+    check(),
+  );
+  assert.deepEqual(table, {
+    own: { checkUrl },
+    unmanaged: { checkUrl },
+    web: { checkUrl, restartAfterMs: 20_000 },
+    cut: { checkUrl },
+  });
+});

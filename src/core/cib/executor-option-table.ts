@@ -1,4 +1,4 @@
-/** Reads the options for the executor from a CIB. A primitive inherits them as it does all meta-attributes. */
+/** Reads the options for the executor from a CIB. A primitive inherits them as it does all meta-attributes, except those of the URL check. */
 
 import { memoize } from '../base/memoize.ts';
 import { earliest, type Instant } from '../base/time.ts';
@@ -10,6 +10,7 @@ import {
   type ExecutorOptionTable,
   formatBundleKey,
   isAnyOptionOn,
+  readCheckOptions,
   readExecutorOptions,
 } from '../model/executor-options.ts';
 import { classifyAgent } from '../model/known-agents.ts';
@@ -26,7 +27,7 @@ export interface ConfiguredOptions {
   readonly nextChange: Instant | undefined;
 }
 
-const NAMES: ReadonlySet<string | undefined> = new Set([...EXECUTOR_OPTION_NAMES, 'self-heal']);
+const NAMES: ReadonlySet<string | undefined> = new Set([...EXECUTOR_OPTION_NAMES, 'self-heal', 'check-url']);
 const PARENTS: ReadonlySet<string> = new Set(['group', 'clone', 'master', 'bundle']);
 
 const hasOption = memoize((xml: XmlElement): boolean =>
@@ -48,14 +49,22 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
       template === undefined ? xml : { ...template, children: [...template.children, ...xml.children] };
     const context = { ...time, ...describeAgent(own) };
     const meta = new Map<string, string>();
-    for (const source of [own, ...ancestors])
+    const addMeta = (source: XmlElement): void => {
       nextChange = earliest(
         nextChange,
         addNvpairs(meta, source, { setName: 'meta_attributes', context, ids }),
       );
+    };
+    addMeta(own);
+    const ownMeta = new Map(xml.name === 'primitive' ? meta : []);
+    for (const ancestor of ancestors) addMeta(ancestor);
     const triesStop =
       isTrue(meta.get('self-heal')) && context.agent && classifyAgent(context.agent) === 'route';
-    return { ...readExecutorOptions(meta), ...(triesStop && { triesStop }) };
+    return {
+      ...readExecutorOptions(meta),
+      ...readCheckOptions({ own: ownMeta, all: meta }),
+      ...(triesStop && { triesStop }),
+    };
   };
   const visit = (xml: XmlElement, ancestors: readonly XmlElement[]): void => {
     if (xml.name === 'primitive') options.set(idOf(xml) ?? '', read(xml, ancestors));

@@ -24,6 +24,7 @@ import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages
 import type { PeerMessage } from '../messages/peer.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
+import type { UrlAnswer } from '../model/url-check.ts';
 import type { TransitionGraph } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
 import type { LinkEffect, LinkEvent } from './remote-link.ts';
@@ -271,6 +272,12 @@ export type ExecutorEvent =
   | { readonly kind: 'recorded'; readonly effect: EffectId; readonly record: FlightRecord }
   /** Something that the effect `watch` has named is gone. `reason`: `process 812 (nginx) has ended`. */
   | { readonly kind: 'hint'; readonly resource: string; readonly reason: string }
+  | {
+      readonly kind: 'url-answered';
+      readonly effect: EffectId;
+      readonly resource: string;
+      readonly answer: UrlAnswer;
+    }
   /** `processes`: `812 (nginx)`. `spared`: those that others may use. `problem`: why some may still run. */
   | {
       readonly kind: 'service-killed';
@@ -327,6 +334,13 @@ export type ExecutorEffect =
   | { readonly kind: 'unwatch'; readonly resource: string }
   /** Kills the processes of the service. The event `service-killed` follows. No process is killed after `KILL_TIMEOUT`. */
   | ({ readonly kind: 'kill-service'; readonly effect: EffectId } & Service)
+  /** Requests the URL from this host. The event `url-answered` follows within `REQUEST_TIMEOUT`. */
+  | {
+      readonly kind: 'request-url';
+      readonly effect: EffectId;
+      readonly resource: string;
+      readonly url: string;
+    }
   /** Runs an alert agent in a new process group, as the user of the cluster. The world adds variables with the time. */
   | {
       readonly kind: 'spawn-alert';

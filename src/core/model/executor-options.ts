@@ -1,9 +1,12 @@
-/** The meta-attributes of a resource that make the executor run its agent earlier, or once more. */
+/** The meta-attributes of a resource that make the executor run its agent earlier or once more, or check a URL. */
+
 import { lookUp } from '../base/table.ts';
 import { seconds } from '../base/time.ts';
 import { isTrue } from './boolean.ts';
+import { parseIntervalOrZero } from './interval.ts';
 import { findBundleId, stripInstanceNumber } from './names.ts';
 import { readOption, type Settings } from './options/registry.ts';
+import { findCheckMistake } from './url-check.ts';
 
 export const EXECUTOR_OPTION_NAMES = [
   'early-monitor',
@@ -20,6 +23,9 @@ export interface ExecutorOptions {
   readonly verifiesStop?: true;
   /** For a route with `self-heal`: see `executor/route-trial.ts`. */
   readonly triesStop?: true;
+  readonly checkUrl?: string;
+  /** `check-restart` */
+  readonly restartAfterMs?: number;
 }
 
 /** By the id of a primitive, and by `formatBundleKey` for the containers and addresses of a bundle. */
@@ -39,17 +45,36 @@ export const KILL_TIMEOUT = seconds(10);
 /** The executor needs up to this long to end an agent after its timeout. */
 const AGENT_END_TIME = seconds(4);
 
+function isManaged(meta: Settings): boolean {
+  const managed = meta.get('is-managed')?.toLowerCase() ?? 'default';
+  return (managed === 'default' || isTrue(managed)) && !isTrue(meta.get('maintenance'));
+}
+
 export function readExecutorOptions(meta: Settings): ExecutorOptions {
   const read = (name: (typeof EXECUTOR_OPTION_NAMES)[number]) => readOption('resource', name, meta).value;
-  const managed = meta.get('is-managed')?.toLowerCase() ?? 'default';
-  const isManaged = (managed === 'default' || isTrue(managed)) && !isTrue(meta.get('maintenance'));
   const monitorRetries = Math.min(Number.parseInt(read('monitor-retries') ?? '0', 10), MAX_MONITOR_RETRIES);
   return {
-    ...(isManaged && isTrue(read('early-monitor')) && { monitorsEarly: true }),
+    ...(isManaged(meta) && isTrue(read('early-monitor')) && { monitorsEarly: true }),
     ...(monitorRetries > 0 && { monitorRetries }),
     ...(read('stop-escalation')?.toLowerCase() === 'kill' && { killsService: true }),
     ...(isTrue(read('verify-stop')) && { verifiesStop: true }),
   };
+}
+
+/** `own` are the meta attributes of a primitive without the inherited ones, which `all` has. A wrong value counts as absent. */
+export function readCheckOptions({
+  own,
+  all,
+}: {
+  readonly own: Settings;
+  readonly all: Settings;
+}): ExecutorOptions {
+  const read = (name: string): string | undefined =>
+    own.has(name) && findCheckMistake(name, own.get(name) ?? '') === undefined ? own.get(name) : undefined;
+  const checkUrl = read('check-url');
+  if (checkUrl === undefined) return NO_OPTIONS;
+  const restartAfterMs = parseIntervalOrZero(read('check-restart'));
+  return { checkUrl, ...(restartAfterMs > 0 && isManaged(all) && { restartAfterMs }) };
 }
 
 export const isAnyOptionOn = (options: ExecutorOptions): boolean => Object.keys(options).length > 0;

@@ -48,7 +48,7 @@ test('a wrong URL is refused with its reason', () => {
 test('check-restart must be a duration', () => {
   for (const value of ['0', '60', '60s', '2min', 'PT1M'])
     assert.equal(findCheckMistake('check-restart', value), undefined, value);
-  for (const value of ['true', '', '-5s', '5 apples'])
+  for (const value of ['true', '', '-5s', '5 apples', '1.5min', '1h30m'])
     assert.match(findCheckMistake('check-restart', value) ?? 'accepted', /must be a duration/, value);
 });
 

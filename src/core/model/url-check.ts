@@ -1,5 +1,14 @@
 /** The meta attributes `check-url` and `check-restart`, which ask whether a running service serves. */
+
+import { seconds } from '../base/time.ts';
 import { parseInterval } from './interval.ts';
+import { isIpv4, isIpv6 } from './ip-addresses.ts';
+
+export const CHECK_OPTION_NAMES: readonly string[] = ['check-url', 'check-restart'];
+
+export const REQUEST_TIMEOUT = seconds(10);
+/** So many in a row make a service "not serving". */
+export const MAX_BAD_OUTCOMES = 3;
 
 /**
  * `error`: an HTTP status other than 2xx and 3xx. `silent`: no status in time, also after a refusal or an error of TLS.
@@ -26,6 +35,9 @@ export interface CheckNote {
   readonly reason?: string;
   readonly since?: number;
 }
+
+export const isSameNote = (left: CheckNote | undefined, right: CheckNote | undefined): boolean =>
+  (['state', 'call', 'reason', 'since'] as const).every(field => left?.[field] === right?.[field]);
 
 export interface CheckTarget {
   readonly scheme: 'http' | 'https' | 'tcp';
@@ -54,8 +66,8 @@ export function parseCheckUrl(text: string): CheckTarget | string {
   if (host === undefined) return 'an IPv6 address needs brackets, as in http://[::1]:8080/';
   if (host === '') return `it names no host, ${EXAMPLE}`;
   const isAddress = bracketed !== undefined || /(?:^|\.)\d+\.?$/.test(host);
-  if (bracketed !== undefined && !isIpv6Address(host)) return `${host} is no IPv6 address`;
-  if (bracketed === undefined && isAddress && !isIpv4Address(host)) return `${host} is no IPv4 address`;
+  if (bracketed !== undefined && !isIpv6(host)) return `${host} is no IPv6 address`;
+  if (bracketed === undefined && isAddress && !isIpv4(host)) return `${host} is no IPv4 address`;
   if (!isAddress && !/^[\w-]+(?:\.[\w-]+)*\.?$/.test(host)) return `${host} is no host name`;
   if (/^[0.:]+$/.test(host)) return `${host} is no address of a host; use 127.0.0.1 or [::1]`;
   const port = portText === undefined ? DEFAULT_PORTS[scheme] : Number(/^\d+$/.exec(portText)?.[0]);
@@ -65,19 +77,13 @@ export function parseCheckUrl(text: string): CheckTarget | string {
   return rest === '' || rest === '/' ? { scheme, host, isAddress, port, path: '' } : 'tcp:// takes no path';
 }
 
-const isIpv4Address = (text: string): boolean =>
-  /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/.test(text);
-
-function isIpv6Address(text: string): boolean {
-  const halves = text.split('::');
-  const groups = halves.flatMap(half => (half === '' ? [] : half.split(':')));
-  const hasRightLength = halves.length === 1 ? groups.length === 8 : halves.length === 2 && groups.length < 8;
-  return hasRightLength && groups.every(group => /^[\da-f]{1,4}$/i.test(group));
-}
+/** `parseInterval` alone would read `1.5min` as one second. */
+const isWholeDuration = (text: string): boolean =>
+  /^\s*(?:P.*|\d+\s*[a-z]*)\s*$/i.test(text) && parseInterval(text) !== undefined;
 
 function findReason(name: string, value: string): string | undefined {
-  if (name === 'check-restart' && parseInterval(value) === undefined)
-    return 'it must be a duration, such as 60s or 2min; 0 turns it off';
+  if (name === 'check-restart' && !isWholeDuration(value))
+    return 'it must be a duration with one whole number, such as 90s or 2min; 0 turns it off';
   const target = name === 'check-url' ? parseCheckUrl(value) : undefined;
   return typeof target === 'string' ? target : undefined;
 }

@@ -1,10 +1,12 @@
 /** The daemon `pacemaker-remoted`: connects its machine to the cluster, the tools, and an executor in the same process. */
+
 import { randomUUID } from 'node:crypto';
 import { describeError } from '../../core/base/failure.ts';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
 import { findChannelLink } from '../../core/daemons/remoted/channels.ts';
 import * as remoted from '../../core/daemons/remoted/remoted.ts';
 import { now } from '../../system/clock.ts';
+import { requestUrl } from '../executor/request-url.ts';
 import { readHostProperties } from '../host-properties.ts';
 import { ClientListener } from '../ipc/client-listener.ts';
 import { isListening } from '../ipc/socket-path.ts';
@@ -106,6 +108,8 @@ export class PacemakerRemoted {
       send: ({ link, message }) => this.#links.send(link, message),
       'close-link': ({ link }) => this.#links.closeLink(link),
       'send-to-executor': ({ request }) => this.#postToExecutor({ kind: 'request', request }),
+      'request-url': ({ url, origin }) =>
+        void requestUrl(url).then(answer => this.#loop.post({ kind: 'url-answered', origin, answer })),
       'send-to-library': ({ message }) => this.#libraries.send(message),
       reply: ({ client, request, reply }) => this.#clients.reply(client, request, reply),
       notify: ({ client, notification }) => this.#clients.notify(client, notification),

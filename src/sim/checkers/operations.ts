@@ -19,6 +19,10 @@ export function isFailedResult({ action, status, exitStatus }: ExecutorResult): 
   return exitStatus !== (parseTransitionKey(action.userData ?? '')?.expectedExitStatus ?? OCF.ok);
 }
 
+/** The agent has succeeded. `self-heal/url-checker.ts` judges such a failure. */
+export const isFailedByCheck = ({ exitReason }: ExecutorResult): boolean =>
+  exitReason?.includes('(check-restart)') === true;
+
 /** No action of a transition is sent to an executor twice. */
 export class DispatchChecker extends Checker {
   readonly #world: World;
@@ -67,11 +71,11 @@ export class FailCountChecker extends Checker {
     if (!isExpected) this.#count(`${node} ${service} ${action}`);
   }
 
-  /** The runs of fence agents do not reach `actionEnded`. */
+  /** Neither the runs of fence agents nor the failures of `check-restart` reach `actionEnded`. */
   override resultReported(node: NodeName, result: ExecutorResult): void {
     const { agent, resource, operation } = result.action;
-    if (agent.standard === 'stonith' && isFailedResult(result))
-      this.#count(`${node} ${resource} ${operation}`);
+    if ((agent.standard === 'stonith' && isFailedResult(result)) || isFailedByCheck(result))
+      this.#count(`${node} ${this.#world.serviceOf(resource)} ${operation}`);
   }
 
   #count(key: string): void {

@@ -1,9 +1,10 @@
 import type { Instant } from '../../core/base/time.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
-import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
+import type { ExecutorReply, ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
+import type { UrlAnswer } from '../../core/model/url-check.ts';
 import type { TransitionGraph } from '../../core/transition/graph.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import type { FaultKind } from '../settings.ts';
@@ -43,6 +44,10 @@ export class Checker {
   daemonInterrupted(_node: number): void {}
   /** An executor sends a result to its `pacemakerd`, maybe for the second time. */
   resultReported(_node: NodeName, _result: ExecutorResult): void {}
+  /** The executor of a cluster node sends any reply to its `pacemakerd`. */
+  executorReplied(_node: NodeName, _reply: ExecutorReply): void {}
+  /** A request of `check-url` has ended on the node of the service. */
+  urlAnswered(_service: string, _node: NodeName, _answer: UrlAnswer): void {}
   /** The node has lost its power, or was shut down. */
   nodeLeft(_node: NodeName): void {}
   faultInjected(_kind: FaultKind): void {}

@@ -75,6 +75,8 @@ export function describeExecutorEvent(event: ExecutorEvent): string {
       return describeExecutorRequest(event.request);
     case 'exited':
       return `exited ${event.effect} ${event.signal ?? event.status}`;
+    case 'url-answered':
+      return `url-answered ${event.effect} ${event.resource} ${event.answer.kind}`;
     default:
       return event.kind;
   }
@@ -100,6 +102,8 @@ export function describeExecutorEffect(effect: ExecutorEffect): string | undefin
       return effect.kind;
     case 'kill-service':
       return `kill-service ${effect.effect} ${effect.resource}`;
+    case 'request-url':
+      return `request-url ${effect.effect} ${effect.resource}`;
     case 'watch':
     case 'unwatch':
     case 'save-active-resource':
@@ -138,6 +142,8 @@ function describeReply(reply: ExecutorReply): string {
       const { action, status, exitStatus, result } = reply.result;
       return `result ${result} ${describeAction(action)}: ${status}/${exitStatus}`;
     }
+    case 'check':
+      return `check ${reply.resource} ${reply.note?.state ?? 'ended'}`;
     case 'listed':
       return `listed ${reply.running.length} running, ${reply.recurring.length} recurring, ${reply.unacknowledged.length} kept`;
     default:

@@ -48,6 +48,10 @@ export abstract class Execd {
     refuseEffect(effect);
   }
 
+  protected requestUrl(effect: Of<'request-url'>): void {
+    refuseEffect(effect);
+  }
+
   /** In milliseconds. The replies must keep their order. */
   protected findReplyDelay(): number {
     return 1;
@@ -104,6 +108,7 @@ export abstract class Execd {
     watch: effect => this.watches.perform(effect),
     unwatch: effect => this.watches.perform(effect),
     'kill-service': effect => this.watches.perform(effect),
+    'request-url': effect => this.requestUrl(effect),
     'open-link': effect => this.links.perform(effect),
     'send-on-link': effect => this.links.perform(effect),
     'close-link': effect => this.links.perform(effect),

@@ -82,6 +82,7 @@ export class ExecutorProcess extends Execd {
 
   #reportResults({ reply }: Of<'reply'>): void {
     const { world, member } = this.#node;
+    world.notifyCheckers(checker => checker.executorReplied(member.name, reply));
     const kept =
       reply.kind === 'listed'
         ? [reply, ...(reply.connections ?? [])].flatMap(part => part.unacknowledged)
@@ -166,6 +167,14 @@ export class ExecutorProcess extends Execd {
   #scheduleForChild(child: AgentChild, delay: number, run: () => void): void {
     this.#node.schedule(delay, () => {
       if (this.process.isAlive && this.#children.get(child.effect) === child) run();
+    });
+  }
+
+  protected override requestUrl({ effect, resource }: Of<'request-url'>): void {
+    const { world, member } = this.#node;
+    const { delay, deliver } = world.programs.request(world.serviceOf(resource), member.name);
+    this.#node.schedule(delay, () => {
+      if (this.process.isAlive) this.handle({ kind: 'url-answered', effect, resource, answer: deliver() });
     });
   }
 

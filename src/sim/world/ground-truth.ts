@@ -23,6 +23,14 @@ export class GroundTruth {
   readonly #beforePowerLoss = new Map<NodeName, Set<string>>();
   readonly #powerLosses = new Map<NodeName, number>();
 
+  /** By `SERVICE NODE`. */
+  readonly #starts = new Map<string, number>();
+
+  /** Identifies the process of the service on the node. */
+  countStarts(service: string, node: NodeName): number {
+    return this.#starts.get(`${service} ${node}`) ?? 0;
+  }
+
   countPowerLosses(node: NodeName): number {
     return this.#powerLosses.get(node) ?? 0;
   }
@@ -48,6 +56,8 @@ export class GroundTruth {
   }
 
   set(service: string, node: NodeName, activity: ActiveRole | undefined): void {
+    if (activity !== undefined && this.roleOn(service, node) === undefined)
+      this.#starts.set(`${service} ${node}`, this.countStarts(service, node) + 1);
     setRole(this.#active, service, node, activity);
   }
 

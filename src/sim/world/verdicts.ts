@@ -104,6 +104,7 @@ type CheckerName =
   | 'fencing-loop'
   | 'repair-by-hand'
   | 'revoked-ticket'
+  | 'url-check'
   | 'comparison'
   | 'channels';
 

@@ -32,6 +32,7 @@ import {
 import { GroundTruth } from './ground-truth.ts';
 import { History } from './history.ts';
 import { SimNode } from './node.ts';
+import { Programs } from './programs.ts';
 import { listHosts } from './remote/configuration.ts';
 import { RemoteHost } from './remote/host.ts';
 import { Verdicts } from './verdicts.ts';
@@ -62,6 +63,7 @@ export class World {
   readonly history: History;
   readonly queue = new EventQueue();
   readonly truth = new GroundTruth();
+  readonly programs = new Programs(this);
   readonly verdicts = new Verdicts(line => this.note(line));
   readonly network: Network;
   readonly nodes: readonly SimNode[];

@@ -81,6 +81,8 @@ function formatEffect(effect: executor.Effect): string {
       return `${effect.kind} ${effect.resource}`;
     case 'kill-service':
       return `kill-service ${effect.effect} ${effect.resource}`;
+    case 'request-url':
+      return `request-url ${effect.effect} ${effect.url}`;
     case 'exit':
     case 'kill-client':
       return effect.kind;
@@ -88,6 +90,8 @@ function formatEffect(effect: executor.Effect): string {
 }
 
 function formatReply(reply: ExecutorReply): string {
+  if (reply.kind === 'check')
+    return `check ${reply.note?.state ?? 'ended'} ${reply.note?.reason ?? ''}`.trim();
   if (reply.kind !== 'result') return reply.kind;
   const { action, status, exitStatus, exitReason = '' } = reply.result;
   return `result ${action.call} ${action.operation} ${status}/${exitStatus} ${exitReason}`.trim();

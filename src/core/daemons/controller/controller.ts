@@ -59,6 +59,7 @@ import {
 import { continueJoin, handleJoinAnswer } from './join.ts';
 import { handleMembership } from './membership.ts';
 import { endBurstIfDue } from './node/burst.ts';
+import { handleCheckNote } from './node/check-notes.ts';
 import { checkExecutor, handleAnswer } from './node/executor-check.ts';
 import { updateExecutorOptions } from './node/executor-options.ts';
 import { executeHistoryRequests } from './node/history-requests.ts';
@@ -360,6 +361,9 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
       if (turn.state.local.executor === 'ready') handleResult(turn, reply.result);
       else addResultToListing(turn, reply.result);
       return;
+    case 'check':
+      handleCheckNote(turn, reply);
+      return;
     case 'nothing-to-cancel':
       handleCancellation(turn, reply);
       return;
@@ -373,7 +377,6 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'certificates':
     case 'channel':
     case 'near-miss':
-    case 'check':
       return;
     default:
       unreachable(reply);

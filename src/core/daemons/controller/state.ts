@@ -16,6 +16,7 @@ import type { ExecutorAction, ExecutorReply } from '../../messages/executor.ts';
 import type { RemoteDaemon } from '../../messages/remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { NodeName } from '../../model/names.ts';
+import type { CheckNote } from '../../model/url-check.ts';
 import type { ReloadRules } from '../../operation-history/format-record.ts';
 import type { OperationRecord } from '../../operation-history/operation-record.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -282,6 +283,8 @@ export interface ResourceHistory {
   readonly lock?: string;
   /** `needs-probe`: the records are from an earlier connection to the remote node. The next record ends that. */
   readonly needsProbe?: true;
+  /** Only the executor sets it: see `node/check-notes.ts`. */
+  readonly check?: CheckNote | undefined;
   /** By id. */
   readonly records: ReadonlyMap<string, OperationRecord>;
 }

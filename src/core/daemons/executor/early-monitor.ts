@@ -12,13 +12,12 @@
  */
 import { addDuration, type Instant, instant, seconds } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
-import { EXECUTION } from '../../model/operation-status.ts';
 import { getOptions } from './options.ts';
-import { type Outcome, REGULAR_STATUSES } from './outcome.ts';
+import { isActive, type Outcome } from './outcome.ts';
 import {
   findActiveRun,
+  findMonitor,
   formatRecurringKey,
-  getQueue,
   type Hints,
   type Recurring,
   setRecurring,
@@ -31,14 +30,8 @@ const MIN_UPTIME = seconds(3);
 /** A failure counts for one interval of its monitor, but not for longer than this. */
 const MAX_FAILURE_WEIGHT = seconds(60);
 
-/** Of several monitors, the most frequent one is the cheapest. */
-const findMonitor = ({ state }: Turn, resource: string): Recurring | undefined =>
-  [...getQueue(state, resource).recurring.values()]
-    .filter(({ action, reported }) => action.operation === 'monitor' && reported !== undefined)
-    .sort((left, right) => left.action.interval - right.action.interval)[0];
-
 export function handleHint(turn: Turn, resource: string, reason: string): void {
-  const monitor = findMonitor(turn, resource);
+  const monitor = findMonitor(turn.state, resource);
   if (monitor === undefined || !getOptions(turn.state, monitor.action).monitorsEarly) return;
   const { now } = turn.env;
   const key = formatRecurringKey(monitor.action);
@@ -60,9 +53,6 @@ export function handleHint(turn: Turn, resource: string, reason: string): void {
 }
 
 const weighFailure = ({ interval }: ExecutorAction): number => Math.min(interval, MAX_FAILURE_WEIGHT);
-
-const isActive = ({ status, exitStatus }: Outcome): boolean =>
-  status === EXECUTION.done && REGULAR_STATUSES.includes(exitStatus);
 
 function keepsFailing({ state, env }: Turn, { action, reported }: Recurring): boolean {
   const ahead = (state.failingUntil.get(action.resource) ?? env.now) - env.now;
@@ -116,13 +106,9 @@ export function updateWatch(turn: Turn, action: ExecutorAction, outcome: Outcome
 /** After a change of the options: the next monitor may be an hour away. */
 export function updateAllWatches(turn: Turn): void {
   for (const resource of turn.state.queues.keys()) {
-    const { action, reported } = findMonitor(turn, resource) ?? {};
+    const { action, reported } = findMonitor(turn.state, resource) ?? {};
     if (action !== undefined && reported !== undefined) updateWatch(turn, action, reported);
   }
-}
-
-export function endWatchBefore(turn: Turn, { operation, resource, asker }: ExecutorAction): void {
-  if (asker === 'controller' && operation !== 'monitor' && operation !== 'notify') endWatch(turn, resource);
 }
 
 export function endWatch(turn: Turn, resource: string): void {

@@ -15,6 +15,7 @@
  * 9. The options of a resource only run its agent earlier or once more, or end its processes at a stop; see
  *    `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`.
  * 10. A stop succeeds without its agent only if the resource is known to be stopped; see `stopped-resources.ts`.
+ * 11. No action waits for the check of a URL; see `url-checks.ts`.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -50,6 +51,7 @@ import {
 import { endKill, endRun, enforceTimeouts, handleExit, interruptStart, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
+import { handleAnswer, updateAllChecks } from './url-checks.ts';
 
 export type State = ExecutorState;
 export type Event = ExecutorEvent;
@@ -104,14 +106,7 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'connected':
     case 'disconnected':
-      turn.state = {
-        ...turn.state,
-        connected: event.kind === 'connected',
-        isListed: false,
-        reportsNearMisses: false,
-      };
-      endClientCheck(turn);
-      updateChannels(turn);
+      changeClient(turn, { connected: event.kind === 'connected' });
       return;
     case 'request': {
       const node = findRequestedNode(event.request);
@@ -145,6 +140,9 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'hint':
       runEarlyMonitor(turn, event.resource, event.reason);
       return;
+    case 'url-answered':
+      handleAnswer(turn, event);
+      return;
     case 'service-killed': {
       const run = turn.state.runs.get(event.effect);
       if (run?.kind === 'action') endKill(turn, run, event);
@@ -165,6 +163,12 @@ function handleEvent(turn: Turn, event: Event): void {
   }
 }
 
+function changeClient(turn: Turn, { connected }: Pick<State, 'connected'>): void {
+  turn.state = { ...turn.state, connected, isListed: false, reportsNearMisses: false, reportsChecks: false };
+  endClientCheck(turn);
+  updateChannels(turn);
+}
+
 function runEarlyMonitor(turn: Turn, resource: string, reason: string): void {
   handleHint(turn, resource, reason);
   enqueueDueActions(turn);
@@ -174,6 +178,8 @@ function setOptions(turn: Turn, table: ExecutorOptionTable): void {
   const options = Object.keys(table).length === 0 ? EMPTY_OPTION_TABLE : table;
   turn.state = { ...turn.state, options, reportsNearMisses: true };
   updateAllWatches(turn);
+  updateAllChecks(turn);
+  for (const node of turn.state.remoteNodes.keys()) handleRequestForNode(turn, node, updateAllChecks);
 }
 
 function exitWhenDone(turn: Turn): void {
@@ -202,6 +208,7 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
       };
       return;
     case 'list':
+      if (request.readsChecks) turn.state = { ...turn.state, reportsChecks: true };
       sendList(turn);
       return;
     case 'take-over':

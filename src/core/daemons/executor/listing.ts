@@ -16,6 +16,9 @@ export function listNode(work: NodeWork, results: readonly ExecutorResult[]): No
   const recurring = [...work.queues.values()].flatMap(queue => [...queue.recurring.values()]);
   const unacknowledged = new Set(results);
   for (const { reported } of recurring) if (reported !== undefined) unacknowledged.add(reported);
+  const checks = [...work.checks].flatMap(([resource, { note }]) =>
+    note ? [[resource, note] as const] : [],
+  );
   return {
     running: listUnfinished(work),
     recurring: recurring.map(({ action }) => action),
@@ -23,5 +26,6 @@ export function listNode(work: NodeWork, results: readonly ExecutorResult[]): No
     known: [...work.resourceActions.values()],
     begun: [...work.activeResources.values()],
     stopped: [...work.stoppedResources],
+    ...(checks.length > 0 && { checks }),
   };
 }

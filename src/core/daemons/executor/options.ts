@@ -10,18 +10,23 @@ import {
 import type { ExecutorEffect } from '../contract.ts';
 import { type ExecutorState, isConnectionAction } from './state.ts';
 
+const OWN_ABILITIES = { supportsOptions: true, checksUrls: true } as const;
+
 /** The loss of a connection counts at once. A fence device has no processes. */
 export function getOptions(state: ExecutorState, action: ExecutorAction): ExecutorOptions {
   const options = action.options ?? findExecutorOptions(state.options, action.resource);
   if (options === NO_OPTIONS || action.asker !== 'controller' || isConnectionAction(action))
     return NO_OPTIONS;
-  if (action.node !== undefined && !state.remoteNodes.get(action.node)?.daemon?.supportsOptions)
-    return NO_OPTIONS;
-  return action.agent.standard === 'stonith' ? { monitorRetries: options.monitorRetries ?? 0 } : options;
+  const daemon = action.node === undefined ? OWN_ABILITIES : state.remoteNodes.get(action.node)?.daemon;
+  if (!daemon?.supportsOptions) return NO_OPTIONS;
+  if (action.agent.standard === 'stonith') return { monitorRetries: options.monitorRetries ?? 0 };
+  if (daemon.checksUrls) return options;
+  const { checkUrl: _, restartAfterMs: __, ...others } = options;
+  return others;
 }
 
 /** Operations after which processes may stay that belong to the service. */
-const STARTING: ReadonlySet<string> = new Set([
+export const STARTING: ReadonlySet<string> = new Set([
   'start',
   'promote',
   'demote',

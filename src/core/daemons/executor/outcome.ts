@@ -185,6 +185,9 @@ export const REGULAR_STATUSES: readonly number[] = [
   OCF.degradedPromoted,
 ];
 
+export const isActive = ({ status, exitStatus }: Outcome): boolean =>
+  status === EXECUTION.done && REGULAR_STATUSES.includes(exitStatus);
+
 /** The reason that the agent printed, or else its mistake; for a fence agent that failed, the last line of its errors. */
 function readExitReason(
   { agent: { standard }, operation }: AgentOperation,

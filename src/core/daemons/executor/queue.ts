@@ -24,6 +24,7 @@ import {
   type Turn,
 } from './state.ts';
 import { setStopProof } from './stopped-resources.ts';
+import { endCheck, endCheckWithoutMonitor } from './url-checks.ts';
 
 /** A restarted `pacemakerd` may request the same action again; it runs once. */
 export function submitAction(turn: Turn, action: ExecutorAction): void {
@@ -191,6 +192,7 @@ function removeRecurring(turn: Turn, name: string, key: string, reason: 'cancell
   );
   setQueue(turn, name, { ...queue, waiting });
   setRecurring(turn, name, key, undefined);
+  endCheckWithoutMonitor(turn, name);
   const run = findActiveRun(turn.state, name);
   if (run !== undefined && run.action.interval > 0 && formatRecurringKey(run.action) === key) {
     endRunEarly(turn, run, reason);
@@ -209,6 +211,7 @@ export function clearResource(turn: Turn, resource: string): void {
   deleteResourceAction(turn, resource);
   setStopProof(turn, resource, undefined);
   endWatch(turn, resource);
+  endCheck(turn, resource);
   clearFailures(turn, resource);
   dropRecurring(turn, resource);
   const { running, waiting, delayed } = getQueue(turn.state, resource);

@@ -14,7 +14,7 @@ import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { EffectId, ExecutorEvent, FlightRecord } from '../contract.ts';
 import { distrustProbe, recordActionEnd, recordActionStart } from './active-resources.ts';
 import { reportAlert } from './alerts.ts';
-import { carryHints, countFailure, endWatchBefore, updateWatch } from './early-monitor.ts';
+import { carryHints, countFailure, endWatch, updateWatch } from './early-monitor.ts';
 import { finishMetadataRun } from './metadata.ts';
 import { selectTracking } from './options.ts';
 import {
@@ -46,6 +46,7 @@ import {
   type Turn,
 } from './state.ts';
 import { acceptNeedlessStop, isNeedlessStop, updateStopProof } from './stopped-resources.ts';
+import { endCheck, followRun } from './url-checks.ts';
 import { addWaitReason, describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
 /** For an action without a timeout. */
@@ -66,7 +67,10 @@ export function startRun(turn: Turn, queue: string, queued: QueuedAction): void 
   const { action } = queued;
   assert(getQueue(turn.state, queue).running === undefined, 'one action of a resource runs at a time');
   recordActionStart(turn, action);
-  endWatchBefore(turn, action);
+  if (action.asker === 'controller' && action.operation !== 'monitor' && action.operation !== 'notify') {
+    endWatch(turn, action.resource);
+    endCheck(turn, action.resource);
+  }
   const deadline = addDuration(turn.env.now, getTimeout(action));
   const isRouteTrial = needsRouteTrial(turn.state, action);
   spawnAgent(turn, { kind: 'action', queue, ...queued, startedAt: turn.env.now, deadline, isRouteTrial });
@@ -213,11 +217,12 @@ function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string):
   }
 }
 
-function recordOutcome(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): void {
+function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput: string): void {
   const { action, queuedAt, startedAt } = run;
-  recordActionEnd(turn, action, outcome);
-  updateStopProof(turn, run, outcome);
-  updateWatch(turn, action, outcome);
+  recordActionEnd(turn, action, agentOutcome);
+  updateStopProof(turn, run, agentOutcome);
+  updateWatch(turn, action, agentOutcome);
+  const outcome = run.ending?.reason === 'cancelled' ? agentOutcome : followRun(turn, run, agentOutcome);
   if (action.interval === 0 || run.ending?.reason === 'cancelled') {
     logActionRun(turn, run, outcome, errorOutput);
     if (action.agent.standard === 'stonith' && action.operation === 'start')

@@ -12,6 +12,7 @@ import type {
 } from '../../messages/executor.ts';
 import { isConnectionAgent } from '../../messages/executor-remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
+import type { CheckNote } from '../../model/url-check.ts';
 import type { AgentReference, EffectId, ExecutorEffect, FlightRecord } from '../contract.ts';
 import { EMPTY_INDEX, type QueueIndex, type QueueWork, updateIndex } from './queue-index.ts';
 import type { ConnectionState } from './remote/connection-state.ts';
@@ -22,7 +23,11 @@ export interface ExecutorState {
   readonly isListed: boolean;
   /** Whether the connected `pacemakerd` has sent `set-options`. */
   readonly reportsNearMisses: boolean;
+  /** Whether it has sent `readsChecks`: one of an earlier release ends at a reply that it does not know. */
+  readonly reportsChecks: boolean;
   readonly options: ExecutorOptionTable;
+  /** By resource; see `url-checks.ts`. */
+  readonly checks: ReadonlyMap<string, Check>;
   /** The resources between the effects `watch` and `unwatch`. */
   readonly watched: ReadonlySet<string>;
   /** For `early-monitor`, by resource: each failure moves this time forward. It outlasts the recovery. */
@@ -69,6 +74,7 @@ export type NodeWork = Pick<
   | 'stoppedResources'
   | 'metadataRequests'
   | 'failingUntil'
+  | 'checks'
 >;
 
 export interface RemoteNode extends ConnectionState {
@@ -115,6 +121,31 @@ export interface Hints {
   readonly lateSince: Instant | undefined;
   /** Each early monitor moves this time forward; it limits their rate. */
   readonly spentUntil: Instant;
+}
+
+/** The URL check of one run of a service. */
+export interface Check {
+  /** The start, and later the monitor. */
+  readonly action: ExecutorAction;
+  readonly url: string;
+  /** The end of the timeout of the start. */
+  readonly countsFrom: Instant;
+  /** The pending request, with the call of the monitor that it follows. */
+  readonly request:
+    | { readonly effect: EffectId; readonly sentAt: Instant; readonly call: number }
+    | undefined;
+  /** A monitor has ended during the pending request, so another one follows. */
+  readonly isDue: boolean;
+  /** With any status. */
+  readonly hasAnswered: boolean;
+  /** The bad outcomes in a row that count; `since` is as in `CheckNote`. */
+  readonly bad: { readonly count: number; readonly since: number } | undefined;
+  /** The outcomes `silent` in a row, with the text of the last one. */
+  readonly silence:
+    | { readonly since: Instant; readonly durationMs: number; readonly text: string }
+    | undefined;
+  /** Absent until the first monitor. */
+  readonly note: CheckNote | undefined;
 }
 
 /** A running agent: for an action, for its metadata, or for an alert. */
@@ -168,6 +199,7 @@ export const NO_WORK: NodeWork = {
   stoppedResources: new Map(),
   metadataRequests: new Map(),
   failingUntil: new Map(),
+  checks: new Map(),
 };
 
 export const INITIAL_STATE: ExecutorState = {
@@ -175,6 +207,7 @@ export const INITIAL_STATE: ExecutorState = {
   connected: false,
   isListed: false,
   reportsNearMisses: false,
+  reportsChecks: false,
   options: EMPTY_OPTION_TABLE,
   watched: new Set(),
   remoteNodes: new Map(),
@@ -217,6 +250,19 @@ export const formatAgentKey = ({ standard, provider = '', type }: AgentReference
   `${standard}:${provider}:${type}`;
 
 export const getQueue = (state: ExecutorState, name: string): Queue => state.queues.get(name) ?? EMPTY_QUEUE;
+
+/** The most frequent recurring monitor that has a result, or is getting one by the run of `ending`. */
+export const findMonitor = (
+  state: ExecutorState,
+  resource: string,
+  ending?: ExecutorAction,
+): Recurring | undefined =>
+  [...getQueue(state, resource).recurring.values()]
+    .filter(
+      ({ action, reported }) =>
+        action.operation === 'monitor' && (reported !== undefined || action.interval === ending?.interval),
+    )
+    .sort((left, right) => left.action.interval - right.action.interval)[0];
 
 export function findActiveRun(state: ExecutorState, name: string): ActionRun | undefined {
   const { running } = getQueue(state, name);

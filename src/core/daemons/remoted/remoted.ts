@@ -21,6 +21,7 @@ import {
   type RemoteRequest,
 } from '../../messages/remote.ts';
 import { parseDuration } from '../../model/interval.ts';
+import type { UrlAnswer } from '../../model/url-check.ts';
 import type { ExecutorEvent, SupervisorEvent } from '../contract.ts';
 import {
   handleClientRequest,
@@ -45,6 +46,7 @@ import {
   type RemotedEffect,
   type RemotedEnv,
   type RemotedState,
+  type RequestOrigin,
   send,
   sendToAll,
   type Turn,
@@ -61,6 +63,7 @@ export type Event =
   | { readonly kind: 'executor-reply'; readonly reply: ExecutorReply }
   /** The holder has the timers of the monitors, so it gets the hints. */
   | Extract<ExecutorEvent, { readonly kind: 'hint' }>
+  | { readonly kind: 'url-answered'; readonly origin: RequestOrigin; readonly answer: UrlAnswer }
   /** From a program that uses Pacemaker's libraries. */
   | { readonly kind: 'library-message'; readonly message: ChannelInput }
   | Extract<SupervisorEvent, { readonly kind: `client-${string}` | 'shut-down' | 'tick' }>;
@@ -82,6 +85,12 @@ export const initial: State = {
 
 /** With 1.2, the holder would expect a request for its schema files. */
 const PROTOCOL_VERSION = '1.1';
+const OWN_ABILITIES = {
+  keepsResults: true,
+  supportsOptions: true,
+  verifiesStops: true,
+  checksUrls: true,
+} as const;
 /** Connections of holders that have lost their power never end by themselves. */
 export const MAX_LINKS = 8;
 /** Pacemaker reads a call's number as a signed integer of 32 bits. */
@@ -123,6 +132,12 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'hint':
       sendHint(turn, event.resource, event.reason);
       return;
+    case 'url-answered': {
+      const { link, ...ids } = event.origin;
+      if (turn.state.links.includes(link))
+        send(turn, link, { kind: 'reply', ...ids, code: CODES.ok, answer: event.answer });
+      return;
+    }
     case 'client-disconnected':
       removeClient(turn, event.client);
       return;
@@ -209,7 +224,9 @@ function handleRequest(turn: Turn, link: LinkId, request: RemoteRequest): void {
   const isAllowed = holder?.link === link || (links.includes(link) && OPEN_TO_ALL.has(request.kind));
   if (request.kind === 'check') {
     if (isAllowed) checkWatchdog(turn, request.watchdogTimeout);
-  } else if (isAllowed) {
+  } else if (isAllowed && request.kind === 'request-url') {
+    turn.effects.push({ kind: 'request-url', url: request.url, origin: { link, id: request.id, call } });
+  } else if (isAllowed && request.kind !== 'request-url') {
     const answer = performRequest(turn, link, request, call);
     reply(answer);
     const name = NOTIFICATIONS[request.kind];
@@ -261,7 +278,7 @@ function register(
     version: PROTOCOL_VERSION,
     uptimeSeconds: Math.floor((now - (startedAt ?? now)) / 1000),
     ...(startState === undefined ? {} : { startState }),
-    ...(keepsResults ? { keepsResults, supportsOptions: keepsResults, verifiesStops: keepsResults } : {}),
+    ...(keepsResults && OWN_ABILITIES),
   };
   reply({ code: CODES.ok, clientId: id, daemon });
   for (const result of turn.state.keptResults) send(turn, link, { ...result, isResent: true });
@@ -271,7 +288,7 @@ function register(
 function performRequest(
   turn: Turn,
   link: LinkId,
-  request: Exclude<RemoteRequest, RequestOf<'register' | 'check'>>,
+  request: Exclude<RemoteRequest, RequestOf<'register' | 'check' | 'request-url'>>,
   call: number,
 ): Answer {
   const { resources, recurring, keptResults, isShuttingDown } = turn.state;
@@ -314,7 +331,6 @@ function performRequest(
       return { code: CODES.ok };
     // The alerts of a remote node run on its holder.
     case 'alert':
-    case 'request-url':
     case 'unknown':
       return { code: CODES.unsupported };
     default:

@@ -58,11 +58,20 @@ export interface RemotedState {
   readonly isShuttingDown: boolean;
 }
 
+/** The place of a reply that is sent later. */
+export interface RequestOrigin {
+  readonly link: LinkId;
+  readonly id: number;
+  readonly call: number;
+}
+
 export type RemotedEffect =
   | { readonly kind: 'send'; readonly link: LinkId; readonly message: RemoteMessage }
   /** No event of the link follows. */
   | { readonly kind: 'close-link'; readonly link: LinkId }
   | { readonly kind: 'send-to-executor'; readonly request: ExecutorRequest }
+  /** The event `url-answered` follows. */
+  | { readonly kind: 'request-url'; readonly url: string; readonly origin: RequestOrigin }
   /** To a program that uses Pacemaker's libraries. */
   | { readonly kind: 'send-to-library'; readonly message: ChannelOutput }
   | {

@@ -99,12 +99,22 @@ export class OwnDaemon extends RemoteDaemon {
     for (const effect of effects) this.#perform(effect);
   }
 
+  /** The path of a simulated URL is the id of its service. */
+  #requestUrl({ url, origin }: Extract<remoted.Effect, { readonly kind: 'request-url' }>): void {
+    const { host } = this;
+    const { delay, deliver } = host.world.programs.request(url.slice(url.lastIndexOf('/') + 1), host.name);
+    host.schedule(delay, () => {
+      if (host.daemon === this) this.#step({ kind: 'url-answered', origin, answer: deliver() });
+    });
+  }
+
   #perform(effect: remoted.Effect): void {
     const client = 'link' in effect ? this.#findClient(effect.link) : undefined;
     if (effect.kind === 'send') client?.receive(effect.message);
     else if (effect.kind === 'send-to-library') this.tools.handle(this.#toolSocket, effect.message);
     else if (effect.kind === 'log') this.host.note(`log ${effect.text}`);
     else if (effect.kind === 'exit') this.exit();
+    else if (effect.kind === 'request-url') this.#requestUrl(effect);
     else if (effect.kind === 'close-link' && client !== undefined) {
       this.clients.delete(client);
       client.disconnect('connection closed');

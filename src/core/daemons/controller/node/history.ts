@@ -1,6 +1,7 @@
 /** The history of this node's resources, and its form in the CIB: `node_state/lrm`. */
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
+import { formatCheckNote } from '../../../cib/check-notes.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { OCF } from '../../../model/operation-status.ts';
 import { lastFailureId, lastRecordId } from '../../../operation-history/format-record.ts';
@@ -54,7 +55,12 @@ export function addRecords(turn: Turn, resource: string, added: Addition): void 
     if (proof !== undefined) records.set(proof.id ?? '', proof);
     records.set(record.id ?? '', record);
   }
-  setResourceHistory(turn, resource, { ...(lock && { lock }), ...added, records });
+  setResourceHistory(turn, resource, {
+    ...(lock && { lock }),
+    ...(previous?.check && { check: previous.check }),
+    ...added,
+    records,
+  });
 }
 
 /** Returns whether there were any. */
@@ -99,10 +105,10 @@ function findProofOfRecovery(
 
 export function formatResource(
   id: string,
-  { agent, lock, needsProbe, records }: ResourceHistory,
+  { agent, lock, needsProbe, check, records }: ResourceHistory,
 ): XmlElement {
   const { type, class: standard, provider, container } = agent;
-  const marks = { 'shutdown-lock': lock, 'needs-probe': needsProbe };
+  const marks = { 'shutdown-lock': lock, 'needs-probe': needsProbe, ...(check && formatCheckNote(check)) };
   const entries = [...records.values()].map(({ xml }) => xml);
   return element('lrm_resource', { id, type, class: standard, provider, container, ...marks }, entries);
 }

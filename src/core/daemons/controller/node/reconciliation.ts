@@ -31,6 +31,7 @@ import {
 import { formatTransitionMagic } from '../../../operation-history/transition-key.ts';
 import type { History, Listing, ResourceHistory } from '../state.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { adoptCheckNotes } from './check-notes.ts';
 import { expectAnswer } from './executor-check.ts';
 import { deleteRecords, listRecords, nodeStateOf, setResourceHistory } from './history.ts';
 import { executeHistoryRequests } from './history-requests.ts';
@@ -49,7 +50,7 @@ export function handleExecutorConnection(turn: Turn, kind: `executor-${'connecte
     return;
   }
   updateLocal(turn, { executor: 'listing' });
-  sendToExecutor(turn, { kind: 'list' });
+  sendToExecutor(turn, { kind: 'list', readsChecks: true });
   expectAnswer(turn);
 }
 
@@ -90,6 +91,7 @@ export function reconcileHistory(turn: Turn): void {
     if (isRecorded(history, result)) sendToExecutor(turn, { kind: 'acknowledge', result: result.result });
     else handleResult(turn, result);
   }
+  adoptCheckNotes(turn, listing);
   for (const key of turn.state.local.cancelling.keys()) {
     const operation = parseOperationKey(key);
     if (operation !== undefined) sendToExecutor(turn, { kind: 'cancel', ...operation });

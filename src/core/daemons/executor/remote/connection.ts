@@ -46,7 +46,7 @@ export function changeWork(turn: Turn, connection: Connection, change: (turn: Tu
   change(inner);
   const { queues, queueIndex, runs, resourceActions, activeResources, metadataRequests, failingUntil } =
     inner.state;
-  const { stoppedResources, nextEffect, nextResult, unacknowledged } = inner.state;
+  const { stoppedResources, checks, nextEffect, nextResult, unacknowledged } = inner.state;
   connection.work = {
     queues,
     queueIndex,
@@ -56,6 +56,7 @@ export function changeWork(turn: Turn, connection: Connection, change: (turn: Tu
     stoppedResources,
     metadataRequests,
     failingUntil,
+    checks,
   };
   turn.state = { ...turn.state, nextEffect, nextResult, unacknowledged };
   for (const effect of inner.effects) passEffect(turn, connection, effect);
@@ -63,6 +64,10 @@ export function changeWork(turn: Turn, connection: Connection, change: (turn: Tu
 
 function passEffect(turn: Turn, connection: Connection, effect: ExecutorEffect): void {
   if (effect.kind === 'log') log(turn, connection, effect.level, effect.text);
+  if (effect.kind === 'request-url' && isRegistered(connection)) {
+    const { url, ...purpose } = effect;
+    sendCommand(turn, connection, { kind: 'request-url', url }, purpose);
+  }
   if (effect.kind !== 'reply') return;
   const { reply } = effect;
   const needsNode = reply.kind === 'metadata' || reply.kind === 'nothing-to-cancel';

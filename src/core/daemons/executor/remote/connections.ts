@@ -18,6 +18,7 @@ import type { LinkEvent } from '../../remote-link.ts';
 import { handleHint } from '../early-monitor.ts';
 import { listNode } from '../listing.ts';
 import { isConnectionAction, NO_WORK, type RemoteNode, type Turn } from '../state.ts';
+import { handleAnswer } from '../url-checks.ts';
 import { abandonCalls, continueCalls, findCallDeadline, handleCallReply, handleCallResult } from './calls.ts';
 import {
   abortChannel,
@@ -179,7 +180,12 @@ function handleReply(turn: Turn, connection: Connection, reply: RemoteReply): vo
   connection.link = { ...link, pending };
   if (purpose.kind === 'register') finishRegistration(turn, connection, reply);
   else if (purpose.kind === 'poke') handlePokeReply(turn, connection, purpose.run);
-  else handleCallReply(turn, connection, purpose.run, reply.code);
+  else if (purpose.kind === 'request-url') {
+    // A daemon that obeys the next holder already refuses the request.
+    const { answer } = reply;
+    if (answer !== undefined)
+      changeWork(turn, connection, inner => handleAnswer(inner, { ...purpose, answer }));
+  } else handleCallReply(turn, connection, purpose.run, reply.code);
 }
 
 function handleNewClient(turn: Turn, connection: Connection): void {

@@ -1,0 +1,278 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { openConnection } from '../../../../test/support/machines/connection-fixture.ts';
+import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
+import { milliseconds } from '../../base/time.ts';
+import type { ExecutorOptions } from '../../model/executor-options.ts';
+import { OCF } from '../../model/operation-status.ts';
+import type { UrlAnswer } from '../../model/url-check.ts';
+
+const URL = 'http://127.0.0.1/';
+const INTERVAL = milliseconds(10_000);
+const RESTART = { restartAfterMs: 20_000 };
+
+/** An executor with the service `web`, whose start has a timeout of 20 s. */
+class CheckBench extends ExecutorBench {
+  /** The exit status of the monitors. */
+  status: number = OCF.ok;
+
+  constructor(options: ExecutorOptions = {}, { readsChecks = true } = {}) {
+    super();
+    this.request({ kind: 'list', ...(readsChecks && { readsChecks }) });
+    this.setOptions({ checkUrl: URL, ...options });
+    this.run(1, 'start');
+    this.orderMonitor(2);
+  }
+
+  setOptions(options: ExecutorOptions): void {
+    this.request({ kind: 'set-options', options: { web: options } });
+  }
+
+  run(call: number, operation: string): void {
+    this.request({ kind: 'execute', action: createAction(call, operation) });
+    this.endAgent(OCF.ok);
+  }
+
+  orderMonitor(call: number, interval = INTERVAL): void {
+    this.request({ kind: 'execute', action: createAction(call, 'monitor', { interval }) });
+    this.endAgent(this.status);
+  }
+
+  endAgent(status: number): void {
+    for (const effect of this.state.runs.keys()) this.exit(effect, status);
+  }
+
+  get pending(): number | undefined {
+    return this.state.checks.get('web')?.request?.effect;
+  }
+
+  answer(kind: UrlAnswer['kind'], effect = this.pending ?? assert.fail('no request')): void {
+    this.feed({ kind: 'url-answered', effect, resource: 'web', answer: { kind, text: `is ${kind}` } });
+    this.advanceTo(this.now);
+    this.endAgent(this.status);
+  }
+
+  /** Answers one request with each outcome, and lets the next monitor run. Returns the notes and results. */
+  play(...kinds: readonly UrlAnswer['kind'][]): readonly string[] {
+    this.takeLog();
+    for (const kind of kinds) {
+      this.answer(kind);
+      this.advanceTo(this.now + INTERVAL);
+      this.endAgent(this.status);
+    }
+    return this.takeReplies();
+  }
+
+  takeReplies(): readonly string[] {
+    return this.takeLog().filter(line => /^(?:check|result) /.test(line));
+  }
+}
+
+const repeat = (kind: UrlAnswer['kind'], count: number): readonly UrlAnswer['kind'][] =>
+  Array(count).fill(kind);
+const FAILED_MONITOR = 'result 2 monitor 0/1 silent for 20 s (check-restart): is silent';
+
+test('the start and the first monitor have their results while the request is pending', () => {
+  const bench = new CheckBench();
+  assert.notEqual(bench.pending, undefined);
+  assert.deepEqual(bench.takeReplies(), ['result 1 start 0/0', 'check starting', 'result 2 monitor 0/0']);
+});
+
+test('a stop runs at once beside a pending request, whose late outcome is ignored', () => {
+  const bench = new CheckBench();
+  const { pending } = bench;
+  bench.takeLog();
+  bench.run(3, 'stop');
+  assert.deepEqual(bench.takeReplies(), ['check ended', 'result 3 stop 0/0']);
+  bench.run(4, 'start');
+  bench.orderMonitor(5);
+  bench.takeLog();
+  bench.answer('serves', pending);
+  assert.deepEqual(bench.takeReplies(), []);
+});
+
+test('only a change is reported: the third bad outcome in a row, another reason, and the next good one', () => {
+  const bench = new CheckBench();
+  assert.deepEqual(bench.play(...repeat('serves', 5)), ['check serves']);
+  assert.deepEqual(bench.play('error', 'silent', 'serves', 'error', 'unsent'), []);
+  assert.deepEqual(bench.play('error'), ['check not-serving is error']);
+  assert.deepEqual(bench.play(...repeat('error', 5)), []);
+  assert.deepEqual(bench.play('silent'), ['check not-serving is silent']);
+  assert.deepEqual(bench.play('serves'), ['check serves']);
+});
+
+test('the note has the time of the first bad request', () => {
+  const bench = new CheckBench();
+  bench.play('serves', ...repeat('error', 5));
+  assert.equal(bench.state.checks.get('web')?.note?.since, 10);
+});
+
+test('bad outcomes within the timeout of the start count only after the first good one', () => {
+  const slow = new CheckBench();
+  // The requests of the seconds 0 and 10 do not count.
+  assert.deepEqual(slow.play(...repeat('silent', 4)), []);
+  assert.deepEqual(slow.play('silent'), ['check not-serving is silent']);
+  const quick = new CheckBench();
+  assert.deepEqual(quick.play('serves', ...repeat('error', 3)), [
+    'check serves',
+    'check not-serving is error',
+  ]);
+});
+
+test('without check-restart, no silence fails the monitor', () => {
+  const replies = new CheckBench().play('serves', ...repeat('silent', 50));
+  assert.deepEqual(replies, ['check serves', 'check not-serving is silent']);
+});
+
+test('check-restart fails the monitor at once when a service that has answered is silent for its time', () => {
+  for (const first of ['serves', 'error'] as const) {
+    const bench = new CheckBench(RESTART);
+    bench.play(first);
+    assert.deepEqual(bench.play('silent', 'silent'), []);
+    bench.answer('silent');
+    assert.equal(bench.takeReplies().at(-1), FAILED_MONITOR);
+  }
+});
+
+test('the failure of check-restart shows that an instance is promoted', () => {
+  const bench = new CheckBench(RESTART);
+  bench.status = OCF.runningPromoted;
+  bench.play('serves', 'silent', 'silent');
+  assert.match(bench.play('silent').at(-1) ?? '', /^result 2 monitor 0\/9 silent/);
+});
+
+test('check-restart ignores errors, requests that were not sent, and a silence with a break', () => {
+  const bench = new CheckBench(RESTART);
+  const pattern = ['silent', 'silent', 'error', 'silent', 'silent', 'unsent', 'silent', 'silent'] as const;
+  const replies = bench.play('serves', ...repeat('error', 9), ...repeat('unsent', 9), ...pattern);
+  assert.deepEqual(
+    replies.filter(line => line.startsWith('result')),
+    [],
+  );
+});
+
+test('check-restart restarts once: the next run has not answered', () => {
+  const bench = new CheckBench(RESTART);
+  assert.ok(bench.play('serves', ...repeat('silent', 3)).includes(FAILED_MONITOR));
+  bench.run(3, 'stop');
+  bench.run(4, 'start');
+  bench.orderMonitor(5);
+  assert.deepEqual(bench.play(...repeat('silent', 50)), ['check not-serving is silent']);
+});
+
+test('a pause of the executor does not lengthen the silence of one request', () => {
+  const bench = new CheckBench(RESTART);
+  bench.play('serves');
+  bench.now += 300_000;
+  bench.answer('silent');
+  bench.advanceTo(bench.now);
+  bench.endAgent(OCF.ok);
+  assert.deepEqual(bench.takeReplies(), []);
+});
+
+test('a monitor that on-fail has left running succeeds again after an answer', () => {
+  const bench = new CheckBench(RESTART);
+  bench.play('serves', ...repeat('silent', 4));
+  assert.deepEqual(bench.play('serves'), ['check serves', 'result 2 monitor 0/0']);
+});
+
+test('one request is pending at a time, and the one that was due follows it', () => {
+  const bench = new CheckBench();
+  const { pending } = bench;
+  bench.advanceTo(INTERVAL);
+  bench.endAgent(OCF.ok);
+  assert.equal(bench.pending, pending);
+  bench.answer('silent');
+  assert.ok((bench.pending ?? 0) > (pending ?? 0));
+});
+
+test('only the most frequent monitor is followed by a request', () => {
+  const bench = new CheckBench();
+  bench.answer('serves');
+  bench.orderMonitor(3, milliseconds(60_000));
+  assert.equal(bench.pending, undefined);
+});
+
+test('a monitor that is requested again gets a new note with its next good answer', () => {
+  const bench = new CheckBench();
+  bench.answer('serves');
+  bench.orderMonitor(7);
+  bench.answer('error');
+  assert.deepEqual(bench.state.checks.get('web')?.note, { state: 'serves', call: 2 });
+  bench.advanceTo(INTERVAL);
+  bench.endAgent(OCF.ok);
+  bench.answer('serves');
+  assert.deepEqual(bench.state.checks.get('web')?.note, { state: 'serves', call: 7 });
+});
+
+test('the check ends with its monitor, its service, its resource and its option', () => {
+  const ends: readonly ((bench: CheckBench) => void)[] = [
+    bench => bench.request({ kind: 'cancel', resource: 'web', operation: 'monitor', interval: INTERVAL }),
+    bench => {
+      bench.advanceTo(bench.now + INTERVAL);
+      bench.endAgent(OCF.notRunning);
+    },
+    bench => bench.request({ kind: 'forget', resource: 'web' }),
+    bench => bench.setOptions({}),
+  ];
+  for (const end of ends) {
+    const bench = new CheckBench();
+    bench.play('serves');
+    end(bench);
+    assert.equal(bench.takeReplies()[0], 'check ended');
+    assert.equal(bench.state.checks.size, 0);
+  }
+});
+
+test('another URL is requested at once, and its silence restarts nothing', () => {
+  const bench = new CheckBench(RESTART);
+  bench.play('serves');
+  bench.setOptions({ checkUrl: 'tcp://127.0.0.1:1', ...RESTART });
+  assert.match(bench.takeLog().join(), /^check ended,check starting,request-url \d+ tcp:/);
+  assert.deepEqual(bench.play(...repeat('silent', 9)), ['check not-serving is silent']);
+});
+
+test('a pacemakerd of 0.6.0 gets no note', () => {
+  const bench = new CheckBench({}, { readsChecks: false });
+  assert.deepEqual(bench.play('serves', ...repeat('error', 3)), []);
+  const upgraded = new CheckBench();
+  upgraded.feed({ kind: 'disconnected' });
+  upgraded.feed({ kind: 'connected' });
+  assert.deepEqual(upgraded.play('serves'), []);
+});
+
+function monitorRemoteService(daemon: { readonly checksUrls?: true }) {
+  const bench = openConnection({ version: '1.1', supportsOptions: true, ...daemon });
+  bench.request({ kind: 'list', readsChecks: true });
+  bench.request({ kind: 'set-options', options: { web: { checkUrl: URL } } });
+  bench.orderService(10, 'monitor', { interval: INTERVAL });
+  bench.acceptCall()(OCF.ok);
+  return bench;
+}
+
+test('the daemon of a remote node requests the URL, and its holder keeps the note', () => {
+  const bench = monitorRemoteService({ checksUrls: true });
+  assert.ok(!bench.log.some(line => line.startsWith('request-url')), 'the holder requests the URL itself');
+  const { id, url } = bench.takeRequest('request-url');
+  assert.equal(url, URL);
+  bench.receive({ kind: 'reply', id, code: 0, call: 0, answer: { kind: 'serves', text: 'ok' } });
+  const note = { state: 'serves', call: 10 };
+  assert.deepEqual(bench.replies.at(-1), { kind: 'check', node: 'far', resource: 'web', note });
+  assert.deepEqual(bench.list().connections?.[0]?.checks, [['web', note]]);
+});
+
+test('a request whose reply is lost is repeated after 30 s', () => {
+  const bench = monitorRemoteService({ checksUrls: true });
+  const counts = [1, 2, 3].map(round => {
+    bench.advanceTo(round * INTERVAL);
+    bench.acceptCall()(OCF.ok);
+    return bench.requests.filter(({ kind }) => kind === 'request-url').length;
+  });
+  assert.deepEqual(counts, [1, 1, 2]);
+});
+
+test('a daemon of 0.6.0 gets no request, and its service no note', () => {
+  const bench = monitorRemoteService({});
+  assert.ok(!bench.requests.some(({ kind }) => kind === 'request-url'));
+  assert.ok(!bench.replies.some(({ kind }) => kind === 'check'));
+});
