@@ -6,6 +6,7 @@ import { checkDuration, findUnreadableValues } from '../cib/validate/values.ts';
 import { ACCEPTANCE_OPTIONS, ACCEPTANCE_PREFIX, parseReason } from '../model/options/acceptance-options.ts';
 import type { OptionDefinition } from '../model/options/definition.ts';
 import { findOption, isValidOptionValue, OPTIONS } from '../model/options/registry.ts';
+import { CHECK_OPTION_NAMES } from '../model/url-check.ts';
 import { attribute, attributePairs, childrenNamed, walk, type XmlElement } from '../xml/element.ts';
 import type { Finding } from './check-references.ts';
 import { type CrmObject, DEFAULT_SET_IDS, isResource } from './objects.ts';
@@ -68,6 +69,8 @@ function checkAttributeSet(set: XmlElement, scope: keyof typeof TERMS): readonly
     const [name, value] = [attribute(nvpair, 'name'), attribute(nvpair, 'value')];
     if (name === undefined || UNLISTED_NAMES[scope].includes(name)) return [];
     if (scope === 'resource' && name.startsWith(ACCEPTANCE_PREFIX)) return checkAcceptance(name, value);
+    // `check-url-checks.ts` examines these.
+    if (scope === 'resource' && CHECK_OPTION_NAMES.includes(name)) return [];
     const option = findOption(scope, name);
     if (option === undefined) return `unknown ${TERMS[scope]} ${name}`;
     return value === undefined || value === '#default' ? [] : checkValue(option, name, value);

@@ -5,6 +5,7 @@ import type { XmlElement } from '../xml/element.ts';
 import { checkOptions } from './check-options.ts';
 import { checkPatterns } from './check-patterns.ts';
 import { checkReferences, type Finding } from './check-references.ts';
+import { checkUrlChecks } from './check-url-checks.ts';
 import { findContradictions } from './contradictions.ts';
 import { applyToTable, type LoadMethod } from './edit/apply-statements.ts';
 import { type Adjustment, adjustConstraints, listContainers } from './edit/enter-container.ts';
@@ -105,13 +106,14 @@ export class Draft {
   check({ isCommit }: { readonly isCommit: boolean }): readonly Finding[] {
     const objects = listObjects(this.cib);
     const findings = [...checkReferences(this.cib), ...checkOptions(objects), ...findContradictions(objects)];
-    if (!isCommit) return [...findings, ...checkPatterns(objects)];
+    if (!isCommit) return [...findings, ...checkPatterns(objects), ...checkUrlChecks(objects)];
     const changed = this.listChangedObjects();
     const changedIds = new Set(changed.map(object => object.id));
     return [
       ...findings.filter(finding => finding.severity === 'error' || changedIds.has(finding.object)),
       // An earlier release has accepted such a pattern, which must not block other changes.
       ...checkPatterns(changed),
+      ...checkUrlChecks(changed, () => listObjects(this.original)),
     ];
   }
 

@@ -1,6 +1,7 @@
 import { failWith } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { addNodeEntries } from '../../core/cib/node-entries.ts';
+import { findUrlCheckMistake } from '../../core/crm-language/check-url-checks.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { isResource, listObjects } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -56,6 +57,8 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
         const cib = addEntry(present, id);
         const object = findTarget(cib, id);
         if (object === undefined) return failWith(`${target} ${id} does not exist`);
+        const mistake = isSet && set === 'meta_attributes' && findUrlCheckMistake({ object, name, value });
+        if (mistake) return failWith(`${id}: ${mistake}`);
         const location = { kind: object.kind, object: object.id, set, name };
         const after = setAttributeValue(cib, location, isSet ? value : undefined);
         if (target === 'resource') {
