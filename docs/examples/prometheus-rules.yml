@@ -27,6 +27,13 @@ groups:
       - alert: PacemakerResourceDown
         expr: max without (instance) (pacemaker_resource_down) == 1
         for: 2m
+      # The resource runs, but its check-url has failed three times in a row.
+      - alert: PacemakerResourceNotServing
+        expr: min without (instance) (pacemaker_resource_serving) == 0
+        for: 1m
+      - alert: PacemakerResourceNotChecked
+        expr: max without (instance) (pacemaker_problem{kind="not-checked"}) == 1
+        for: 1h
       - alert: PacemakerNodeNotFenced
         expr: max without (instance) (pacemaker_node_state{state="lost"}) == 1
         for: 3m

@@ -3,6 +3,7 @@
 import { NODE_STATES } from '../core/health/overview.ts';
 import { listStalledDatabases } from '../core/health/postgresql.ts';
 import { selectFailures } from '../core/health/problems.ts';
+import { listCheckedCopies } from '../core/health/serving.ts';
 import { INFINITY } from '../core/model/score.ts';
 import { hideEmbedded, isSecret } from '../core/model/secrets.ts';
 import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
@@ -81,6 +82,7 @@ export function listGauges(
     ownGauge('pacemaker_node_attribute', state.status.nodes.flatMap(listAttributes)),
     ownGauge('pacemaker_resource_active', active),
     ownGauge('pacemaker_resource_down', down),
+    ownGauge('pacemaker_resource_serving', listServing(state.status)),
     ownGauge(
       'pacemaker_fail_count',
       measureOnNodes(state.status, (_, count) => count),
@@ -94,6 +96,11 @@ export function listGauges(
     ownGauge('pacemaker_single_point_of_failure', weakPoints),
   ];
 }
+
+const listServing = (status: ClusterStatus): readonly Sample[] =>
+  listCheckedCopies(status)
+    .filter(({ note }) => note !== undefined && note.state !== 'starting')
+    .map(({ id, node, note }) => [{ resource: id, node: node.name }, note?.state === 'serves']);
 
 const COLOURS = ['green', 'yellow', 'red'];
 

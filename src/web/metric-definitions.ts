@@ -41,6 +41,11 @@ export const METRICS = {
     labels: ['resource'],
     help: 'Whether a resource that should run is down, unstable, or down for writes',
   },
+  pacemaker_resource_serving: {
+    type: 'gauge',
+    labels: ['resource', 'node'],
+    help: 'Whether the check-url of a running resource serves; absent while it starts or is not checked',
+  },
   pacemaker_fail_count: {
     type: 'gauge',
     labels: ['node', 'resource'],

@@ -8,7 +8,17 @@ export interface Weakness {
 }
 
 export const formatWeaknessId = (
-  kind: 'replica' | 'vote' | 'carrier' | 'procedure' | 'quorum' | 'roll' | 'commits' | 'unwatched' | 'held',
+  kind:
+    | 'replica'
+    | 'vote'
+    | 'carrier'
+    | 'procedure'
+    | 'quorum'
+    | 'roll'
+    | 'commits'
+    | 'unwatched'
+    | 'held'
+    | 'serving',
   ...place: readonly string[]
 ): string => [kind, ...place].join(' ');
 

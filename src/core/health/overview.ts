@@ -10,7 +10,7 @@ import { isShownOnline } from '../status/node-state.ts';
 import { listCurrentChecks } from './node-checks.ts';
 import { type Finding, findProblems, type Problem } from './problems.ts';
 import { listRows, type ResourceRow, type Viewpoint } from './rows.ts';
-import { addServiceStates } from './service-rows.ts';
+import { addCheckStates, addServiceStates } from './service-rows.ts';
 import { judgeServices } from './service-states.ts';
 
 export interface Overview {
@@ -64,7 +64,8 @@ export function createOverview(
   fencing: readonly FencingEvent[] = [],
   viewpoint: Viewpoint & { readonly failovers?: readonly Finding[] | undefined } = {},
 ): Overview {
-  const resources = addServiceStates(listRows(status, viewpoint), judgeServices(status, viewpoint));
+  const rows = addServiceStates(listRows(status, viewpoint), judgeServices(status, viewpoint));
+  const resources = viewpoint.isSimulated ? rows : addCheckStates(rows, status);
   return {
     version: formatVersion(status.cib),
     cluster: {

@@ -34,6 +34,7 @@ import { findFencedFailures, findRetries, isBarring, recommendHealing } from './
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { findIncompleteInstances, findServiceProblems, findUnwatchedServices } from './service-problems.ts';
 import { isBeforeJoin } from './service-states.ts';
+import { findNotChecked, findNotServing } from './serving.ts';
 import { findStalledActions } from './stalled-actions.ts';
 import { findStalls } from './stalls.ts';
 import { findTicketProblems } from './tickets.ts';
@@ -47,6 +48,8 @@ export const PROBLEM_KINDS = [
   'not-running',
   'no-primary',
   'unstable',
+  'not-serving',
+  'not-checked',
   'multiply-active',
   'blocked',
   'broken-colocation',
@@ -135,6 +138,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findQuorumProblem(input),
     ...findTicketProblems(input.status),
     ...findServiceProblems(input.status, input.rows),
+    ...(input.isSimulated ? [] : [...findNotServing(input.status), ...findNotChecked(input.status)]),
     ...(listUnreachable(input).length > 0 ? [] : findIncompleteInstances(input.status, input.rows)),
     ...(input.isSimulated ? [] : [...findRetries(input.status), ...recommendHealing(input.status)]),
     ...findNodeProblems(input),

@@ -27,6 +27,7 @@ import {
   listSupplies,
   type ServiceState,
 } from './service-states.ts';
+import { describeNotServing, listNotServing } from './serving.ts';
 import { LAST_KNOWN } from './summary.ts';
 import { indexResources } from './ties.ts';
 
@@ -173,7 +174,7 @@ export const listHiddenTroubles = memoize(
         .map(({ top }) => top.id),
     );
     const cutOff = new Set([...listCutOffAddresses(status)].map(getServiceId));
-    return [...judgeServices(status).values()]
+    const troubles = [...judgeServices(status).values()]
       .filter(
         ({ id, state, isFenceDevice }) =>
           !isFenceDevice &&
@@ -185,6 +186,11 @@ export const listHiddenTroubles = memoize(
           ? `${service.id} is down: its node has no carrier for its address.`
           : describeTrouble(status, service),
       }));
+    const notServing = listNotServing(status).map(copy => ({
+      id: copy.service,
+      text: `${describeNotServing(copy)}.`,
+    }));
+    return [...troubles, ...notServing];
   },
 );
 

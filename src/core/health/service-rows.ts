@@ -1,8 +1,10 @@
 /** The states of the services in the rows of the overview. */
 
 import { formatIsoTime } from '../report/status/operation-text.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { ResourceRow, RowService } from './rows.ts';
 import type { ServiceState } from './service-states.ts';
+import { listNotChecked, listNotServing } from './serving.ts';
 
 /** The cells stay as the scheduler has them. The state of a row follows that of its service. */
 export function addServiceStates(
@@ -29,6 +31,17 @@ function correctRow(row: ResourceRow, { state, parts, unstableParts }: ServiceSt
   return state === 'unstable' || unstableParts.includes(row.id)
     ? { ...row, state: 'failed', remark: 'unstable' }
     : row;
+}
+
+/** The cells stay as they are, so a load balancer that asks for a role gets the same answer. */
+export function addCheckStates(rows: readonly ResourceRow[], status: ClusterStatus): readonly ResourceRow[] {
+  const notServing = new Set(listNotServing(status).flatMap(({ id, service }) => [id, service]));
+  const notChecked = new Set(listNotChecked(status).map(({ id }) => id));
+  return rows.map(row => {
+    if (notServing.has(row.id) && row.state !== 'failed')
+      return { ...row, state: 'failed', remark: 'not serving' };
+    return notChecked.has(row.id) && row.remark === '' ? { ...row, remark: 'not checked' } : row;
+  });
 }
 
 export interface TroubledRow {

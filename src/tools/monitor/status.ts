@@ -4,6 +4,7 @@ import type { Instant } from '../../core/base/time.ts';
 import { createOverview } from '../../core/health/overview.ts';
 import type { Finding } from '../../core/health/problems.ts';
 import { listHiddenTroubles } from '../../core/health/service-problems.ts';
+import { findNotChecked } from '../../core/health/serving.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { formatOutline, type Outline, section } from '../../core/report/outline.ts';
 import { formatHtmlPage, type PageOptions } from '../../core/report/outline-html.ts';
@@ -115,6 +116,7 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
       ...failureOutline(status, view),
       ...retryOutline(status, view),
       ...troubleOutline(options),
+      ...uncheckedOutline(options),
     ]),
     ...fencingOutline(options.isFullFencingHistory ? fencing : reduceFencingHistory(fencing), states, {
       isComplete: options.isFullFencingHistory,
@@ -131,6 +133,13 @@ function troubleOutline({ status, view }: StatusOptions): readonly Outline[] {
     isRequested(status, id, view) ? text : [],
   );
   return lines.length === 0 ? [] : [section('Not Serving', lines)];
+}
+
+function uncheckedOutline({ status, view }: StatusOptions): readonly Outline[] {
+  const lines = findNotChecked(status).flatMap(({ subject = '', text, details }) =>
+    isRequested(status, subject, view) ? `${text}. ${details}` : [],
+  );
+  return lines.length === 0 ? [] : [section('Not Checked', lines)];
 }
 
 function healthOutline({ status, fencing, judgeFailovers }: StatusOptions): readonly Outline[] {

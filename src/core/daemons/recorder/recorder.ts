@@ -46,6 +46,7 @@ import { observeResults } from './results.ts';
 import { observeRetries } from './retries.ts';
 import { haveTroublesChanged } from './service-states.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
+import { hasServingChanged } from './serving.ts';
 import { repeatEnd } from './settling.ts';
 import {
   INITIAL_STATE,
@@ -54,7 +55,7 @@ import {
   reportFact,
   type Turn,
 } from './state.ts';
-import { requestWeaknessCheck, watchWeaknesses } from './weaknesses.ts';
+import { requestLaterCheck, requestWeaknessCheck, watchWeaknesses } from './weaknesses.ts';
 
 export type State = RecorderState;
 export type Effect = RecorderEffect;
@@ -233,6 +234,7 @@ function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void 
     if (current?.name !== 'node_state') continue;
     observeResults(turn, after, old, current);
     observeNodeState(turn, after, old, current);
+    if (turn.state.weaknesses !== undefined && hasServingChanged(old, current)) requestLaterCheck(turn);
   }
 }
 

@@ -1,6 +1,6 @@
 /** The DC records the begin and the end of each weakness. It compares with the record, so a new DC continues without a message. */
 
-import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
+import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { listProcedures } from '../../cib/procedure-records.ts';
 import {
@@ -10,6 +10,7 @@ import {
   listWeaknessPeriods,
 } from '../../events/weaknesses.ts';
 import { hostNow } from '../host-clock.ts';
+import { awaitsServing, listNotServing } from './serving.ts';
 import { listKnownEvents, reportFact, type Turn, toPrintableLine } from './state.ts';
 
 /** After a switchover, an agent sets the score of the new replica only with its next monitor. */
@@ -28,6 +29,15 @@ export function requestWeaknessCheck(
     updateState(turn, { weaknesses: { assessment, seenAt, checkAt: turn.env.now } });
 }
 
+/** A cleanup also deletes the note of a URL check. By this time, the cluster is busy with its probes. */
+const NOTE_DELAY = milliseconds(1000);
+
+export function requestLaterCheck(turn: Turn): void {
+  const { weaknesses: watch } = turn.state;
+  const checkAt = earliest(watch?.checkAt, addDuration(turn.env.now, NOTE_DELAY));
+  if (watch !== undefined) updateState(turn, { weaknesses: { ...watch, checkAt } });
+}
+
 export function watchWeaknesses(turn: Turn): void {
   const { weaknesses: watch, cib, dc } = turn.state;
   const { now, node } = turn.env;
@@ -37,6 +47,7 @@ export function watchWeaknesses(turn: Turn): void {
   const procedures = listProcedures(cib, hostNow(turn.env));
   const present = [
     ...watch.assessment.weaknesses.map(weakness => ({ ...weakness, patienceMs: PATIENCE_MS })),
+    ...listNotServing(cib).map(weakness => ({ ...weakness, patienceMs: 0 })),
     ...procedures
       .filter(({ state }) => state !== 'running')
       .map(({ command, text }) => ({
@@ -49,7 +60,8 @@ export function watchWeaknesses(turn: Turn): void {
   const recorded = listWeaknessPeriods(listKnownEvents(turn)).flatMap(({ begin, end }) =>
     end ? [] : { ...begin, id: identifyWeakness(begin) },
   );
-  for (const { id, text, subjects } of recorded) {
+  const awaited = recorded.filter(weakness => awaitsServing(cib, weakness));
+  for (const { id, text, subjects } of recorded.filter(weakness => !awaited.includes(weakness))) {
     // A replica that is about to start has no finding either.
     const isHidden = subjects.some(
       subject => !turn.state.isSettled || watch.assessment.unjudged.includes(subject),
@@ -66,7 +78,7 @@ export function watchWeaknesses(turn: Turn): void {
     if (now - since < patienceMs) seenAt.set(id, since);
     else reportFact(turn, { kind: 'weakness', weakness: id, text, subjects });
   }
-  const isWaiting = seenAt.size > 0 || procedures.some(({ state }) => state === 'running');
+  const isWaiting = seenAt.size + awaited.length > 0 || procedures.some(({ state }) => state === 'running');
   updateState(turn, {
     weaknesses: { ...watch, seenAt, checkAt: isWaiting ? addDuration(now, CHECK_INTERVAL) : undefined },
   });

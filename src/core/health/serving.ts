@@ -1,0 +1,86 @@
+/** Whether the running services with a `check-url` serve, by the notes of their executors. */
+
+import { memoize } from '../base/memoize.ts';
+import { formatList } from '../base/text.ts';
+import { instant } from '../base/time.ts';
+import { formatNotServing, readCheckNote } from '../cib/check-notes.ts';
+import { type CheckNote, findCheckMistake } from '../model/url-check.ts';
+import { findResourceHistory } from '../operation-history/node-history.ts';
+import { isRecurring } from '../operation-history/operation-record.ts';
+import { formatIsoTime } from '../report/status/operation-text.ts';
+import { getDisplayId } from '../report/status/resource-properties.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { getServiceId } from '../status/healing-settings.ts';
+import { type Copy, isWorkingCopy, listCopies, listLeaves } from './copies.ts';
+import type { Finding } from './problems.ts';
+
+/** A primitive with a `check-url` that works on a node. */
+export interface CheckedCopy {
+  readonly id: string;
+  readonly service: string;
+  readonly resource: ResourceStatus;
+  readonly node: NodeStatus;
+  /** Absent if no executor checks it. */
+  readonly note: CheckNote | undefined;
+  /** The calls of its recurring monitors. */
+  readonly calls: readonly number[];
+}
+
+export const listCheckedCopies = memoize((status: ClusterStatus): readonly CheckedCopy[] =>
+  // Pacemaker ignores the attribute.
+  (status.hasOwnStatus ? status.resources : [])
+    .flatMap(listLeaves)
+    .filter(({ meta }) => meta.has('check-url'))
+    .flatMap(leaf => listCopies(status, leaf))
+    .filter(copy => isWorkingCopy(copy) && copy.node.online)
+    .map(copy => readCopy(status, copy)),
+);
+
+function readCopy({ nodeHistories }: ClusterStatus, { resource, node }: Copy): CheckedCopy {
+  const history = findResourceHistory(nodeHistories.get(node.name), resource.historyId ?? resource.id);
+  return {
+    id: getDisplayId(resource),
+    service: getServiceId(resource),
+    resource,
+    node,
+    note: readCheckNote(history?.xml),
+    calls: history?.records.filter(isRecurring).map(({ call }) => call) ?? [],
+  };
+}
+
+export const listNotServing = (status: ClusterStatus): readonly CheckedCopy[] =>
+  listCheckedCopies(status).filter(({ note }) => note?.state === 'not-serving');
+
+export const listNotChecked = (status: ClusterStatus): readonly CheckedCopy[] =>
+  listCheckedCopies(status).filter(({ note }) => note === undefined);
+
+export const describeNotServing = ({ id, node, note }: CheckedCopy): string =>
+  formatNotServing({ resource: id, node: node.name }, note);
+
+export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
+  listNotServing(status).map(copy => ({
+    kind: 'not-serving',
+    severity: 'failed',
+    subject: copy.id,
+    text: describeNotServing(copy),
+    details: 'It runs, but three checks of its check-url in a row have failed.',
+    since: copy.note?.since === undefined ? null : formatIsoTime(instant(copy.note.since * 1000)),
+  }));
+
+function explainMissingCheck({ resource, node, calls }: CheckedCopy): string {
+  const mistake = findCheckMistake('check-url', resource.meta.get('check-url') ?? '');
+  if (mistake !== undefined) return `Its ${mistake}.`;
+  if (resource.parent?.meta.has('check-url')) return 'check-url counts only on the primitive itself.';
+  if (resource.flags.maintenance || node.maintenance) return 'In maintenance, no monitor and no check runs.';
+  if (calls.length === 0) return 'The check runs only beside a recurring monitor.';
+  return "The check needs a result of the monitor, and an executor that is newer than 0.6.0 and not Pacemaker's.";
+}
+
+export const findNotChecked = (status: ClusterStatus): readonly Finding[] =>
+  [...Map.groupBy(listNotChecked(status), ({ id }) => id)].map(([id, copies]) => ({
+    kind: 'not-checked',
+    severity: 'note',
+    subject: id,
+    text: `${id} is not checked on ${formatList(copies.map(({ node }) => node.name))}`,
+    details: [...new Set(copies.map(explainMissingCheck))].join(' '),
+  }));
