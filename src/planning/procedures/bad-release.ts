@@ -7,6 +7,7 @@
  */
 
 import { findFamily, listPrimitives } from '../../core/healing/services.ts';
+import { listNotServing } from '../../core/health/serving.ts';
 import { indexResources, listTies } from '../../core/health/ties.ts';
 import { DRAIN_PREFIX } from '../../core/model/command-ids.ts';
 import { classifyAgent, mayBeStorage } from '../../core/model/known-agents.ts';
@@ -20,6 +21,7 @@ import { findService, listLosses, listServices, type Service } from './copies.ts
 import type { Decision } from './decision.ts';
 import { createPreference, listLocations, replaceLocations } from './holds.ts';
 import { findNodeOf, listNewFailures, lookAhead } from './outlook.ts';
+import { getHostName } from './serving.ts';
 import { setStandby } from './stage.ts';
 
 /** These constraints outlast the stop of the roll. Its next drain deletes them, and so does `--abort`. */
@@ -67,9 +69,10 @@ export function listServicesWithData(status: ClusterStatus): readonly Service[] 
 }
 
 function listFailedServices({ status, changedNodes, knownFailures }: Rollout): readonly string[] {
-  const failures = listNewFailures(status, knownFailures).filter(({ node }) =>
-    changedNodes.includes((node.connection?.launcher?.activeOn[0] ?? node).name),
-  );
+  const failures = [
+    ...listNewFailures(status, knownFailures),
+    ...listNotServing(status).map(({ id, node }) => ({ resource: id, node })),
+  ].filter(({ node }) => changedNodes.includes(getHostName(node)));
   return [...new Set(failures.flatMap(({ resource }) => findService(status, resource)?.id ?? []))];
 }
 
@@ -153,7 +156,12 @@ export function describeRollout(rollout: Rollout, downServices: readonly string[
   const { status, changedNodes } = rollout;
   if (changedNodes.length === 0) return [];
   const failed = listFailedServices(rollout);
-  const cleanups = failed.map(id => `crm resource cleanup ${id}`).join('; ');
+  // A service that has only failed its check has no failure, and its note has ended with its return.
+  const cleanups = failed
+    .filter(id => status.failures.some(({ resource }) => findService(status, resource)?.id === id))
+    .map(id => `crm resource cleanup ${id}`)
+    .join('; ');
+  const hasReturned = listKeptHolds(status.cib).some(hold => attribute(hold, 'score') === 'INFINITY');
   const holds = listKeptHolds(status.cib).map(hold => {
     const subject = `${attribute(hold, 'role') ? 'the primary of ' : ''}${attribute(hold, 'rsc')}`;
     return `${subject} ${attribute(hold, 'score') === 'INFINITY' ? 'on' : 'off'} ${attribute(hold, 'node')}`;
@@ -162,10 +170,10 @@ export function describeRollout(rollout: Rollout, downServices: readonly string[
     ...listServicesWithData(status)
       .filter(({ id }) => failed.includes(id) || downServices.includes(id))
       .flatMap(service => describeWithheld(rollout, service) ?? []),
-    ...(failed.length === 0
+    ...(failed.length === 0 && !hasReturned
       ? []
       : [
-          `the roll has changed ${formatNames(changedNodes)}. Repair that before you continue, and run "${cleanups}"`,
+          `the roll has changed ${formatNames(changedNodes)}. Repair that before you continue${cleanups && `, and run "${cleanups}"`}`,
         ]),
     ...(holds.length === 0
       ? []

@@ -1,6 +1,8 @@
 /** What a procedure needs to know about a CIB: what the cluster is doing, and where the services will run afterwards. */
+
 import { assumeRepeatedStops } from '../../core/cib/healing-notes.ts';
 import { isAwaited } from '../../core/healing/yielding.ts';
+import { listNotServing } from '../../core/health/serving.ts';
 import { settle } from '../../core/rehearsal/settle.ts';
 import { isChanging, listPlannedActions } from '../../core/rehearsal/timeline.ts';
 import { type AnswerReason, describeAnswer } from '../../core/report/explanation/answer.ts';
@@ -12,6 +14,7 @@ import { isConfined } from '../../core/status/fenced-failures.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { formatNames } from '../names.ts';
 import { listServices, type Service } from './copies.ts';
+import { identifyNotServing } from './serving.ts';
 
 export interface Outlook {
   readonly transitions: readonly Schedule[];
@@ -62,8 +65,10 @@ export function describeActivity(present: Schedule): string | undefined {
 const identifyFailure = ({ node, record }: FailedOperation): string =>
   `${node.name} ${record.operationKey} ${record.call}`;
 
-export const listFailureKeys = ({ failures }: ClusterStatus): readonly string[] =>
-  failures.map(identifyFailure);
+export const listFailureKeys = (status: ClusterStatus): readonly string[] => [
+  ...status.failures.map(identifyFailure),
+  ...listNotServing(status).map(identifyNotServing),
+];
 
 /** That resource was down before. */
 function isOfAttempt(status: ClusterStatus, { resource: id, node, record }: FailedOperation): boolean {

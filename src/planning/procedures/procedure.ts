@@ -17,6 +17,7 @@ import { beginDrain, checkStandby, listDamage } from './drain.ts';
 import { replaceLocations } from './holds.ts';
 import { describeActivity, findNodeOf, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { describeUnreadyTargets } from './readiness.ts';
+import { warnAboutArrivals } from './serving.ts';
 import { applyStage, isHoldOf, type Procedure, type ProcedureRequest, type Stage } from './stage.ts';
 import { beginSwitchover, type Ending, endSwitchover } from './switchover.ts';
 import { listArrivals, MOVE_WATCH_MS, requireWatch } from './watch.ts';
@@ -107,7 +108,10 @@ function decideEnd(
 ): Decision<MoveAction> {
   const { cib, lines, dependsOnScores } = endProcedure(input, status, procedure);
   const write = createWrite(input.cib, cib);
-  if (write === undefined) return done(...lines);
+  const { request, services } = procedure;
+  // A roll waits for the checks itself.
+  const arrivals = request.kind === 'drain' && request.finishedNodes ? [] : listArrivals(status, services);
+  if (write === undefined) return done(...lines, ...warnAboutArrivals(status, arrivals));
   const patienceMs = dependsOnScores && !procedure.isEnding ? getScoreDelay(status, procedure) : 0;
   return (
     waitAtMost(past, 'new promotion scores', patienceMs) ??

@@ -46,6 +46,7 @@ import {
   readProgress,
   writeProgress,
 } from './roll-progress.ts';
+import { requireServing } from './serving.ts';
 import type { DrainRequest } from './stage.ts';
 import { listRuns, requireWatch } from './watch.ts';
 
@@ -179,6 +180,7 @@ function requireProof(turn: Turn): Next | undefined {
   const unstable = runs.find(({ service }) => states.get(service)?.state === 'unstable');
   return (
     requireCalm(turn) ??
+    requireServing(present.status, { finishedNodes, knownFailures: goal.knownFailures }) ??
     requireWatch(turn, runs, goal.watchMs) ??
     (unstable && waitFor(`${unstable.service} to become stable`))
   );
