@@ -33,9 +33,15 @@ import { findIncidentProblems } from './incident-ends.ts';
 import { LostConfiguration } from './lost-configuration.ts';
 import { RemoteScenario } from './remote/scenario.ts';
 import { HealingJudge } from './self-heal/healing-judge.ts';
-import { causeLastAccident, drawQuietTime, injectPassingFaults } from './self-heal/random-accidents.ts';
+import {
+  causeLastAccident,
+  drawQuietTime,
+  injectAilments,
+  injectPassingFaults,
+} from './self-heal/random-accidents.ts';
 import { compareRuns } from './self-heal/random-comparison.ts';
 import { addSelfHeal } from './self-heal/settings.ts';
+import { UrlChecker } from './self-heal/url-checker.ts';
 import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
 import { addRemotes } from './world/remote/settings.ts';
@@ -138,6 +144,7 @@ class Simulation {
   readonly #firstTerms: FirstTerms;
   readonly #remotes: RemoteScenario | undefined;
   readonly #healing: HealingJudge | undefined;
+  readonly #urlChecker: UrlChecker;
 
   constructor(world: World, settings: Settings) {
     this.#world = world;
@@ -179,6 +186,8 @@ class Simulation {
     this.#explanationChecker = new ExplanationChecker(world);
     world.addChecker(this.#explanationChecker);
     this.#healing = settings.selfHeal && new HealingJudge(world);
+    this.#urlChecker = new UrlChecker(world);
+    if (settings.selfHeal) world.addChecker(this.#urlChecker);
   }
 
   run(): void {
@@ -195,6 +204,7 @@ class Simulation {
       this.#remotes?.injectFaults();
       this.#clients.start();
       if (hasAccidents) injectPassingFaults({ world, healing }, this.#random.fork());
+      if (hasAccidents) injectAilments({ world, healing }, new Random(this.#settings.seed ^ 0xa11));
     });
     repairPeriodically(world, this.#random.fork());
     this.#runFor(faultFreeTime + this.#settings.faultDuration);
@@ -218,7 +228,17 @@ class Simulation {
     if (this.#settings.drill === 'renamed-service')
       for (const checker of [this.#historyChecker, this.#explanationChecker]) world.removeChecker(checker);
     runDrill(world, this.#random.fork());
-    if (hasAccidents) this.#checkLastAccident(healing);
+    if (!hasAccidents) return;
+    this.#checkLastAccident(healing);
+    this.#checkLastAilment();
+  }
+
+  #checkLastAilment(): void {
+    const copies = this.#urlChecker.judgeSettledCluster();
+    if (copies.length === 0) return;
+    this.#urlChecker.afflictAndJudge(this.#random.pick(copies), this.#random);
+    this.#waitUntilSettled(0);
+    this.#urlChecker.judgeSettledCluster();
   }
 
   #checkLastAccident(healing: HealingJudge): void {

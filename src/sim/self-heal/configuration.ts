@@ -2,11 +2,18 @@
 import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
 import { element, idOf, withAttribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
 
+export interface CheckSettings {
+  /** `check-restart` */
+  readonly restartAfterMs: number | undefined;
+}
+
 export interface SelfHealSettings {
   /** By primitive: a type of `ocf:heartbeat`. The simulated agent behaves the same under each name. */
   readonly agents: Readonly<Record<string, string>>;
   /** The resources with a `self-heal=true` of their own. */
   readonly ownSettings: readonly string[];
+  /** The primitives with a `check-url`. */
+  readonly checks?: Readonly<Record<string, CheckSettings>>;
   /** For the comparison: the same configuration without any `self-heal`. */
   readonly isOff?: boolean;
 }
@@ -20,11 +27,19 @@ const createMeta = (id: string, name: string, value: string): XmlElement =>
 export const withOwnSetting = (resource: XmlElement): XmlElement =>
   withChildren(resource, [...resource.children, createMeta(idOf(resource) ?? '', 'self-heal', 'true')]);
 
+const createCheck = (id: string, { restartAfterMs }: CheckSettings): XmlElement =>
+  createAttributeSet('meta_attributes', `${id}-check`, [
+    ['check-url', `http://127.0.0.1/${id}`],
+    ['check-restart', `${restartAfterMs ?? 0}ms`],
+  ]);
+
 export function configureHealing(xml: XmlElement, settings: SelfHealSettings): XmlElement {
   const id = idOf(xml) ?? '';
   const children = xml.children.map(child => configureHealing(child, settings));
   if (xml.name === 'configuration')
     children.push(element('op_defaults', {}, [createMeta('operations', 'timeout', `${TIMEOUT_MS}ms`)]));
+  const check = xml.name === 'primitive' ? settings.checks?.[id] : undefined;
+  if (check !== undefined) children.push(createCheck(id, check));
   const type = settings.agents[id];
   const changed = withChildren(
     type === undefined ? xml : withAttribute(withAttribute(xml, 'provider', 'heartbeat'), 'type', type),

@@ -80,6 +80,28 @@ export function injectPassingFaults(stage: Stage, random: Random): void {
   });
 }
 
+/** Beside the other faults, until the repair: a program freezes or errs, on one node or on all. */
+export function injectAilments({ world, healing }: Stage, random: Random): void {
+  world.queue.schedule(drawDelay(random, MEAN_INTERVAL_MS / 2), () => {
+    if (world.isRepaired) return;
+    const services = world.truth
+      .services()
+      .filter(id => world.settings.selfHeal?.checks?.[stripInstanceNumber(id)]);
+    if (services.length > 0) {
+      const [service, durationMs] = [random.pick(services), random.pick(DURATIONS_MS)];
+      const node = random.pick([undefined, ...world.truth.activeOn(service).keys()]);
+      world.programs.afflict({
+        service,
+        node,
+        durationMs,
+        symptom: random.pick(['frozen', 'erring'] as const),
+      });
+      healing.busyUntil = Math.max(healing.busyUntil, world.now + durationMs);
+    }
+    injectAilments({ world, healing }, random);
+  });
+}
+
 /** In a settled cluster, where the checkers can ascribe all that follows to this accident. */
 export function causeLastAccident(stage: Stage, random: Random): void {
   const { world, healing } = stage;

@@ -2,14 +2,30 @@ import { Random } from '../../core/base/random.ts';
 import { type PrimitiveSpec, primitivesOf, type ResourceSpec, type Settings } from '../settings.ts';
 import { listNamedNodes } from '../world/remote/configuration.ts';
 import { GUEST, GUEST_BUNDLE, residentOf } from '../world/remote/settings.ts';
-import type { SelfHealSettings } from './configuration.ts';
+import type { CheckSettings, SelfHealSettings } from './configuration.ts';
 import { AGENTS_WITH_DATA, AGENTS_WITHOUT_DATA } from './coverage.ts';
 
 /** Most seeds have an `on-fail` or a `failure-timeout` that rules out a retry. Two of three lose these options here. */
 export function addSelfHeal(settings: Settings): Settings {
   const random = new Random(settings.seed ^ 0x4ea1);
   const base = random.chance(1 / 3) ? settings : withoutFinalFailures(settings);
-  return { ...base, selfHeal: drawCoverage(settings, random), drill: undefined };
+  const selfHeal = { ...drawCoverage(settings, random), checks: drawChecks(settings, random) };
+  return { ...base, selfHeal, drill: undefined };
+}
+
+function drawChecks(
+  { resources, remotes }: Settings,
+  random: Random,
+): Readonly<Record<string, CheckSettings>> {
+  const ids = [
+    ...resources.flatMap(primitivesOf).map(({ id }) => id),
+    ...listNamedNodes(remotes).map(residentOf),
+  ];
+  return Object.fromEntries(
+    ids
+      .filter(() => random.chance(0.5))
+      .map(id => [id, { restartAfterMs: random.pick([undefined, 5000, 20_000, 60_000]) }]),
+  );
 }
 
 /** Resources of three kinds: covered by the default, covered by a setting of their own or of their parent, and not covered. */
