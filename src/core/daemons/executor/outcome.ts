@@ -188,6 +188,9 @@ export const REGULAR_STATUSES: readonly number[] = [
 export const isActive = ({ status, exitStatus }: Outcome): boolean =>
   status === EXECUTION.done && REGULAR_STATUSES.includes(exitStatus);
 
+/** The library of the fence agents prints it after most errors. */
+const USAGE_HINT = "Please use '-h' for usage";
+
 /** The reason that the agent printed, or else its mistake; for a fence agent that failed, the last line of its errors. */
 function readExitReason(
   { agent: { standard }, operation }: AgentOperation,
@@ -198,7 +201,7 @@ function readExitReason(
   if (printed !== undefined || REGULAR_STATUSES.includes(exitStatus)) return printed;
   const errorLines = listLastLines(stderr, EXAMINED_LINES);
   return standard === 'stonith'
-    ? errorLines.at(-1)?.trim()
+    ? errorLines.findLast(line => !line.includes(USAGE_HINT))?.trim()
     : nameMistake({ standard, operation, status, errorLines });
 }
 

@@ -265,7 +265,9 @@ export const MIN_START_TIME = seconds(2);
 
 export function interruptStart(turn: Turn, resource: string): void {
   const run = findActiveRun(turn.state, resource);
-  if (run?.action.operation !== 'start' || run.ending !== undefined) return;
+  if (run === undefined || run.ending !== undefined) return;
+  // The fencer interrupts the test of a device that a fencing needs.
+  if (run.action.operation !== 'start' && run.action.asker !== 'fencer') return;
   const deadline = instant(Math.min(run.deadline, Math.max(turn.env.now, run.startedAt + MIN_START_TIME)));
   setRun(turn, {
     ...run,

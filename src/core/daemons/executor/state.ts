@@ -3,12 +3,13 @@
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { type Duration, earliest, type Instant, type StepTime } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
-import type {
-  AlertCall,
-  ExecutorAction,
-  ExecutorClient,
-  ExecutorResult,
-  StopProof,
+import {
+  type AlertCall,
+  type ExecutorAction,
+  type ExecutorClient,
+  type ExecutorResult,
+  formatFencerQueue,
+  type StopProof,
 } from '../../messages/executor.ts';
 import { isConnectionAgent } from '../../messages/executor-remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
@@ -229,7 +230,7 @@ const EMPTY_QUEUE: Queue = { waiting: [], delayed: [], recurring: new Map() };
 
 /** Actions of the fencer never wait in the queue: it has its own limits for each device. */
 export const getQueueName = ({ asker, resource, call }: ExecutorAction): string =>
-  asker === 'fencer' ? `fencer ${call}` : resource;
+  asker === 'fencer' ? formatFencerQueue(call) : resource;
 
 /** No agent runs for it: see `remote/connection-actions.ts`. */
 export const isConnectionAction = ({ asker, agent, node }: ExecutorAction): boolean =>
