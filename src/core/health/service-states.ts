@@ -1,6 +1,6 @@
 /**
  * The one state of each service, for all tools, the page, the metrics and the procedures. A *service* is a top-level resource.
- * docs/internals/service-states.md has the reasons. Invariants:
+ * `cib/service-notes.ts` has the facts that the operation history lacks. Invariants:
  *
  * 1. A service runs only by results: a start or a promotion that is planned or pending counts for nothing.
  * 2. A service that does not run is down, unless the configuration or a note of the DC shows that this is intended.

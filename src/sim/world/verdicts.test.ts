@@ -23,9 +23,18 @@ function readTable(heading: string) {
   return Object.fromEntries([...section.matchAll(/^\| `(\S+)` \| (\S+) \| \S/gm)].map(row => row.slice(1)));
 }
 
-test('the manual lists exactly the causes and the excuses of the checkers', () => {
-  assert.deepEqual(readTable('Causes'), CAUSES);
-  assert.deepEqual(readTable('Allowances of the sweep'), ALLOWANCES);
+test('each cause and each allowance has a comment', () => {
+  const source = ['verdicts.ts', '../sweep/allowances.ts']
+    .map(path => readFileSync(new URL(path, import.meta.url), 'utf8'))
+    .join('\n');
+  const names = Object.keys({ ...CAUSES, ...ALLOWANCES });
+  assert.deepEqual(
+    names.filter(name => !new RegExp(`\\*/\\n  '?${name}'?: `).test(source)),
+    [],
+  );
+});
+
+test('the manual lists exactly the excuses of the checkers', () => {
   assert.deepEqual(readTable('Assumptions'), ASSUMPTIONS);
   assert.deepEqual(readTable('Imprecise checkers'), IMPRECISIONS);
   assert.deepEqual(readTable('Open faults'), OPEN_FAULTS);
