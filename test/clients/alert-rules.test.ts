@@ -11,7 +11,13 @@ const RULES = 'docs/examples/prometheus-rules.yml';
 
 type Metrics = Readonly<Record<string, number>>;
 
-const WELL: Metrics = { up: 1, pacemaker_up: 1, pacemaker_quorate: 1, pacemaker_healthy: 1 };
+const WELL: Metrics = {
+  up: 1,
+  pacemaker_up: 1,
+  pacemaker_quorate: 1,
+  pacemaker_healthy: 1,
+  pacemaker_resource_serving: 1,
+};
 const STOPPED: Metrics = { up: 1, pacemaker_up: 0, pacemaker_healthy: 0 };
 const OFF: Metrics = { up: 0 };
 
@@ -26,6 +32,11 @@ const SITUATIONS: Readonly<Record<string, readonly [hosts: readonly Metrics[], .
   'the job is deleted': [[{}, {}], 'NotMonitored'],
   'a node has no quorum': [[{ ...WELL, pacemaker_quorate: 0 }], 'WithoutQuorum'],
   'a service is down': [[{ ...WELL, pacemaker_resource_down: 1 }], 'ResourceDown'],
+  'a service is not serving': [[{ ...WELL, pacemaker_resource_serving: 0 }], 'ResourceNotServing'],
+  'a service is not checked': [
+    [{ ...WELL, 'pacemaker_problem kind="not-checked"': 1 }],
+    'ResourceNotChecked',
+  ],
   'a node is lost': [[{ ...WELL, 'pacemaker_node_state state="lost"': 1 }], 'NodeNotFenced'],
   'a service is pinned': [[{ ...WELL, pacemaker_single_point_of_failure: 1 }]],
   'no node is spare': [[{ ...WELL, 'pacemaker_problem kind="no-failover"': 1 }], 'SinglePointOfFailure'],

@@ -11,6 +11,7 @@ import { formatIsoTime } from '../report/status/operation-text.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getServiceId } from '../status/healing-settings.ts';
+import { attribute, walk } from '../xml/element.ts';
 import { type Copy, isWorkingCopy, listCopies, listLeaves } from './copies.ts';
 import type { Finding } from './problems.ts';
 
@@ -70,7 +71,8 @@ export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
 function explainMissingCheck({ resource, node, calls }: CheckedCopy): string {
   const mistake = findCheckMistake('check-url', resource.meta.get('check-url') ?? '');
   if (mistake !== undefined) return `Its ${mistake}.`;
-  if (resource.parent?.meta.has('check-url')) return 'check-url counts only on the primitive itself.';
+  if (![...walk(resource.xml)].some(pair => attribute(pair, 'name') === 'check-url'))
+    return 'check-url counts only on the primitive itself.';
   if (resource.flags.maintenance || node.maintenance) return 'In maintenance, no monitor and no check runs.';
   if (calls.length === 0) return 'The check runs only beside a recurring monitor.';
   return "The check needs a result of the monitor, and an executor that is newer than 0.6.0 and not Pacemaker's.";

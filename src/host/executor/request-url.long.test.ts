@@ -190,3 +190,21 @@ test('https:// sends the name as SNI, and accepts any certificate', { skip }, as
     assert.equal((await requestUrl(`https://${host}:${port}/`)).kind, 'serves');
   assert.deepEqual(names, ['shop.invalid', false]);
 });
+
+test('the executor loads HTTP and TLS only for a check that needs them', () => {
+  const script = `
+    const list = () => ['http', 'tls'].filter(name => process.moduleLoadList.includes('NativeModule ' + name));
+    await import('${new URL('../pacemaker-execd.ts', import.meta.url)}');
+    const { requestUrl } = await import('${new URL('./request-url.ts', import.meta.url)}');
+    const server = process.getBuiltinModule('net').createServer(socket => socket.destroy()).listen(0, '127.0.0.1');
+    await new Promise(resolve => server.once('listening', resolve));
+    for (const scheme of ['tcp', 'http', 'https']) {
+      await requestUrl(scheme + '://127.0.0.1:' + server.address().port);
+      console.log(scheme + ':', ...list());
+    }
+    server.close();`;
+  const output = execFileSync(process.execPath, ['--input-type=module', '--eval', script], {
+    encoding: 'utf8',
+  });
+  assert.equal(output, 'tcp:\nhttp: http\nhttps: http tls\n');
+});
