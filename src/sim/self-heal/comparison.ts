@@ -1,10 +1,10 @@
 /** `comparison`: an attempt takes nothing from another service. The same accident hits a cluster with `self-heal`, and one without. */
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { attribute, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
+import { AGENTS_WITHOUT_DATA } from '../checkers/coverage.ts';
 import type { World } from '../world/world.ts';
 import { type BadAttempt, FAILOVER_MS, type Measurement } from './bad-attempts.ts';
 import { TIMEOUT_MS } from './configuration.ts';
-import { AGENTS_WITHOUT_DATA } from './coverage.ts';
 import type { Downtimes } from './downtimes.ts';
 
 /** For the end of a cancelled agent, which may ignore SIGTERM, and for the stop after it. */

@@ -3,13 +3,13 @@ import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/name
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { isCovered } from '../checkers/coverage.ts';
+import { listFailedStops, listFinalFailures, listPrimitives } from '../checkers/failures.ts';
 import { sendToNode } from '../clients.ts';
 import { findDc, readCibOfDc } from '../world/dc.ts';
 import type { Excuse } from '../world/verdicts.ts';
 import type { World } from '../world/world.ts';
 import { BrakeChecker } from './brake-checker.ts';
-import { isCovered } from './coverage.ts';
-import { listFailedStops, listFinalFailures, listPrimitives } from './failures.ts';
 import { type Gain, hasRoomForCopy, isDue, listGains } from './outlook.ts';
 import { Repairs } from './repairs.ts';
 import { Rests } from './rests.ts';

@@ -10,8 +10,8 @@ import { type SettledCluster, settle } from '../../core/rehearsal/settle.ts';
 import { injectChanges } from '../../core/rehearsal/simulate.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
-import { endsUnasked, isCovered } from './coverage.ts';
-import { type Failure, listFailures, listPrimitives } from './failures.ts';
+import { endsUnasked, isCovered } from '../checkers/coverage.ts';
+import { type Failure, listFailures, listPrimitives } from '../checkers/failures.ts';
 
 export interface Gain {
   readonly text: string;

@@ -2,6 +2,7 @@
 import type { Random } from '../../core/base/random.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { isCovered, needsTicket } from '../checkers/coverage.ts';
 import { ExclusivityChecker } from '../checkers/exclusivity.ts';
 import { Families } from '../checkers/families.ts';
 import { setTicket } from '../clients.ts';
@@ -14,7 +15,6 @@ import { requestUntilAccepted } from './accidents.ts';
 import { type BadAttempt, bringDown, type Need, playBadAttempt, steadyDuration } from './bad-attempts.ts';
 import { judgeRuns } from './comparison.ts';
 import { TIMEOUT_MS } from './configuration.ts';
-import { isCovered, needsTicket } from './coverage.ts';
 import { HealingJudge } from './healing-judge.ts';
 import { withoutFinalFailures } from './settings.ts';
 

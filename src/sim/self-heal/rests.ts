@@ -5,6 +5,7 @@ import type { PeerMessage } from '../../core/messages/peer.ts';
 import { type NodeName, stripInstanceNumber } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { findPrimitive, listFailedStops, listFailures, listPrimitives } from '../checkers/failures.ts';
 import { isFailedResult } from '../checkers/operations.ts';
 import { isWorking } from '../checkers/outages.ts';
 import { compareWithGroundTruth } from '../checkers/settled.ts';
@@ -14,7 +15,6 @@ import { Checker } from '../world/checker.ts';
 import { findDc, readCibOfDc } from '../world/dc.ts';
 import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
-import { findPrimitive, listFailedStops, listFailures, listPrimitives } from './failures.ts';
 
 /** Half of the shortest pause before a retry. */
 const IDLE_MS = 5000;

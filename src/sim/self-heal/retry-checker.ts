@@ -3,13 +3,13 @@ import type { NodeStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { Families } from '../../core/transition/families.ts';
 import { childrenNamed } from '../../core/xml/element.ts';
+import { isAddressOfDownService, isCovered } from '../checkers/coverage.ts';
+import { findPrimitive, listFailures, listFinalFailures, listPrimitives } from '../checkers/failures.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import { readCibOfDc } from '../world/dc.ts';
 import { GUEST_BUNDLE } from '../world/remote/settings.ts';
 import type { World } from '../world/world.ts';
-import { isAddressOfDownService, isCovered } from './coverage.ts';
-import { findPrimitive, listFailures, listFinalFailures, listPrimitives } from './failures.ts';
 import type { Rest, Rests } from './rests.ts';
 
 const INTERRUPTIONS = ['stop', 'demote', 'migrate_to'];

@@ -1,9 +1,9 @@
 import { Random } from '../../core/base/random.ts';
+import { AGENTS_WITH_DATA, AGENTS_WITHOUT_DATA } from '../checkers/coverage.ts';
 import { type PrimitiveSpec, primitivesOf, type ResourceSpec, type Settings } from '../settings.ts';
 import { listNamedNodes } from '../world/remote/configuration.ts';
 import { GUEST, GUEST_BUNDLE, residentOf } from '../world/remote/settings.ts';
 import type { CheckSettings, SelfHealSettings } from './configuration.ts';
-import { AGENTS_WITH_DATA, AGENTS_WITHOUT_DATA } from './coverage.ts';
 
 /** Most seeds have an `on-fail` or a `failure-timeout` that rules out a retry. Two of three lose these options here. */
 export function addSelfHeal(settings: Settings): Settings {
