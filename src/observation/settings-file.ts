@@ -2,8 +2,6 @@
 
 import { parseEnvironmentFile, type Variables } from '../system/systemd/environment-file.ts';
 
-export { parseEnvironmentFile as parseVariables, type Variables };
-
 /** Keeps comments and all other variables. No value may contain a double quote. */
 export function setVariables(text: string, variables: Variables): string {
   const lines = text === '' ? [] : text.replace(/\n$/, '').split('\n');

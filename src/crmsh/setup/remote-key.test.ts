@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { needsLinux } from '../../../test/support/hosts/needs-linux.ts';
-import { parseVariables } from '../../observation/settings-file.ts';
+import { parseEnvironmentFile } from '../../system/systemd/environment-file.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { FIND_KEY } from '../hosts/scripts/remote.ts';
 
@@ -25,7 +25,7 @@ test('the path of the key and the settings of sbd are read as systemd reads them
     for (const [text, value] of FILES) {
       writeFileSync(`${folder}/default-pacemaker`, text.replaceAll('K', 'PCMK_authkey_location'));
       assert.equal(execFileSync('sh', ['-ec', script], { encoding: 'utf8' }), value);
-      assert.equal(parseVariables(text).K, value);
+      assert.equal(parseEnvironmentFile(text).K, value);
     }
   }),
 );

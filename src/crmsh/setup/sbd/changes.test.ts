@@ -4,7 +4,8 @@ import { formatCall } from '../../../../test/support/hosts/fake-hosts.ts';
 import { SBD_FILE } from '../../../../test/support/hosts/fake-operations.ts';
 import { ModelCluster } from '../../../../test/support/hosts/model-cluster.ts';
 import { createModelShell } from '../../../../test/support/hosts/model-shell.ts';
-import { parseVariables, setVariables } from '../../../observation/settings-file.ts';
+import { setVariables } from '../../../observation/settings-file.ts';
+import { parseEnvironmentFile } from '../../../system/systemd/environment-file.ts';
 import { Shell } from '../../shell/shell.ts';
 import { copySbdSettings } from './tasks.ts';
 
@@ -40,7 +41,7 @@ function createBench({
       session.options.force = force;
       return new Shell(session).executeWords(line.split(' '));
     },
-    readVariables: (host = 'node2') => parseVariables(hosts.files.get(`${host}:${SBD_FILE}`) ?? ''),
+    readVariables: (host = 'node2') => parseEnvironmentFile(hosts.files.get(`${host}:${SBD_FILE}`) ?? ''),
     /** The commands of the local host that change something, in a short form. */
     listChanges: () =>
       hosts.commands
@@ -238,7 +239,11 @@ test('a change of the settings keeps comments and other variables, and replaces 
     changed,
     `# SBD_DEVICE=x\r\nSBD_DEVICE=a\nSBD_OPTS='-v'\nSBD_DEVICE="c;d"\nSBD_PACEMAKER=yes\n`,
   );
-  assert.deepEqual(parseVariables(changed), { SBD_DEVICE: 'c;d', SBD_OPTS: '-v', SBD_PACEMAKER: 'yes' });
+  assert.deepEqual(parseEnvironmentFile(changed), {
+    SBD_DEVICE: 'c;d',
+    SBD_OPTS: '-v',
+    SBD_PACEMAKER: 'yes',
+  });
 });
 
 const listStartTimeouts = hosts =>

@@ -2,9 +2,9 @@
 
 import { parseInterval } from '../../../core/model/interval.ts';
 import { attribute, walk } from '../../../core/xml/element.ts';
-import type { Variables } from '../../../observation/settings-file.ts';
 import type { DiskTimeouts, SbdSetup, StartDelay } from '../../../planning/procedures/setup/actions.ts';
 import { type CibEdit, setProperty } from '../../../planning/procedures/setup/operations.ts';
+import type { Variables } from '../../../system/systemd/environment-file.ts';
 import { parseStartDelay } from '../../hosts/start-delay.ts';
 import { getOptionName, listDiskDevices, type SbdCluster } from './cluster.ts';
 
