@@ -1,4 +1,3 @@
-#!/bin/sh
 # postgresql-resident.sh LAUNCHER - the session of the process that stays between the monitors of a database: see src/postgresql/resident.ts.
 # It works in the folder with the pipe "request".
 

@@ -71,18 +71,20 @@ const readVariables = (pid: number): Environment =>
     [...(readProcessFile(pid, 'environ') ?? '').matchAll(/([^=\0]+)=([^\0]*)/g)].map(match => match.slice(1)),
   );
 
-/** A later session can have the same id. A repair has the same variables, but a session of its own. */
+const listSession = (id: number): readonly ProcessEntry[] =>
+  listProcesses().filter(({ session, state }) => session === id && state !== 'ended');
+
+/** A later session can have the same id. One proof is enough: without CAP_SYS_PTRACE, only the variables of the shells can be read. */
 export function listResidentProcesses(runFolder: string): readonly ProcessEntry[] {
   const folder = locateFolder(runFolder);
   const id = Number(readText(join(folder, 'session')));
-  if (!id) return [];
-  return listProcesses().filter(
-    ({ pid, session }) => session === id && readVariables(pid).RESIDENT_FOLDER === folder,
-  );
+  const members = id > 0 ? listSession(id) : [];
+  return members.some(({ pid }) => readVariables(pid).RESIDENT_FOLDER === folder) ? members : [];
 }
 
 export async function endResident(runFolder: string): Promise<void> {
-  await killAll(() => listResidentProcesses(runFolder));
+  const [member] = listResidentProcesses(runFolder);
+  if (member !== undefined) await killAll(() => listSession(member.session));
   rmSync(locateFolder(runFolder), { recursive: true, force: true });
 }
 

@@ -17,6 +17,8 @@ const ON_LINUX = { skip: process.platform !== 'linux' && 'the agent needs /proc'
 
 type Variables = Readonly<Record<string, string>>;
 
+const isRunning = (pid: number): boolean => (readProcess(pid)?.state ?? 'ended') !== 'ended';
+
 const expectSoon = async (condition: () => boolean): Promise<void> =>
   assert.ok(await waitUntil(condition, 60_000), String(condition));
 
@@ -80,18 +82,16 @@ class Installation {
   /** Returns when the resident waits for a program that hangs. */
   async beginHangingMonitor() {
     const sign = join(this.root, 'begun');
-    const script = this.spawnMonitor({ OCF_RESKEY_program: `touch ${sign}; exec sleep 600` });
+    const script = this.spawnMonitor({ OCF_RESKEY_program: `touch ${sign}; exec env -i sleep 600` });
     const end = once(script, 'close');
     await expectSoon(() => existsSync(sign));
     return { script, end };
   }
 
-  expectEnd(): Promise<void> {
-    return expectSoon(() => this.processes.length === 0);
+  expectEnd(processes = this.processes): Promise<void> {
+    return expectSoon(() => !processes.some(isRunning));
   }
 }
-
-const isRunning = (pid: number): boolean => (readProcess(pid)?.state ?? 'ended') !== 'ended';
 
 test('one process answers each monitor, with the variables of that monitor', ON_LINUX, async context => {
   const host = await new Installation(context).start();
@@ -162,8 +162,9 @@ for (const signal of ['SIGTERM', 'SIGKILL'] as const)
   test(`${signal} at the timeout of a monitor ends the resident and its program`, ON_LINUX, async context => {
     const host = await new Installation(context).start();
     const { script } = await host.beginHangingMonitor();
+    const { processes } = host;
     sendSignal(-(script.pid ?? assert.fail()), signal);
-    await host.expectEnd();
+    await host.expectEnd(processes);
   });
 
 for (const action of ['stop', 'monitor', 'notify'])
@@ -174,8 +175,7 @@ for (const action of ['stop', 'monitor', 'notify'])
     signalAll(processes, 'SIGSTOP');
     context.mock.method(process.stderr, 'write', () => true);
     await runAgent(action, { HA_RSCTMP: host.root, OCF_RESOURCE_INSTANCE: 'db:1' });
-    assert.deepEqual(host.processes, []);
-    await expectSoon(() => !processes.some(isRunning));
+    assert.deepEqual(processes.filter(isRunning), []);
     assert.equal((await end)[0], OWN_PROCESS);
   });
 
