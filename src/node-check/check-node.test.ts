@@ -40,6 +40,12 @@ testFindings([
   ['a missing agent on a banned node', OCF + BAN, `rm ${AGENT}`, NONE],
   ['a broken agent on a banned node', OCF + BAN, `chmod -x ${AGENT}`, /next probe of shop fails/],
   ['an agent that hangs', OCF, `script ${AGENT} 'sleep 9'`, /check is incomplete: no answer/],
+  [
+    'a systemd that does not answer',
+    UNIT,
+    'script bin/busctl false',
+    /incomplete: busctl cannot read the unit shop/,
+  ],
   ['a missing secret', SECRET, '', /the secret key is missing/],
   ['a damaged secret', SECRET, secret('b'), /the secret key is damaged/],
   ['a sound secret', SECRET, secret('a'), NONE],

@@ -40,8 +40,11 @@ export async function readText(inquiry: Inquiry, path: string): Promise<string |
   return answer === '' ? undefined : answer.replace(/^.*\n?/, '');
 }
 
-export const readUnit = async (inquiry: Inquiry, name: string): Promise<UnitProperties> =>
-  parseUnitProperties(await inquiry.ask('bus', ...listQueryWords(name)));
+export async function readUnit(inquiry: Inquiry, name: string): Promise<UnitProperties> {
+  const answer = await inquiry.ask('bus', ...listQueryWords(name));
+  if (answer === 'failed') inquiry.failures.add(`busctl cannot read the unit ${name}`);
+  return parseUnitProperties(answer);
+}
 
 export async function readUnitVariables(
   inquiry: Inquiry,

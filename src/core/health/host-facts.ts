@@ -27,9 +27,9 @@ export const describeObstacle = (id: string, obstacle: string): HostFinding => (
   obstacle,
 });
 
-/** The paths that the administrator has declared. */
+/** The words of `same-files`, which should be absolute paths. */
 export const listSameFiles = ({ meta }: ResourceStatus): readonly string[] =>
-  (meta.get('same-files')?.match(/(?<!\S)\/\S*/g) ?? []).map(path => path.replace(/(?<=.)\/+$/, ''));
+  (meta.get('same-files')?.match(/\S+/g) ?? []).map(path => path.replace(/(?<=.)\/+$/, ''));
 
 /** Elsewhere, the service may have created the file itself. */
 const INSTALLED_FILE = /^\/(?:etc|usr)\//;
@@ -86,6 +86,13 @@ type CheckedFile = CheckedNode & { readonly fact: HostFact };
 
 function compareFile(id: string, spare: CheckedFile, active: CheckedFile): readonly Difference[] {
   const { name, access, value, need = spare.fact.need } = active.fact;
+  if (value === MISSING && need === 'declared')
+    return [
+      {
+        level: 'note',
+        text: `${name} is in same-files of ${id}, but is missing on ${active.name}, where it runs`,
+      },
+    ];
   // A file that has changed after the check of the other node may have changed there, too.
   if (value === MISSING || isChangedAfter(spare.fact, active) || isChangedAfter(active.fact, spare))
     return [];

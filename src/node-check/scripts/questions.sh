@@ -94,8 +94,8 @@ ask_mounts() { print_file /proc/self/mounts; }
 # The root of the key for digests, as 0.6.0 derives it.
 ask_key() { [ ! -s /etc/corosync/authkey ] || echo node-check | cat /etc/corosync/authkey - | sha256sum; }
 
-# WORD...: the arguments of busctl
-ask_bus() { busctl "$@"; }
+# WORD...: the arguments of busctl. A guest can have no systemd at all.
+ask_bus() { busctl "$@" || [ ! -d /run/systemd/system ] || echo failed; }
 
 # UNIT...: a row for each, in JSON
 ask_load_states() {

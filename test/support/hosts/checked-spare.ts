@@ -65,7 +65,10 @@ export function createCluster(
     const folder = roots[host];
     if (folder === undefined) return '';
     const questions = input
-      .replace(/\/etc\/(?:corosync|default)|\/var\/lib\/pacemaker\/lrm|\/proc\/sys\/net\/ipv4\/conf/g, folder)
+      .replace(
+        /\/etc\/(?:corosync|default)|\/var\/lib\/pacemaker\/lrm|\/run\/systemd\/system|\/proc\/sys\/net\/ipv4\/conf/g,
+        folder,
+      )
       .replaceAll('/proc/self/mounts', existsSync(`${folder}/mounts`) ? `${folder}/mounts` : '$&')
       .replace(new RegExp(COMPARED, 'g'), `${folder}$&`);
     const { stdout } = run(setup.includes('sleep') ? script.replace("'20'", '0.5') : script, questions);
