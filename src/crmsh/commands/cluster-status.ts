@@ -1,17 +1,11 @@
 import { waitFor } from '../../client/procedure-runner.ts';
 import { withRunContext } from '../cib/client.ts';
 import { runTool } from '../cib/tool.ts';
+import { readScript } from '../hosts/scripts/script-files.ts';
 import { Session } from '../session/session.ts';
 
-/** Prints a line for each unit of the cluster, and the state of Corosync's links. */
-const SERVICES_SCRIPT = `for unit in corosync pacemaker sbd; do
-  state=$(systemctl is-active $unit 2>/dev/null)
-  [ "$unit $state" = 'sbd inactive' ] || printf '%-10s %s\\n' "$unit" "\${state:-unknown}"
-done
-corosync-cfgtool -s`;
-
 export async function printClusterStatus(session: Session): Promise<boolean> {
-  const services = await session.io.runCommand({ script: SERVICES_SCRIPT });
+  const services = await session.io.runCommand({ script: readScript('cluster-services') });
   session.write(services.output);
   session.io.writeError(services.errors);
   session.writeLine('Nodes:');

@@ -18,9 +18,9 @@ import {
   probeText,
 } from '../../observation/observe.ts';
 import { selectProbes } from '../../observation/probes.ts';
-import { quoteForShell } from '../../system/ssh/host-command.ts';
 import type { Session } from '../session/session.ts';
-import { type ClusterHost, COROSYNC_CONF } from './cluster-hosts.ts';
+import type { ClusterHost } from './cluster-hosts.ts';
+import { callScript, readScript } from './scripts/script-files.ts';
 
 export interface Cause {
   readonly kind: 'silent' | 'sbd' | 'stopped' | 'address' | 'files' | 'key' | 'network';
@@ -29,19 +29,12 @@ export interface Cause {
   readonly hopelessHost?: string | undefined;
 }
 
-/** The digest of the key, and whether the file is newer than the running Corosync. */
-const READ_KEY = `file=$(sed -n 's/^[[:space:]]*keyfile:[[:space:]]*//p' ${COROSYNC_CONF}); file=\${file:-/etc/corosync/authkey}
-if [ -e "$file" ]; then sha256sum <"$file" | sed 's/^/digest /'; else echo "missing $file"; fi
-find "$file" -cnewer /run/corosync.pid | sed 's/^/changed /'`;
-
 function createProbes(nodes: readonly CorosyncNode[]) {
   const words = nodes.flatMap(({ addresses }) => [...addresses.values()]);
-  const forEach = (list: readonly string[], script: string): string =>
-    `for word in ${list.map(quoteForShell).join(' ')}; do { ${script}; } & done; wait`;
   return {
     ...SBD_PROBES,
     ...selectProbes('votes', 'configuration'),
-    key: probeText(READ_KEY),
+    key: probeText(readScript('corosync-key')),
     corosyncSeconds: probeNumber('start=$(stat -c %Y /run/corosync.pid) && echo $(($(date +%s) - start))'),
     ownAddresses: probeLines(`ip -o addr show up | sed -En 's|.* inet6? ([^/ ]*).*|\\1|p'`),
     /** Those with which the running Corosync has started. */
@@ -49,15 +42,8 @@ function createProbes(nodes: readonly CorosyncNode[]) {
       `timeout 5 corosync-cfgtool -s | sed -n 's/^[[:space:]]*addr[[:space:]]*= //p'`,
     ),
     /** `NAME ADDRESS…` */
-    names: probeLines(
-      forEach(
-        words.filter(word => isIP(word) === 0),
-        `echo "$word" $(timeout 5 getent ahosts -- "$word" | sed -n 's/ *DGRAM.*//p')`,
-      ),
-    ),
-    unreachable: probeLines(
-      forEach(words, 'timeout 5 ping -c 1 -w 3 -- "$word" >/dev/null; [ $? != 1 ] || echo "$word"'),
-    ),
+    names: probeLines(callScript('look-up-names', ...words.filter(word => isIP(word) === 0))),
+    unreachable: probeLines(callScript('list-unreachable', ...words)),
   };
 }
 

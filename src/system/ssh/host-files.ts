@@ -1,4 +1,5 @@
 import { type CommandRunner, type HostResult, quoteForShell, type Script } from './host-command.ts';
+import { formatShellCall } from './shell-files.ts';
 
 /** A file on a host. Without `host`, on this one. */
 interface HostFile {
@@ -27,25 +28,6 @@ export function readHostFile(runCommand: CommandRunner, { host, path }: HostFile
   return runCommand({ ...optionalHost(host), operation, script: `cat -- ${quoteForShell(path)}` });
 }
 
-/**
- * Defines `replace_file PATH MODE BYTES [OWNER]` for a script. It writes its input so that neither a reader nor a power cut finds a part
- * of the file. A lost connection looks like the end of the input, so it counts the bytes. It follows no link that the owner of the
- * folder has planted.
- */
-export const REPLACE_FILE = `replace_file() (
-  umask 077; new=$1.new.$$; trap 'rm -f "$new"' EXIT
-  mkdir -p -m 755 "$(dirname "$1")" && rm -f "$new" && set -C && exec 3>"$new" && cat >&3 || exit
-  [ "$(wc -c <"$new")" = "$3" ] || { echo "$1 has not arrived whole" >&2; exit 1; }
-  { [ -z "$4" ] || chown "$4" /dev/fd/3; } && chmod "$2" /dev/fd/3 && sync "$new" && mv -T "$new" "$1" && sync "$(dirname "$1")"
-)`;
-
-/** Only root can give a file away. */
-const formatOwner = ({ user, group }: NonNullable<FileContent['owner']>): string =>
-  `"$([ "$(id -u)" != 0 ] || echo "$(id -u -- ${quoteForShell(user)} 2>/dev/null || echo 0):$(getent group ${quoteForShell(group)} | cut -d: -f3 | grep . || echo 0)")"`;
-
-const formatFolderCreation = ({ path, mode, owner }: FileEntry): string =>
-  `folder=${quoteForShell(path)}; [ -e "$folder" ] || { mkdir -m ${mode} "$folder" && chown -h ${formatOwner(owner)} "$folder"; } || exit\n`;
-
 /** Replaces a file, and creates its folder if necessary. For a text that must not be written, returns the failure. */
 export function createFileWrite({
   path,
@@ -63,10 +45,11 @@ export function createFileWrite({
       output: '',
       errors: `line ${line} is not valid UTF-8; save the file as UTF-8`,
     };
-  const newMode = mode ?? '"$(stat -L -c %a "$file" 2>/dev/null || echo 644)"';
-  const script = `file=${quoteForShell(path)}
-${folders.map(formatFolderCreation).join('')}${REPLACE_FILE}
-replace_file "$file" ${newMode} ${Buffer.byteLength(content)}${owner === undefined ? '' : ` ${formatOwner(owner)}`}`;
+  const script = formatShellCall(
+    'system/ssh/write-file.sh',
+    ...[path, mode ?? '', Buffer.byteLength(content), owner?.user ?? '', owner?.group ?? ''],
+    ...folders.flatMap(folder => [folder.path, folder.mode, folder.owner.user, folder.owner.group]),
+  );
   return { script, input: content };
 }
 

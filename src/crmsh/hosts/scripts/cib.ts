@@ -3,14 +3,11 @@
 import { unreachable } from '../../../core/base/assert.ts';
 import type { CibEdit } from '../../../planning/procedures/setup/operations.ts';
 import { quoteForShell } from '../../../system/ssh/host-command.ts';
+import { readScript } from './script-files.ts';
 
 export const HOLD_PREFIX = 'takeover-hold-';
 
 const IDLE_TIMEOUT_SECONDS = 300;
-
-const SIMULATE = `file=$(mktemp) && cibadmin --query >"$file" &&
-CIB_file=$file crm_attribute --type crm_config --name maintenance-mode --update false >&2 && crm_simulate --xml-file "$file" --simulate --output-as=xml
-status=$?; rm -f "$file"; exit $status`;
 
 const quoteIfNeeded = (word: string): string => (/^[\w.-]+$/.test(word) ? word : quoteForShell(word));
 
@@ -80,7 +77,7 @@ export const CIB_SCRIPTS = {
   },
   'read-status': () => ({ script: 'crm_mon -1 --output-as=xml' }),
   /** Prints the report of `crm_simulate` on the end of the maintenance mode. */
-  'simulate-end': () => ({ script: SIMULATE }),
+  'simulate-end': () => ({ script: readScript('simulate-end') }),
   /** Ends at the first edit that fails. */
   'edit-cib': ({ edits }: { edits: readonly CibEdit[] }) => ({
     script: ['set -e', ...edits.map(formatEdit)].join('\n'),

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { createTestFolder } from '../../../../test/support/hosts/test-folder.ts';
-import { formatPortOpening, OPEN_FIREWALL } from './firewall.ts';
+import { callScript, readScript } from './script-files.ts';
 
 /** They print each change to the descriptor 3, and then fail. test/lab/company-hosts.test.ts has the real programs. */
 const PROGRAMS = {
@@ -39,12 +39,12 @@ function listChanges(
 }
 
 const openForNode = (addresses: string): string =>
-  `${OPEN_FIREWALL}\nopen_firewall '${addresses}' high-availability`;
+  `${readScript('open-firewall')}\nopen_firewall '${addresses}' high-availability`;
 
 for (const [place, script, option] of [
   ['the addresses of a node', openForNode('192.0.2.1 192.0.2.2'), '--add-service=high-availability'],
   ['the name of a node', openForNode('node1 node2'), '--add-service=high-availability'],
-  ['the connection of ssh', formatPortOpening('5403'), '--add-port=5403/tcp'],
+  ['the connection of ssh', callScript('open-port', 5403), '--add-port=5403/tcp'],
 ])
   test(`firewalld gets a rule in the zone for ${place}, without a reload`, context => {
     assert.deepEqual(
