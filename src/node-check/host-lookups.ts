@@ -35,7 +35,7 @@ export const findRecord = (answer: string, path: string): readonly string[] | un
     ?.split(' ');
 
 /** Empty for a missing file. */
-export async function readText(inquiry: Inquiry, path: string): Promise<string | undefined> {
+async function readText(inquiry: Inquiry, path: string): Promise<string | undefined> {
   const answer = await inquiry.ask('text', path);
   return answer === '' ? undefined : answer.replace(/^.*\n?/, '');
 }
