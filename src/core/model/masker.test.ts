@@ -18,6 +18,7 @@ for (const [text, expected] of [
   ['sent Bearer plum', 'sent Bearer ******'],
   ['a\n  snmp_community: plum pie\nb', 'a\n  snmp_community: ******\nb'],
   ['with a=1,secret_id=plum', 'with a=1,secret_id=******'],
+  ['with db.pwd=plum,pie', 'with db.pwd=******'],
   ['with passwd=&quot;plum pie&quot; a=1', 'with passwd=****** a=1'],
   ['<nvpair name="passwd" value="plum pie"/>', '<nvpair name="passwd" value="******"/>'],
   ['<nvpair value="plum pie" name="passwd"/>', '<nvpair value="******" name="passwd"/>'],
@@ -60,3 +61,6 @@ test('a known value is hidden with other blanks and with the escapes of XML and 
 
 test('a further name is hidden as the usual ones are', () =>
   assert.equal(createMasker({ names: ['log(in|on)'] })('a=1 my_login=plum'), 'a=1 my_login=******'));
+
+test('the rest of a value is hidden if its beginning is a known value', () =>
+  assert.equal(createMasker({ values: ['cherry'] })('passwd=cherry-pie'), 'passwd=******'));

@@ -57,11 +57,9 @@ export const hideValue = (name: string, value: string): string =>
 
 const ASSIGNMENT = /(?<![\w.-])([\w.-]+)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+)/g;
 
-const isHidden = (value: string): boolean => /^"?\*{6}/.test(value);
-
 /** For crm syntax and commands, which stay valid. A text whose secrets are hidden stays the same. */
 export function hideInText(text: string, mark = HIDDEN_VALUE): string {
-  const hide = (secret: string): string => (isHidden(secret) ? secret : mark);
+  const hide = (secret: string): string => (/^"?\*{6}(?!\w)/.test(secret) ? secret : mark);
   const named = text.replace(ASSIGNMENT, (whole, name: string, value: string) =>
     isSecret(name) ? `${name}=${hide(value)}` : whole,
   );
@@ -101,9 +99,9 @@ const QUOTED = [
 ].join('|');
 const QUOTE = String.raw`(?:\\*["']|&quot;|&apos;)`;
 /** These continue a sentence about a secret, as in "enter password or password script", and in Corosync's "Token has not been received" and "token: 3000". */
-const PROSE = String.raw`(?:(?<=token:? +)\d+|a|and|are|as|at|authentication|because|but|by|can|cannot|empty|expired|failed|file|for|from|has|hold|in|incorrect|invalid|is|key|loss|lost|message|missing|must|not|of|on|or|parameter|required|retransmit|script|set|socket|timed|timeout|to|value|warning|was|will|with)\b`;
+const PROSE = String.raw`(?:(?<=token:? {1,20})\d+|a|and|are|as|at|authentication|because|but|by|can|cannot|empty|expired|failed|file|for|from|has|hold|in|incorrect|invalid|is|key|loss|lost|message|missing|must|not|of|on|or|parameter|required|retransmit|script|set|socket|timed|timeout|to|value|warning|was|will|with)(?![\w-])`;
 
-/** Each pattern matches the text `before` a secret, and then the secret. `name` is the pattern for the name of a secret. */
+/** Each pattern matches the text `before` a secret, and then the secret. `name` matches the name of a secret. The limits bound the backtracking. */
 function listNameRules(name: string): readonly RegExp[] {
   const bareName = String.raw`(?<![\w/.-])(?:\w{0,80}_)?(?:${KEY}|bearer)`;
   const rules: readonly (readonly [before: string, secret: string])[] = [
@@ -111,7 +109,7 @@ function listNameRules(name: string): readonly RegExp[] {
     [String.raw`name="${name}"[^>\n]{0,500} value="`, '[^"]+'],
     [' value="', String.raw`[^"]+(?="[^>\n]{0,500} name="${name}")`],
     // A line of a file with settings. The token of Corosync is a time.
-    [String.raw`^(?!\s*\w*token\w*: *(?:\d+|yes|no) *$)[ \t*]*${name}[ \t]*[:=] ?`, '.+'],
+    [String.raw`^(?![ \t]*\w{0,80}token\w{0,80}: *(?:\d+|yes|no) *$)[ \t*]*${name}[ \t]*[:=] ?`, '.+'],
     // --password "x y"
     [`(?:${SECRET_PREFIXES})`, QUOTED],
     // passwd=x
@@ -133,7 +131,7 @@ function createNameRules(otherNames: readonly string[]): { anyName: RegExp; rule
   const part = String.raw`[\w.#-]{0,80}`;
   return {
     anyName: new RegExp(`${words}|${SECRET_ENDINGS}|bearer|://`, 'i'),
-    rules: listNameRules(`(?:${part}(?:${words})${part}|(?:${part}[_-])?(?:${SECRET_ENDINGS}))`),
+    rules: listNameRules(`(?:${part}(?:${words})${part}|(?:${part}[_.#-])?(?:${SECRET_ENDINGS}))`),
   };
 }
 
@@ -142,7 +140,7 @@ const USUAL_NAME_RULES = createNameRules([]);
 /** Usual messages in which no value follows the name, and a path as in `cannot load certificate key "/etc/ssl/shop.key"`. */
 const NO_VALUE = ` authentication failed for user |: No such process$| (?:is |has )?(?:missing|not set|required|expired)$| (?:file )?["']?/[a-z]+/`;
 const REST_OF_LINE = new RegExp(
-  String.raw`(?<![\w/.-])([\w.-]*(?:${SECRET_WORDS}|credential)\w*|key|pass|pwd|pin|bearer)(?=[ \t:="'])(?!${NO_VALUE}).*`,
+  String.raw`(?<![\w/.-])([\w.-]{0,80}(?:${SECRET_WORDS}|credential)\w{0,80}|key|pass|pwd|pin|bearer)(?=[ \t:="'])(?!${NO_VALUE}).*`,
   'gim',
 );
 /** A long word of letters and digits, unless it is part of a path or a file name. */
@@ -155,13 +153,9 @@ export function createMasker(options: MaskerOptions = {}): Masker {
   // The prefix of an exit reason stays, even if it contains the password.
   const knownValue = new RegExp(`(ocf-exit-reason:)|${toValuePattern(values)}`, 'g');
 
-  const hideAfterName = (match: string, ...rest: readonly unknown[]): string => {
-    const { before } = rest.at(-1) as { readonly before: string };
-    return isHidden(match.slice(before.length)) ? match : `${before}${mark}`;
-  };
   const hideNamed: Masker = text =>
     hideInText(
-      rules.reduce((hidden, rule) => hidden.replace(rule, hideAfterName), text),
+      rules.reduce((hidden, rule) => hidden.replace(rule, `$<before>${mark}`), text),
       mark,
     );
   const hidePossible: Masker = text => text.replace(REST_OF_LINE, `$1 ${mark}`).replace(RANDOM_WORD, mark);
