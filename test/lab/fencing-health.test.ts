@@ -41,7 +41,7 @@ testOnHosts(
     const configuration = formatCorosyncConfiguration(hosts.names, { tokenMs: 5000 });
     await new Cluster(hosts).start(buildPresentPackage(hosts), { configuration });
     await run(`crm -F configure property load-threshold=10000%
-      crm -F configure primitive dump stonith:fence_kdump params pcmk_host_list=node2
+      crm -F configure primitive dump stonith:fence_kdump params pcmk_host_list=node2 pcmk_monitor_action=metadata
       crm -F configure primitive power stonith:fence_machines params pcmk_host_list=node1
       crm -F configure fencing_topology node2: dump power`);
     const setMap = (map: string) =>
