@@ -7,9 +7,10 @@ import { createMasker, isSecret, listSecretValues } from '../../core/model/secre
 import { findSystemError } from '../../core/model/system-errors.ts';
 import { MIN_DISTINCT_LENGTH } from '../../core/model/value-spellings.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
+import { listAssignments } from '../../system/systemd/environment-file.ts';
 import { readProgram } from './agent-files.ts';
 import { readCommands, START_SETTINGS, STOP_SETTINGS } from './systemd-commands.ts';
-import type { Unit, UnitState } from './systemd-unit.ts';
+import { readServiceProperties, type Unit, type UnitState } from './systemd-unit.ts';
 
 const FILE_PATIENCE_MS = 500;
 
@@ -72,15 +73,16 @@ export const listOptionValues = (words: readonly string[]): readonly string[] =>
 /** Of `Environment=`, `EnvironmentFile=` and the commands. Returns nothing if a file cannot be read in time. */
 export async function readAssignments(unit: Unit, state: UnitState): Promise<readonly string[] | undefined> {
   if (!unit.name.endsWith('.service')) return [];
-  const direct = (await unit.readProperty(state, 'Service.Environment')) as readonly string[];
-  const files = (await unit.readProperty(state, 'Service.EnvironmentFiles')) as readonly (readonly [
-    string,
-  ])[];
-  const reading = Promise.all(files.map(([path]) => readProgram(path, readVariableFile)));
+  const properties = await readServiceProperties(unit, state, ['Environment', 'EnvironmentFiles']);
+  const reading = Promise.all(
+    properties.listEnvironmentFiles().map(({ path }) => readProgram(path, readVariableFile)),
+  );
   const texts = await waitAtMost(reading, FILE_PATIENCE_MS).catch(() => undefined);
   const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
   const options = commands.flatMap(({ words }) => listOptionValues(words));
-  return texts && [...direct, ...options, ...texts.flatMap(text => text.split('\n'))];
+  // A program can print one line of a value.
+  const lines = texts?.flatMap(listAssignments).flatMap(([name, value]) => `${name}=${value}`.split('\n'));
+  return lines && [...properties.list('Environment'), ...options, ...lines];
 }
 
 /** A missing file has no secrets, unless its name is a pattern for other files. */
