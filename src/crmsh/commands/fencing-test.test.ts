@@ -139,8 +139,12 @@ for (const [title, situation, isOk, message] of [
 for (const [reason, situation, queries] of [
   ['the agent has no status', { power: { a: 'untested: the agent has no status' } }, ['n2 a']],
   ['no other node has "stonith_admin --power-status"', { oldHosts: ['n2', 'n3'] }, ['n2 a', 'n3 a']],
-  ['the node is not online', { cluster: { nodes: { n1: 'offline' } } }, []],
-  ['the node is not online', { power: { a: 'off' }, laterCluster: { nodes: { n1: 'offline' } } }, ['n2 a']],
+  ['the node is not known to be online', { cluster: { nodes: { n1: 'offline' } } }, []],
+  [
+    'the node is not known to be online',
+    { power: { a: 'off' }, laterCluster: { nodes: { n1: 'offline' } } },
+    ['n2 a'],
+  ],
 ] as const)
   test(`the target is not tested after ${queries.length} queries: ${reason}`, async () =>
     assert.deepEqual(await run(situation), {

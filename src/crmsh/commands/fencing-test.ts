@@ -63,7 +63,7 @@ interface TestedDevice {
 /** The fencer ends the query earlier, unless `pcmk_status_timeout` is very long. */
 const QUERY_TIMEOUT_SECONDS = 300;
 
-const OFFLINE: Power = { state: 'untested', reason: 'the node is not online' };
+const OFFLINE: Power = { state: 'untested', reason: 'the node is not known to be online' };
 
 function isOnline(status: ClusterStatus | undefined, name: string): boolean {
   const node = status && findNodeByName(status.nodes, name);
