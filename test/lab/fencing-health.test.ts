@@ -10,7 +10,7 @@ const LIBRARY = '/usr/share/fence';
 const AGENT = `#!/usr/bin/python3
 import subprocess, sys, time
 sys.path.append("${LIBRARY}")
-from fencing import *
+from fencing import check_input, fail_usage, fence_action, process_input, show_docs
 
 def switch(action, options):
     request = "action=%s\\nplug=node%s\\n" % (action, options["--plug"][3:])
