@@ -47,6 +47,8 @@ export const NEVER_BLOCKED: Declarations = {
   'host/executor/installation.ts': '*',
   'system/project-folder.ts': '*',
   'system/schema/read-grammar.ts': 'loadSchemaFiles',
+  // A bundle contains these files, so only a run from the source reads them.
+  'system/ssh/shell-files.ts': 'readText',
 
   // The folder of a node on the local bus, which also takes the place of /run.
   'client/open.ts': 'listSubfolders',
