@@ -10,7 +10,7 @@ import type { Instance } from './instance.ts';
 type Command = readonly [program: string, ...words: string[]];
 
 /** Unlike `su`, `setpriv` opens no session. It gives the account its groups, which Debian's server needs for its key. */
-export function prepareProgram({ account, programs }: Instance, [program, ...words]: Command) {
+function prepareProgram({ account, programs }: Instance, [program, ...words]: Command) {
   const path = resolve('/', programs, program);
   const inherited = Object.entries(process.env).filter(([name]) => !/^(?:PG|NODE_|HOME$)/.test(name));
   const options = { cwd: '/', env: { ...Object.fromEntries(inherited), LC_ALL: 'C' } };
