@@ -1,8 +1,12 @@
 /** The generated pages of docs/reference. Those of the options and the shell have the source of the manual pages. */
 import { USAGE } from '../../src/crmsh/arguments.ts';
 import { METRICS } from '../../src/web/metric-definitions.ts';
+import { listEventParagraphs } from './event-page.ts';
+import { formatTable } from './markdown.ts';
 import { createOptionPart } from './option-pages.ts';
 import type { Block, Part } from './page.ts';
+import { listProblemParagraphs } from './problem-page.ts';
+import { listRequirementParagraphs } from './requirements-page.ts';
 import { createShellPage } from './shell-page.ts';
 
 export const GENERATED_MARK = '<!-- Written by "npm run reference". Change the source, not this page. -->';
@@ -88,21 +92,24 @@ async function listShellParagraphs(): Promise<readonly string[]> {
 function listMetricParagraphs(): readonly string[] {
   const rows = Object.entries(METRICS).map(([name, { type, labels, help }]) => {
     const sampleName = type === 'counter' ? `${name}_total` : name;
-    return `| \`${sampleName}\` | ${type} | ${labels.map(label => `\`${label}\``).join(', ')} | ${help} |`;
+    return [`\`${sampleName}\``, type, labels.map(label => `\`${label}\``).join(', '), help];
   });
   return [
     '# Metrics',
     'What `pacemaker-web` serves at `/metrics`. [Monitoring](../operating/monitoring.md) shows how to collect them. Counters and histograms begin with the start of that server.',
-    ['| metric | type | labels | meaning |', '| --- | --- | --- | --- |', ...rows].join('\n'),
+    formatTable(['metric', 'type', 'labels', 'meaning'], rows),
   ];
 }
 
 /** The text of each page, by its path in the project. */
 export async function createReferencePages(): Promise<ReadonlyMap<string, string>> {
   const pages = {
+    problems: listProblemParagraphs(),
+    events: listEventParagraphs(),
     options: listOptionParagraphs(),
     shell: await listShellParagraphs(),
     metrics: listMetricParagraphs(),
+    requirements: listRequirementParagraphs(),
   };
   return new Map(
     Object.entries(pages).map(([name, paragraphs]) => [

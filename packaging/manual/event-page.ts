@@ -1,0 +1,72 @@
+/** The paragraphs of docs/reference/events.md. */
+import { EVENT_DESCRIPTIONS, WEAKNESS_DESCRIPTIONS } from '../../src/core/events/event-descriptions.ts';
+import { formatBullets, formatTable } from './markdown.ts';
+
+const formatKinds = (descriptions: Readonly<Record<string, string>>): string =>
+  formatBullets(Object.entries(descriptions).map(([kind, text]) => `**\`${kind}\`**: ${text}`));
+
+const ALERTS = [
+  '## Alerts',
+  'An alert agent runs as `hacluster`, once for each recipient, and is ended after 30 s. A failed agent is logged, and not run again. It gets these variables:',
+  formatTable(
+    ['`CRM_alert_…`', 'content'],
+    [
+      ['`kind`', '`incident`, `node`, `fencing`, `resource` or `attribute`'],
+      ['`node`', 'the node of the event; for an incident, the node that runs the agent'],
+      ['`desc`', 'a summary in one line'],
+      ['`incident`, `incident_state`', 'an id that all alerts of an incident share; `open` or `resolved`'],
+      [
+        '`story`',
+        'the story of the incident, without the output of agents, in at most 100 lines and 20,000 characters',
+      ],
+      ['`rc`', '0 after a successful fencing; the exit status of an operation'],
+      ['`rsc`, `task`, `target_rc`', 'the resource, its operation, and the expected exit status'],
+      ['`attribute_name`, `attribute_value`', 'a changed node attribute'],
+      ['`recipient`, `timestamp`', 'the recipient, and the time of the event'],
+    ],
+  ),
+  '`open` comes a few seconds after the cluster has done what it can, or else about 30 s after the fault. It comes again if the incident hits a further service or node, or a fencing fails. `resolved` comes when the services run, the lost nodes have joined, and the cluster has quorum.',
+  'The DC runs the agent. If the network splits, each partition reports its own view. If the DC dies at that moment, the alert can be lost or repeated. After a power cut of all hosts, it comes when the cluster is back. A lost gateway during requested work gives no alert, unless an operation fails.',
+  'The sample for a webhook posts JSON with the fields `text`, `cluster`, `kind`, `incident`, `state` and `story`.',
+];
+
+const DOWNTIME = [
+  '## How the downtime is measured',
+  'A service is down from the last moment at which it is known to have worked, to the end of its next start. A promotable clone is down until its next promotion, and any other clone only while no instance runs. An uncertain length has a mark, which is `precision` in JSON:',
+  formatTable(
+    ['the service ends by', 'the time begins with', 'mark'],
+    [
+      ['a stop or a demotion', 'the begin of that operation', 'none'],
+      ['a stop that is slow or fails', 'the begin of that stop', '`(at most)`'],
+      ['a stop after a lost carrier or gateway', 'the begin of that stop', '`(at least)`'],
+      ['a failure that `early-monitor` has found', 'its hint', 'none'],
+      ['any other failure', 'the last successful monitor', '`(at most)`'],
+      [
+        'the loss or the fencing of its node',
+        'the loss, minus the time to notice it; or the request to fence',
+        '`(estimated)`',
+      ],
+      ['a power cut of all nodes', '"an unknown time"', ''],
+    ],
+  ),
+  "These are the times of the agents, so writes that wait for a replica do not count. They follow the DC's clock, so keep the clocks of the nodes synchronized.",
+];
+
+const STORAGE = [
+  '## Storage',
+  'Each node keeps the last 10,000 events, and at most 4 MiB, in `/var/lib/pacemaker/events/events.jsonl`. That file has one event a line, is written at most once a second, and can grow to twice this size. A node that has lost it gets the events of its peers. `crm cluster init`, `join` and `remove` move it to `/var/lib/pacemaker/old-DATE`, and a start without a CIB renames it to `events.jsonl.old`.',
+  'A program gets the events from `GET /api/v1/history`, from `crm history story json`, or by `{"kind": "events", "operation": "query"}` on the socket of `pacemakerd`. Its user must be allowed to read the whole CIB, and for the output of agents also to change resources. A later release can add kinds and fields.',
+];
+
+export const listEventParagraphs = (): readonly string[] => [
+  '# Events',
+  'The cluster records what happens as *events*. `crm history story`, the page and the alerts join them to *incidents*. An incident begins with a fault or a request, and ends when the scheduler has nothing more to do. Faults and requests that overlap in time are one incident.',
+  '## Kinds',
+  formatKinds(EVENT_DESCRIPTIONS),
+  '## Weaknesses',
+  'No operation reports these faults. Each one that lasts is an incident of its own, until it is repaired.',
+  formatKinds(WEAKNESS_DESCRIPTIONS),
+  ...ALERTS,
+  ...DOWNTIME,
+  ...STORAGE,
+];

@@ -1,0 +1,84 @@
+/** The paragraphs of docs/reference/problems.md. */
+import { PROBLEM_DESCRIPTIONS } from '../../src/core/health/problem-descriptions.ts';
+import { PROBLEM_KINDS, type Problem, selectWarnings } from '../../src/core/health/problems.ts';
+import { formatBullets, formatTable } from './markdown.ts';
+
+function formatKind(kind: Problem['kind']): string {
+  const { severities, meaning } = PROBLEM_DESCRIPTIONS[kind];
+  const problem: Problem = {
+    kind,
+    severity: 'attention',
+    subject: '',
+    text: '',
+    details: '',
+    command: '',
+    since: null,
+  };
+  const labels = severities.map(severity =>
+    severity === 'attention' && selectWarnings([problem]).length > 0 ? 'attention, with a warning' : severity,
+  );
+  return `**\`${kind}\`** (${labels.join('; ')}): ${meaning}`;
+}
+
+const SEVERITIES = formatTable(
+  ['severity', 'meaning', '`crm_mon -s`', '`/health/cluster`'],
+  [
+    ['`failed`', 'A service or a protection of data is missing.', '`CLUSTER WARN`', '503'],
+    [
+      '`attention`',
+      'The services run, but you should act.',
+      '`CLUSTER WARN` for a kind "with a warning"',
+      '200',
+    ],
+    ['`note`', 'Something is easily forgotten.', '`CLUSTER OK`', '200'],
+  ],
+);
+
+const NEXT_FAILURE = [
+  '## The next failure',
+  'The health rehearses the loss of each node: it runs the scheduler on a copy of the CIB, with the votes of the running Corosync. It rehearses nothing without quorum, or while a node waits for its fencing.',
+  'No agent runs in a rehearsal. Each fencing is taken to succeed. So is each start, unless the check of that node has found an obstacle. A new replica is taken to get a promotion score.',
+  '`crm cluster health` and `crm sweep` always rehearse. The page, the API and the metrics show the result of a rehearsal in the background. So does `crm_mon` above about 3 nodes with 400 resources, or 8 with 60; it keeps that result in `/tmp/crm_mon-UID`, and renews it at most once a minute.',
+];
+
+const UNSAFE_SETTINGS = [
+  '## Unsafe settings',
+  formatBullets([
+    '`no-quorum-policy=ignore`, with more than two nodes',
+    '`startup-fencing=false`',
+    '`fencing-watchdog-timeout` together with `fence_sbd`',
+    '`on-fail=ignore` for a stop or a demotion',
+    '`requires=quorum` or `nothing` for a service that may run only once',
+    '`resource-discovery=never` on a node where the resource may run',
+    '`ocf:pacemaker:PostgreSQL` outside an anonymous clone with `promotable=true`, `notify=true` and one primary',
+    'a clone of `IPaddr2` with `unique_clone_address`, but without `globally-unique=true`',
+    'different values for the older and the newer name of one option',
+    'a preference for the gateway that does not outweigh the stickiness',
+    'a clone that is [ordered after a group on a guest](../concepts/safety.md#known-limits)',
+  ]),
+];
+
+const FAILOVER_TIMES = [
+  '## Failover times',
+  '`crm cluster health` predicts two times for each service. The usual one adds the time in which Corosync notices the loss, `transition-delay`, and the last durations of the starts. The worst one counts the whole timeout of each step, and one attempt of the slowest fence device or level.',
+  'The command also warns of timeouts that do not fit together, without a change of its exit status:',
+  formatBullets([
+    '`totem.consensus` below 1.2 times the token timeout, with three nodes or more',
+    '`fencing-watchdog-timeout` below twice the watchdog timeout of `sbd`',
+    'a watchdog timeout within `sync_timeout` of the quorum device',
+    '`msgwait` of `sbd` within the watchdog timeout, or a fencing timeout within `msgwait`',
+    'two nodes without a fencing delay, or a `priority-fencing-delay` within the delay of a device',
+  ]),
+];
+
+export const listProblemParagraphs = (): readonly string[] => [
+  '# Problems',
+  '`crm cluster health`, `crm_mon`, the page, the API and the metrics share one list of problems. [Health](../operating/health.md) shows how to use it. Each problem has a *kind*, which scripts can match, and a *severity*:',
+  SEVERITIES,
+  'The cluster is *well* if no problem has the severity `failed`. A requested state, such as `target-role=Stopped`, is no problem. But a resource that depends on a stopped one is: stop it, too. A problem that you have accepted is a `note`.',
+  '## Kinds',
+  ...PROBLEM_KINDS.toSorted().map(formatKind),
+  ...NEXT_FAILURE,
+  ...UNSAFE_SETTINGS,
+  ...FAILOVER_TIMES,
+];
