@@ -1,4 +1,4 @@
-/** A running cluster schedules with `hasOwnStatus`. docs/internals/records-and-races.md has the rules that this adds. */
+/** A running cluster schedules with `hasOwnStatus`. src/core/status/own-rules.ts has the rules that this adds. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

@@ -13,7 +13,7 @@ import {
 const EXCEPTED_CLASSES: Readonly<Record<string, string>> = {
   years: 'a year added to a date keeps the day of the month (docs/reference/differences.md)',
   'pending-arrival':
-    'a resource may be active on the target of a pending migration (docs/internals/records-and-races.md)',
+    'a resource may be active on the target of a pending migration (src/core/status/history/migrations.ts)',
   'upstream-id-ref': 'that version of Pacemaker ignores references to attribute sets: a fault',
   'upstream-lists': 'Pacemaker uses only the first of several inherited colocations: a fault',
 };

@@ -1,5 +1,9 @@
 /**
- * Real services meet faults and ordinary jobs, under Debian's Pacemaker and under this project: docs/internals/lab.md.
+ * An agent can be wrong for some seconds, as while MariaDB recovers from a crash. So real services meet faults and ordinary jobs here, one in
+ * each *cell*. The judge reads the hosts' kernels, the clients' acknowledged writes and the log of the power switch. Debian's Pacemaker is the
+ * reference: our defaults may cause no fencing, ban, second copy, lost write or longer outage that it lacks. With the options of the recipes,
+ * no second copy and no lost write is allowed at all. The services meet their faults side by side, so their gaps are no benchmark.
+ *
  * MATRIX_CELLS is a pattern that selects cells, such as "mariadb: .*killed". MATRIX_RESULTS is a folder that keeps the reference.
  */
 import assert from 'node:assert/strict';

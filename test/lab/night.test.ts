@@ -1,5 +1,8 @@
 /**
- * A cluster is left alone with ordinary faults: docs/internals/lab.md. NIGHT_FAULTS is a pattern that selects faults, such as
+ * A cluster is left alone with faults that end by themselves. After each, all services must answer within the longest pause of a retry
+ * plus 45 s, and survive the loss of their host. No other service may have restarted, and nothing may have run twice or lost a row.
+ *
+ * NIGHT_FAULTS is a pattern that selects faults, such as
  * "disk|Corosync". With NIGHT_MANAGER=pacemaker, the hosts keep Debian's Pacemaker, which may need a person.
  */
 import assert from 'node:assert/strict';

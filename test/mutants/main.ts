@@ -1,4 +1,7 @@
-/** `npm run mutants`: shows which small bugs the unit tests of a folder do not notice. */
+/**
+ * `npm run mutants`: shows which small bugs the unit tests of a folder do not notice. All mutants run in one process. So these tests may use only
+ * `test(title, body)` of `node:test`, with `after`, `mock` and `test` of the context, and must not depend on each other.
+ */
 import { existsSync, globSync, statSync } from 'node:fs';
 import { dirname, normalize } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -7,33 +7,6 @@ const EXIT_REASON = / exit-?reason$|^text Failed Resource Actions$/;
 export const LAST_CHANGE =
   /^cib cib update-(?:client|user|origin)$|^xml summary\/last_change \w+$|^text Cluster Summary\/Last change$/;
 
-/** The reasons for differences that only a twin run notices, by their `row`. The manual has all others. */
-export const MINOR_DIFFERENCES: Readonly<Record<string, string>> = {
-  '`join` of a lost node':
-    'Pacemaker keeps join="member" until the fencing or the return; ours is "down" at once. The node must join again in either case, and `expected` decides on its fencing.',
-  'a released shutdown lock':
-    'Pacemaker keeps shutdown-lock="0", and ours deletes the attribute. Both mean that there is no lock.',
-  '`#feature-set` of a joining node (2.1 only)':
-    'Pacemaker can lose the attribute, and crm_mon then reports mixed versions that are not mixed.',
-  'record of a stop':
-    'Pacemaker keeps op-force-restart and the digests of the start before it, which describe another operation.',
-  'exit reason of a failed migration': 'Pacemaker does not record it, but the administrator needs it.',
-  '`record-pending=false` and `migrate_to` (2.1 only)':
-    'Ours records the pending migration, as 3.0 does, because the service may be on either node.',
-  'history of a migration after a join':
-    'Pacemaker drops the records of a probe, stop or migrate_to before a later migrate_from. Ours stay: the scheduler uses only the latest.',
-  'the history after a move of the connection':
-    'Our on_node is the new holder, because the scheduler orders the records of one on_node by their calls, and others by clocks.',
-  'a node that must unfence itself':
-    'Pacemaker has another node coordinate it. Our history names the requesting node and client: an unfencing does not end its coordinator.',
-  'several nodes are unfenced at once':
-    'In Pacemaker the first result aborts the transition, and the other nodes can be unfenced twice, which changes nothing.',
-  'id of a transient attribute with a colon in its name':
-    'Ours has a dot for the colon, as in 2.1, so that the nodes of earlier releases find the same element.',
-  'a joining node has a newer CIB than the DC':
-    "Pacemaker 3.0 can probe the resources of the DC's node again. Ours does not, like 2.1: the node still has the results.",
-};
-
 export const ACCEPTED: readonly AcceptedDifference[] = [
   ...ACCEPTED_FROM_2_1,
   {

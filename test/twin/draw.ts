@@ -1,4 +1,8 @@
-/** Scenarios from seeds: a configuration of `test/support/data/random-cib`, and everyday steps. */
+/**
+ * Scenarios from seeds: a configuration of `test/support/data/random-cib`, and everyday steps. To look for new faults, run
+ * `npm run twin -- record --release 2.1 drawn-105..150`, and replay these. Record one that differs on 3.0, too: the scheduler follows
+ * that release. A change of the generator needs new recordings.
+ */
 
 import {
   attribute,

@@ -1,4 +1,8 @@
-/** The format of scenarios. docs/internals/twin-runs.md explains it. */
+/**
+ * The format of scenarios; docs/internals/twin-runs.md has an example. node1 is the DC, and fencing is off until the configuration turns it on.
+ * A step is a tool, such as `node2: cibadmin …`, or one of `VERBS` after an `@`. Its words can have quotes, but no other syntax of the shell.
+ * `stand-ins.ts` has the agents.
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -35,10 +39,7 @@ export interface Scenario {
 
 /** Accepts the differences for which all given patterns match. A fact that one side lacks has the value `(absent)`. */
 export interface AcceptedDifference {
-  /**
-   * The first cell of a row in docs/reference/differences.md or docs/internals/records-and-races.md, or a key of
-   * `MINOR_DIFFERENCES`. Against an own release, a heading.
-   */
+  /** The bold subject of an entry in docs/reference/differences.md, or a key in `minor-differences.ts`. */
   readonly row: string;
   /** Matches `SCENARIO/STEP`, in which STEP is the number of the step. */
   readonly step?: RegExp;
@@ -55,24 +56,35 @@ export interface Topic {
   readonly accepted?: readonly AcceptedDifference[];
 }
 
-/** The number of words that each verb needs. */
+/** The number of words that each verb needs. `@crash` and a `@fail` of a monitor wait for that monitor, so give it `interval=2s`, and others `1h`. */
 const VERBS = {
+  /** `STATEMENT`: creates or replaces an object, in the syntax of the shell. */
   configure: 1,
   delete: 1,
   rename: 2,
+  /** `NODE|any SUBJECT ACTION RESULT [always]`: the next such call ends with an exit status, `hang` or `sleep=SECONDS`. ACTION can be `probe`. */
   fail: 4,
+  /** Ends all faults of `@fail`. */
   repair: 0,
+  /** `NODE RESOURCE [unnoticed]`: ends a service. */
   crash: 2,
+  /** `NODE RESOURCE [promoted]`: starts a service without the cluster. */
   activate: 2,
+  /** `NODE…`: starts Corosync and Pacemaker, or `pacemaker-remoted`. A host that boots starts neither. */
   start: 1,
   stop: 1,
   'power-off': 1,
   'power-on': 1,
+  /** `NODE`: cuts a host from the network, until `@heal`. */
   isolate: 1,
   heal: 0,
+  /** `SECONDS`: waits, and observes which recurring monitors run meanwhile. */
   wait: 1,
+  /** `PATTERN`: waits until the text of `crm_mon` matches. */
   until: 1,
+  /** `SCRIPT`: runs it. A replay skips such a scenario. */
   shell: 1,
+  /** `SCRIPT`: runs one that changes nothing. */
   look: 1,
 } as const;
 

@@ -1,25 +1,19 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { ACCEPTED, MINOR_DIFFERENCES } from './accepted.ts';
+import { ACCEPTED } from './accepted.ts';
+import { MINOR_DIFFERENCES, RELEASE_DIFFERENCES } from './minor-differences.ts';
 import { loadTopics } from './scenario.ts';
 
 const topics = [...(await loadTopics()).values()];
 const scenarios = topics.flatMap(topic => topic.scenarios);
 
 test('each accepted difference has its reason either in the manual or among the minor differences', () => {
-  const manual = [
-    'reference/differences',
-    'internals/records-and-races',
-    'operating/deleting',
-    'operating/checks',
-  ]
-    .map(page => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8'))
-    .join('');
+  const manual = readFileSync(new URL('../../docs/reference/differences.md', import.meta.url), 'utf8');
   const rows = [...ACCEPTED, ...topics.flatMap(topic => topic.accepted ?? [])].map(({ row }) => row);
   assert.deepEqual(
-    new Set(rows.filter(row => !manual.includes(`\n| ${row} |`) && !manual.includes(`\n## ${row}\n`))),
-    new Set(Object.keys(MINOR_DIFFERENCES)),
+    new Set(rows.filter(row => !manual.includes(`\n- **${row}**: `))),
+    new Set(Object.keys({ ...MINOR_DIFFERENCES, ...RELEASE_DIFFERENCES })),
   );
 });
 

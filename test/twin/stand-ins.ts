@@ -1,4 +1,11 @@
-/** The metadata of the stand-ins: agents that only record their calls. A name with `fence_` is that of a fence agent. */
+/**
+ * The metadata of the stand-ins: agents that only record their calls. A name with `fence_` is that of a fence agent.
+ *
+ * - `ocf:twin:Service` has all actions, and the parameters `setting`, `live` (reloadable) and `password` (private). `ocf:twin:Plain` has no reloads.
+ *   In a promotable clone, they set the score 50 on node1 and 40 on node2, or as in `scores=node1:5,node2:9`. With `machine=node3`, they switch that host.
+ * - `stonith:fence_twin` switches hosts, unless it has `switches=no`. Its `label` is the SUBJECT of `@fail`.
+ * - `/usr/share/twin/alert` is an alert agent, whose SUBJECT is the recipient.
+ */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';

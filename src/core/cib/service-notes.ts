@@ -1,6 +1,11 @@
 /**
  * The facts about services that the operation history loses with a restart, a cleanup or a fencing. The DC keeps them in the status
- * section: see docs/internals/service-states.md. Times are milliseconds since 1970, by the clock of the DC; 0 is an unknown time.
+ * section, with or without `self-heal`. The scheduler does not read them.
+ *
+ * Suppose that a start waits 15 s and fails, again and again. For the scheduler the service is active during each start, and for a client it is
+ * down all the time. Nor can the history tell a move from a recovery. So an interruption is harmless only with a note that it is intended.
+ *
+ * Times are milliseconds since 1970, by the clock of the DC; 0 is an unknown time.
  */
 
 import { memoize } from '../base/memoize.ts';

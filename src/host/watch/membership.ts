@@ -1,6 +1,7 @@
 /**
- * Which processes belong to a service: the one answer for hints, kills and verified stops. docs/internals/service-processes.md
- * has the reasons.
+ * Which processes belong to a service: the one answer for hints, kills and verified stops. Hours after its start, a server has left
+ * the agent's session, and the executor may have been upgraded. A control group would not find it: `su` and `runuser --login` move a
+ * process to a session of `systemd-logind`, as with Debian's agents for MariaDB and Redis.
  *
  * 1. A member has the mark of the resource, is in its record, is an orphaned fork of a recorded process, or descends from a member.
  * 2. A login session, a process with the mark of another resource, and one from before the start are no members, nor are their

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../support/data/reference-data.ts';
 import { Installation } from '../installation.ts';
-import { KNOWN_DIFFERENCES } from './known-differences.ts';
+import { KNOWN_DIFFERENCES, MINOR_REASONS } from './known-differences.ts';
 
 const CHECKER = join(CONFORMANCE_FOLDER, 'cli/check.mjs');
 const SAMPLE_INTERVAL = process.env.PACEMAKER_ALL_RECORDS === '1' ? 1 : 10;
@@ -54,11 +54,11 @@ test('the commands answer like those of Pacemaker', { skip: skipWithoutConforman
   assert.deepEqual(differences.map(describeVerdict), [], `new differences; see "node ${CHECKER} --show ID"`);
 });
 
-test('each known difference has a row in docs/reference/differences.md', () => {
-  const rows = readFileSync(join(import.meta.dirname, '../../../docs/reference/differences.md'), 'utf8');
+test('each known difference has its reason either in the manual or among the minor ones', () => {
+  const manual = readFileSync(join(import.meta.dirname, '../../../docs/reference/differences.md'), 'utf8');
   assert.deepEqual(
-    Object.values(KNOWN_DIFFERENCES).filter(subject => !rows.includes(`\n| ${subject} |`)),
-    [],
+    new Set(Object.values(KNOWN_DIFFERENCES).filter(subject => !manual.includes(`\n- **${subject}**: `))),
+    new Set(Object.keys(MINOR_REASONS)),
   );
 });
 

@@ -1,4 +1,7 @@
-/** Records whose answer differs from Pacemaker's, by the subject of their row in docs/reference/differences.md. Delete a record as soon as it agrees. */
+/**
+ * Records whose answer differs from Pacemaker's, by the subject of their entry in docs/reference/differences.md or in `MINOR_REASONS`.
+ * Delete a record as soon as it agrees.
+ */
 const RECORDS_BY_SUBJECT = {
   'adding a year to a date': ['iso8601-4153cef3', 'iso8601-4501e2f4', 'iso8601-ed734c88'],
   '`pacemakerd --features` and the version of the daemons': [
@@ -33,6 +36,27 @@ const RECORDS_BY_SUBJECT = {
   '`crm_standby` with a CIB file and without `--node`': ['crm_standby-4c5fc37c', 'crm_standby-c466777c'],
   '`cibadmin --output-as` (2.1 only)': ['cibadmin-b361d018', 'cibadmin-dc399a03'],
   '`stonith_admin --output-as=html`': ['stonith_admin-a8dcbc64'],
+};
+
+/** For the differences that the manual lacks. */
+export const MINOR_REASONS: Readonly<Record<string, string>> = {
+  '`pacemakerd --features` and the version of the daemons': 'They describe what is installed.',
+  '`pacemaker-controld --version` (2.1 only)':
+    'It is no usage error, because all other daemons have this option.',
+  '`crm_mon` with a CIB file that violates its schema':
+    'Pacemaker prints nothing, and exits with 0. An empty status misleads.',
+  '`--quorum` or `--watchdog` as the only injected change': 'Pacemaker ignores the option.',
+  'fail counts in a CIB with a feature set before 3.0.13 (2.1 only)':
+    'Pacemaker ignores those that name an operation, but the resource did fail.',
+  '`--save-input` with failed operations':
+    'Pacemaker adds `rsc-id` and `uname` to their records. These are working data, and no input.',
+  '`--show-utilization` with bundles or changed private parameters':
+    'Pacemaker 3.0.0 lists the nodes of bundles, which have no capacity, and a note that is not about utilization.',
+  '`crm_standby` with a CIB file and without `--node`':
+    "Pacemaker looks for a node named -n, the next option of its script. Ours uses the host's name.",
+  '`cibadmin --output-as` (2.1 only)': 'It is no usage error, but works as in 3.0.2.',
+  '`stonith_admin --output-as=html`':
+    'It is missing: `crm_mon --output-as=html --fence-history` has this page.',
 };
 
 /** The subject of each record. */

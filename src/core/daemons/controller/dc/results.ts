@@ -205,7 +205,7 @@ export const findFirstDeadline = memoize(
   }),
 );
 
-/** Fails the actions without a result in time. */
+/** Fails the actions without a result in time. Unlike Pacemaker's, this DC records no timeout: only the node knows whether its agent has ended. */
 export function enforceActionTimeouts(turn: Turn): void {
   const { actionDeadlines } = getDcState(turn);
   const first = findFirstDeadline(actionDeadlines).at;
