@@ -5,7 +5,7 @@ import { initTwoNodes, SLOW_CLOCK, testInGuests, waitForAnswer } from './guest-t
 
 const SAMPLE_PAUSE_MS = 15_000;
 
-const GUIDES = ['operating/drbd.md', 'operating/nfs.md'].map(page => {
+const GUIDES = ['operating/drbd.md', 'operating/shared-storage.md#nfs-on-lvm'].map(page => {
   const [prepareHost, prepareDisk, configure] = readParts(page, []).map(({ commands }) =>
     ['set -e', ...commands].join('\n'),
   );

@@ -16,7 +16,7 @@ const CLIENT = 'node3';
 const WRITES_PER_PHASE = 5;
 
 const [prepareServer, prepareDisk, configure, writeNumbers, switchOver, countMissingNumbers] = readParts(
-  'operating/nfs.md',
+  'operating/shared-storage.md#nfs-on-lvm',
   [],
 ).map(({ commands }) => ['set -e', ...commands].join('\n'));
 

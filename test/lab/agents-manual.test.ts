@@ -28,7 +28,7 @@ testOnHosts('debugging agents', 1, async (hosts, context) => {
   for (const [name, lines] of Object.entries(UNITS))
     await hosts.writeFile(`/etc/systemd/system/${name}.service`, `[Service]\n${lines}\n`);
 
-  for (const command of readCommands('operating/agents.md')) {
+  for (const command of readCommands('operating/agents.md#your-own-agent')) {
     const output = await run(command);
     context.diagnostic(`${command}\n${output}`);
     for (const [pattern, expected] of EXPECTED_OUTPUTS)

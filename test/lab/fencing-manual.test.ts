@@ -10,6 +10,14 @@ import { readCommands, useLabPower } from './manual.ts';
 const adapt = (command: string): string =>
   useLabPower(command).replace('/dev/watchdog', '/dev/null').replace('/dev/disk/by-id/shared', SHARED_DISK);
 
+const SECTIONS = [
+  'operating/fencing.md#devices',
+  'operating/fencing.md#levels',
+  'operating/fencing.md#delays',
+  'operating/fencing.md#watchdogs',
+  'operating/fencing.md#dlm',
+];
+
 const STATE_FILE = '/run/resource-agents/Dummy-job.state';
 
 const missing = ['sbd', 'fence_sbd'].find(program => !existsSync(`/usr/sbin/${program}`));
@@ -34,7 +42,7 @@ test('the manual page about fencing', { skip, timeout: 1_800_000 }, async contex
       'crm configure primitive job ocf:heartbeat:Dummy && crm configure location first job inf: node1',
     );
     let startedAt: string | undefined;
-    for (const command of readCommands('operating/fencing.md').map(adapt)) {
+    for (const command of SECTIONS.flatMap(readCommands).map(adapt)) {
       const start = Date.now();
       const output = await run(`${command} 2>&1`);
       context.diagnostic(`${((Date.now() - start) / 1000).toFixed(1)} s: ${command}\n${output}`);

@@ -1,14 +1,13 @@
 /** The manual's Ansible task on a cluster with Redis. The fourth host runs Ansible and the client. */
 
 import assert from 'node:assert/strict';
-import { readFile } from '../manual/pages.ts';
 import { waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
-import { readParts } from './manual.ts';
+import { readPage, readParts } from './manual.ts';
 import { CLIENT, createCluster, NODES, REDIS, SLOW_MS } from './shop.ts';
 
-const PAGE = 'operating/git.md';
-const [, TASK] = /^```yaml\n(.*?)^```/ms.exec(readFile(`docs/${PAGE}`));
+const PAGE = 'operating/changes.md#the-configuration-from-git';
+const [, TASK] = /^```yaml\n(.*?)^```/ms.exec(readPage(PAGE));
 const PLAYBOOK = `- hosts: all\n  gather_facts: false\n  tasks:\n${TASK.replace(/^/gm, '  ')}`;
 const ANSIBLE = `LC_ALL=C.UTF-8 ANSIBLE_HOST_KEY_CHECKING=false ansible-playbook -i ${NODES} site.yml`;
 
@@ -23,7 +22,7 @@ testOnHosts(
   async (hosts, context) => {
     const run = (host: string, script: string) => hosts.execute(host, `set -e; cd /root\n${script}`);
     const runPart = part => Promise.all(part.hosts.map(host => run(host, part.commands.join('\n'))));
-    const [installation, ...configuration] = readParts('operating/redis.md', NODES);
+    const [installation, ...configuration] = readParts('operating/recipes.md#redis', NODES);
     const [exporting, pipeline] = readParts(PAGE, NODES);
     await hosts.allowSsh();
     await hosts.writeFile('/etc/systemd/system/gate.service', GATE_UNIT);

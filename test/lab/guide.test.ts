@@ -19,7 +19,7 @@ testOnHosts(
     await hosts.execute('node4', 'systemctl disable --now nginx');
 
     // Debian's own samples lack the incidents that this page configures.
-    const samples = readFile('docs/operating/alerts.md').match(/\/usr\/\S+\.sample/g);
+    const samples = readFile('docs/operating/monitoring.md').match(/\/usr\/\S+\.sample/g);
     await hosts.execute(
       'node1',
       `dpkg --search ${samples.join(' ')} | { ! grep -v ^pacemaker-ts:; } && ls ${samples.join(' ')}`,

@@ -69,7 +69,7 @@ testOnHosts(
     await site.follow('operating/replicated-database.md', 'crm_mon');
     await nodes.executeOnAll(`rm -rf ${DATA}.cluster/kept-00001-replaced`);
     await site.follow('operating/postgresql-backups.md', 'postgresql-restore');
-    await site.follow('operating/postgresql-changes.md', 'pg_upgradecluster');
+    await site.follow('operating/postgresql-changes.md', 'pg_upgrade');
     await assertQuietMaintenance(nodes);
   },
   [DATA, '/usr/bin/pgbackrest'],
@@ -84,8 +84,8 @@ testOnHosts(
   'the guides for virtual machines, units, agents, fencing levels and remote nodes give no warning',
   3,
   async hosts => {
-    const [prepare, configure] = readParts('operating/virtual-machines.md', hosts.names).map(({ commands }) =>
-      commands.join('\n'),
+    const [prepare, configure] = readParts('operating/recipes.md#virtual-machines', hosts.names).map(
+      ({ commands }) => commands.join('\n'),
     );
     await prepareMachine(hosts);
     await installKey(hosts);
@@ -105,8 +105,8 @@ ${prepare}; virsh capabilities`);
           .map(useLabPower),
         'crm node add-remote node3',
         selectCommands('operating/fencing.md', /fencing_topology|delay/),
-        selectCommands('operating/systemd-services.md', /primitive shop/),
-        selectCommands('operating/agents.md', /primitive files/),
+        selectCommands('operating/agents.md#systemd-units', /primitive shop/),
+        selectCommands('operating/agents.md#your-own-agent', /primitive files/),
         configure,
       ].join('\n'),
     );

@@ -1,10 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readPage } from '../manual/pages.ts';
 
-export const readPage = (page: string): string =>
-  readFileSync(join(import.meta.dirname, '..', '..', 'docs', page), 'utf8');
+export { readPage };
 
-/** The lines of all `sh` blocks of a page in `docs/`. */
+/** The lines of all `sh` blocks of a page in `docs/`, or of one of its sections. */
 export function readCommands(page: string): readonly string[] {
   const text = readPage(page);
   return [...text.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block = '']) => block.trim().split('\n'));

@@ -1,4 +1,4 @@
-/** The examples of `docs/operating/playbooks-and-monitoring.md`, with Debian's programs. Only the host installs them. */
+/** The examples of `docs/operating/other-tools.md`, with Debian's programs. Only the host installs them. */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 import { readPage } from './manual.ts';
 
 const PACKAGES = ['centreon-plugins', 'zabbix-agent', 'pcp', 'sosreport', 'puppet-module-voxpupuli-corosync'];
-const PAGE = readPage('operating/playbooks-and-monitoring.md');
+const PAGE = readPage('operating/other-tools.md');
 
 /** Otherwise Puppet asks the metadata services of clouds for facts. */
 const NO_CLOUD_FACTS =

@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/start/installation.md`: the signed repository, a new key for Corosync, and the removal. */
+/** Runs the commands of the manual for the signed repository, a new key for Corosync, and the removal. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,9 +15,13 @@ import { buildStandInRepository, LEAVE_DEBIAN } from './stand-in-repository.ts';
 const ADDRESS = 'http://node1:8000';
 const NEXT_VERSION = `${manifest.version}.1`;
 
-/** The `sh` block of the page that has these words. */
+const PAGES = ['start/installation.md', 'operating/security.md#replace-corosyncs-key'];
+
+/** The `sh` block of these pages that has these words. */
 function findBlock(words: string): string {
-  const blocks = readPage('start/installation.md').match(/(?<=^```sh\n).*?(?=^```)/gms);
+  const blocks = PAGES.map(readPage)
+    .join('\n')
+    .match(/(?<=^```sh\n).*?(?=^```)/gms);
   const block = blocks?.find(text => text.includes(words));
   assert.ok(block !== undefined, words);
   return `set -e; exec >&2\n${block.replace('https://packages.example.org', ADDRESS)}`;

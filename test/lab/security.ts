@@ -4,7 +4,8 @@ import type { Hosts } from './hosts.ts';
 import { readCommands } from './manual.ts';
 
 export async function checkManual(hosts: Hosts, host: string): Promise<void> {
-  for (const command of readCommands('operating/security.md')) await hosts.execute(host, command);
+  for (const command of ['operating/security.md#acls', 'operating/security.md#secrets'].flatMap(readCommands))
+    await hosts.execute(host, command);
   assert.equal(await hosts.succeeds(host, 'runuser -u alice -- /usr/sbin/crm_standby -v on'), false);
   assert.equal(await hosts.succeeds(host, 'runuser -u nobody -- /usr/sbin/cibadmin --query'), false);
   assert.doesNotMatch(await hosts.execute(host, 'cibadmin --query'), /a-long-password/);

@@ -24,7 +24,7 @@ async function followGuide(hosts: Hosts): Promise<string> {
   await hosts.addSharedDisk(DATA_DISK);
   await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)} && touch /run/not-reset`);
   let output = '';
-  for (const part of readParts('operating/shared-storage.md', hosts.names))
+  for (const part of readParts('operating/shared-storage.md#a-web-server-on-a-shared-disk', hosts.names))
     for (const host of part.hosts)
       output += await hosts.execute(host, adapt(['set -e', ...part.commands].join('\n')));
   return output;

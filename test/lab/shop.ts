@@ -17,9 +17,11 @@ export const NEEDED_FILES = [
 ];
 export const SLOW_MS = 600_000;
 
-const PARTS = ['operating/galera.md', 'operating/redis.md', 'operating/gateway.md'].flatMap(page =>
-  readParts(page, NODES),
-);
+const PARTS = [
+  'operating/recipes.md#galera',
+  'operating/recipes.md#redis',
+  'operating/recipes.md#follow-the-gateway',
+].flatMap(page => readParts(page, NODES));
 
 /** The steps that the pages have for all nodes. */
 export async function prepareHosts(hosts: Hosts, moreSql = 'DO 0'): Promise<void> {

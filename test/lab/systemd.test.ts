@@ -162,7 +162,7 @@ describe('systemd', { skip: findObstacle() ?? false, timeout: 1_200_000 }, () =>
   });
 
   test('the commands of the manual work', async () => {
-    for (const command of readCommands('operating/systemd-services.md')) await run(command);
+    for (const command of readCommands('operating/agents.md#systemd-units')) await run(command);
     await untilState('shop', 'active');
     await checkNoFailure();
     assert.doesNotMatch(await run('journalctl -b _PID=1'), /world-inaccessible/);

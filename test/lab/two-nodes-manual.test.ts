@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/operating/two-nodes.md` and `docs/operating/explanations.md`. */
+/** Runs the commands of the manual for two nodes, and for `--why`. */
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { waitUntil } from './hosts.ts';
@@ -18,7 +18,7 @@ testOnHosts('the manual pages about two nodes and explanations', 2, async (hosts
     'crm configure primitive web ocf:heartbeat:Dummy && crm_resource --wait && cibadmin -Q >/root/cib.xml',
   );
 
-  for (const command of readCommands('operating/explanations.md')) {
+  for (const command of readCommands('operating/troubleshooting.md#why-does-it-not-run')) {
     // An idle cluster plans no action.
     const output = await run(`cd /root; ${command}\n${command.includes('--why-action') ? 'true' : ''}`);
     context.diagnostic(`${command}\n${output}`);
@@ -31,7 +31,7 @@ testOnHosts('the manual pages about two nodes and explanations', 2, async (hosts
   assert.match(await run('crm_mon -1'), /partition WITHOUT quorum.*node2: UNCLEAN/s);
   assert.equal(await cluster.findNodeOf('web'), undefined);
   const corosync = await run('pidof corosync');
-  for (const command of readCommands('operating/two-nodes.md')) await run(command);
+  for (const command of readCommands('operating/fencing.md#two-nodes')) await run(command);
   await waitUntil('web runs on node1', async () => (await cluster.findNodeOf('web')) === 'node1');
   assert.equal(await run('pidof corosync'), corosync);
 

@@ -29,7 +29,7 @@ async function followGuide(cluster: RemoteCluster): Promise<void> {
     'primitive node3 ocf:pacemaker:remote params reconnect_interval=20s op monitor interval=10s',
   );
   await cluster.waitForNodes('node3');
-  for (const part of readParts('operating/virtual-machines.md', hosts.names)) {
+  for (const part of readParts('operating/recipes.md#virtual-machines', hosts.names)) {
     // This guest ignores a request to shut down. With --p2p, libvirtd runs the migration in the place of the agent.
     const script = part.commands.join(' && ').replace(' params ', '$&force_stop=true migrate_options=--p2p ');
     await Promise.all(part.hosts.map(host => hosts.execute(host, `${script} && virsh capabilities`)));

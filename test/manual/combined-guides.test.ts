@@ -10,9 +10,8 @@ import { PAGES, ROOT, readFile } from './pages.ts';
 const SHARED_SERVICES = [
   {
     names: ['site', 'site-ip', 'web', '10.77.0.110'],
-    pages: ['three-servers', 'how-a-cluster-works', 'resources', 'placement', 'failures', 'pcs'],
+    pages: ['three-servers', 'how-a-cluster-works', 'resources', 'placement', 'failures', 'other-tools'],
   },
-  { names: ['shop'], pages: ['systemd-services', 'requirements', 'capacities-and-times'] },
   { names: ['database'], pages: ['postgresql', 'resources'] },
   // A database keeps its address when it changes from pgsqlms to the other agent.
   { names: ['10.77.0.100'], pages: ['postgresql', 'replicated-database', 'postgresql-changes'] },

@@ -8,7 +8,7 @@ import { GENERATED_MARK } from '../../packaging/manual/reference-pages.ts';
 import { USAGE } from '../../src/crmsh/arguments.ts';
 import { LEVELS, loadLevel, ROOT as ROOT_LEVEL } from '../../src/crmsh/shell/levels.ts';
 import { parseCommandLine } from '../../src/tools/shared/command-line.ts';
-import { PAGES, ROOT, readFile } from './pages.ts';
+import { PAGES, ROOT, readFile, readPage } from './pages.ts';
 
 /** These pages name what Pacemaker has and this product lacks. */
 const PAGES_OF_DIFFERENCES = ['docs/reference/commands.md', 'docs/reference/differences.md'];
@@ -109,8 +109,12 @@ test('a wrong option, subcommand or script is found', async () => {
 
 test('a test on hosts or guests runs the commands of each guide', () => {
   const tests = globSync('test/{lab,guests}/**/*.ts', { cwd: ROOT }).map(readFile).join();
-  const unread = [...PAGES]
-    .filter(([path, text]) => /^```sh$/m.test(text) && !tests.includes(`'${path.replace('docs/', '')}'`))
-    .map(([path]) => path);
+  const links = tests.match(/(?<=')(?:start|operating)\/[\w-]+\.md(?:#[\w-]+)?(?=')/g) ?? [];
+  const read = links.map(readPage).join();
+  const unread = [...PAGES].flatMap(([path, text]) =>
+    (text.match(/^```sh\n.*?^```/gms) ?? [])
+      .filter(block => !read.includes(block))
+      .map(block => [path, block]),
+  );
   assert.deepEqual(unread, []);
 });

@@ -17,21 +17,27 @@ import { tool as crmMon } from '../../src/tools/crm-mon.ts';
 import { ScenarioCluster } from '../support/clusters/scenario-cluster.ts';
 import { runToolOnCib } from '../support/data/run-tool-on-cib.ts';
 import { formatNodes, listChanges } from './guides.ts';
-import { PAGES, ROOT } from './pages.ts';
+import { PAGES, ROOT, readPage } from './pages.ts';
 
 const BLOCK = /^(<!-- simulated: (.*) -->\n```text\n)([^`]*)(?=^```$)/gm;
 const SETTLING_MS = 40_000;
 
-/** For each node, the attributes that the real agents would set. */
-const NODE_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
-  'docs/operating/drbd.md': ['master-drbd=10000 pingd=1', 'master-drbd=1000 pingd=1'],
-  'docs/operating/redis.md': ['master-redis-server=1000', 'master-redis-server=1', 'master-redis-server=1'],
+/** The guides with such blocks, and for each node the attributes that the real agents would set. */
+const GUIDES: Readonly<Record<string, readonly string[]>> = {
+  'operating/drbd.md': ['master-drbd=10000 pingd=1', 'master-drbd=1000 pingd=1'],
+  'operating/recipes.md#redis': [
+    'master-redis-server=1000',
+    'master-redis-server=1',
+    'master-redis-server=1',
+  ],
+  'operating/recipes.md#virtual-machines': [],
+  'operating/two-sites.md': [],
 };
 
 /** The fence device stays on node2, which outlives each fault. */
 const FENCING = 'primitive power stonith:fence_apc\nlocation power-home power inf: node2';
 
-function startCluster(page: string, attributes: readonly string[] = []): ScenarioCluster {
+function startCluster(page: string, attributes: readonly string[]): ScenarioCluster {
   const nodes = attributes.map((values, i) => `node ${i + 1}: node${i + 1} attributes ${values}`);
   let cib = createCib(formatNodes(Math.max(nodes.length, 2)));
   for (const update of [...nodes, FENCING, ...listChanges(page)]) ({ cib } = applyChange(cib, { update }, 0));
@@ -80,18 +86,25 @@ const listLines = (block: string): readonly string[] =>
     .split('\n')
     .sort();
 
-for (const [path, page] of [...PAGES].filter(([, text]) => text.match(BLOCK)))
-  test(`${path} shows the status and the stories of its configuration`, async () => {
-    const cluster = startCluster(page, NODE_ATTRIBUTES[path]);
+for (const [link, attributes] of Object.entries(GUIDES))
+  test(`${link} shows the status and the stories of its configuration`, async () => {
+    const guide = readPage(link);
+    const cluster = startCluster(guide, attributes);
     const blocks: string[] = [];
-    for (const [, head, step, expected] of page.matchAll(BLOCK)) {
+    for (const [, head, step, expected] of guide.matchAll(BLOCK)) {
       const actual = step === 'status' ? await readStatus(cluster) : readStory(cluster, step);
       if (!process.env.UPDATE_EXPECTED) assert.deepEqual(listLines(actual), listLines(expected));
       blocks.push(head + actual);
     }
+    const [path] = link.split('#');
     if (process.env.UPDATE_EXPECTED)
       writeFileSync(
-        join(ROOT, path),
-        page.replace(BLOCK, () => blocks.shift()),
+        join(ROOT, 'docs', path),
+        readPage(path).replace(guide, () => guide.replace(BLOCK, () => blocks.shift())),
       );
   });
+
+test('these guides have all simulated blocks of the manual', () => {
+  const countBlocks = (texts: Iterable<string>) => [...texts].join('\n').match(BLOCK)?.length;
+  assert.equal(countBlocks(Object.keys(GUIDES).map(readPage)), countBlocks(PAGES.values()));
+});

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
 import { createStatements } from '../../src/crmsh/commands/script.ts';
 import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
-import { readFile } from './pages.ts';
+import { readFile, readPage } from './pages.ts';
 
 export const RECIPES = { ...TEMPLATES, postgresql: SETUP };
 
@@ -23,7 +23,7 @@ export function listChanges(page: string): readonly string[] {
   });
 }
 
-export const readGuide = (name: string): readonly string[] => listChanges(readFile(`docs/${name}.md`));
+export const readGuide = (link: string): readonly string[] => listChanges(readPage(link));
 
 /** A new cluster. */
 export function formatNodes(count: number): string {

@@ -1,4 +1,5 @@
 /** The cluster of each recipe and guide, started on paper, has no warning, and its set-up takes no protection away. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../../src/core/base/time.ts';
@@ -10,6 +11,7 @@ import { applyChange } from '../../src/planning/change.ts';
 import { assumeStarted } from '../../src/planning/paper-start.ts';
 import { createPlan } from '../../src/planning/plan.ts';
 import { createCib } from '../../src/playground/example.ts';
+import { createExampleValues } from '../support/data/recipe-values.ts';
 import { formatNodes, RECIPES, readGuide } from './guides.ts';
 import { readFile } from './pages.ts';
 
@@ -34,26 +36,22 @@ function setUp(nodeCount: number, changes: readonly string[]): void {
 
 for (const [name, template] of Object.entries(RECIPES))
   test(`the recipe ${name} gives a healthy cluster`, () => {
-    const values = Object.entries(template.parameters).map(([key, parameter]) => [
-      key,
-      parameter.default ?? 'site',
-    ]);
-    const filled = fillTemplate(name, template, Object.fromEntries(values));
+    const filled = fillTemplate(name, template, createExampleValues(template));
     assert.ok(filled.ok);
     for (const count of [2, 3]) setUp(count, ['primitive site Dummy op monitor interval=10s', filled.text]);
   });
 
 /** The other guides run one recipe. */
 const GUIDES = {
-  'start/three-servers': 3,
-  'operating/drbd': 2,
-  'operating/fencing': 3,
-  'operating/nfs': 2,
-  'operating/own-application': 2,
-  'operating/shared-storage': 2,
-  'operating/systemd-services': 2,
-  'operating/two-sites': 2,
-  'operating/virtual-machines': 2,
+  'start/three-servers.md': 3,
+  'operating/agents.md#systemd-units': 2,
+  'operating/drbd.md': 2,
+  'operating/fencing.md': 3,
+  'operating/own-application.md': 2,
+  'operating/recipes.md#virtual-machines': 2,
+  'operating/shared-storage.md#a-web-server-on-a-shared-disk': 2,
+  'operating/shared-storage.md#nfs-on-lvm': 2,
+  'operating/two-sites.md': 2,
 };
 
 for (const [page, count] of Object.entries(GUIDES))

@@ -1,15 +1,9 @@
 import assert from 'node:assert/strict';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
-import { PAGES } from './pages.ts';
+import { listSections, PAGES } from './pages.ts';
 
-const listAnchors = (text = '') =>
-  [...text.matchAll(/^#+ (.*)$/gm)].map(([, title]) =>
-    title
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
+const listAnchors = (text = '') => listSections(text).map(({ anchor }) => anchor);
 
 test('each link to a section leads to a heading', () => {
   const broken = [...PAGES].flatMap(([path, text]) =>
