@@ -187,8 +187,10 @@ const listBusyFamilies = memoize((plan: Schedule): ReadonlySet<string> => {
       action => action.operation !== 'monitor' || !Number(getActionAttribute(action, 'CRM_meta_start_delay')),
     )
     .flatMap(({ resource }) => resource?.id ?? []);
-  const running = [...plan.status.resourceById.values()].flatMap(({ id, pendingAction = 'monitor' }) =>
-    pendingAction === 'monitor' ? [] : id,
+  // After a broken migration, its target deletes a pending record of the stopped resource. No transition follows that.
+  const running = [...plan.status.resourceById.values()].flatMap(
+    ({ id, activeOn, pendingAction = 'monitor' }) =>
+      pendingAction === 'monitor' || activeOn.length === 0 ? [] : id,
   );
   return new Set([...planned, ...running].map(id => findFamily(plan.status, id)));
 });
