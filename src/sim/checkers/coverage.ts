@@ -43,14 +43,22 @@ export function isCovered(status: ClusterStatus, service: string): boolean {
   return primitive !== undefined && holdsNoData(primitive) && !needsTicket(status, service);
 }
 
-/** An attempt may take such an address along. */
-export function isAddressOfDownService(status: ClusterStatus, service: string): boolean {
+/** Whether the service is the address of such a member of its group, and that member has its own setting. */
+export function isAddressOf(
+  status: ClusterStatus,
+  service: string,
+  matches: (member: ResourceStatus) => boolean,
+): boolean {
   const address = findPrimitive(status, service);
   if (address?.parent?.kind !== 'group' || attribute(address.xml, 'type') !== 'IPaddr2') return false;
   return address.parent.children.some(
-    member => member.activeOn.length === 0 && listWithParents(member).some(hasOwnSetting),
+    member => matches(member) && listWithParents(member).some(hasOwnSetting),
   );
 }
+
+/** An attempt may take such an address along. */
+export const isAddressOfDownService = (status: ClusterStatus, service: string): boolean =>
+  isAddressOf(status, service, ({ activeOn }) => activeOn.length === 0);
 
 /** A `failure-timeout` takes the place of the attempts. It runs from the time of the failure, which is in the future if the clock was set back. */
 export function endsUnasked(status: ClusterStatus, { resource, node }: Failure): boolean {

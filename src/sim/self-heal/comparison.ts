@@ -1,7 +1,12 @@
-/** `comparison`: an attempt takes nothing from another service. The same accident hits a cluster with `self-heal`, and one without. */
+/**
+ * `comparison`: an attempt takes nothing from another service. The same accident hits a cluster with `self-heal`, and one without.
+ * The address of a declared application is a part of its attempt.
+ */
+import { instant } from '../../core/base/time.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
-import { AGENTS_WITHOUT_DATA } from '../checkers/coverage.ts';
+import { AGENTS_WITHOUT_DATA, isAddressOf } from '../checkers/coverage.ts';
 import type { World } from '../world/world.ts';
 import { type BadAttempt, FAILOVER_MS, type Measurement } from './bad-attempts.ts';
 import { TIMEOUT_MS } from './configuration.ts';
@@ -50,7 +55,9 @@ export function judgeRuns(world: World, attempt: BadAttempt, runs: Runs): void {
   if (healed.fenced.length > plain.fenced.length + 1)
     world.fail('comparison', `${attempts} get ${healed.fenced.join(' and ')} fenced`);
   const hasFencing = healed.fenced.length > 0;
+  const status = readClusterStatus({ cib: world.initialCib, now: instant(0) });
   for (const [service, healedMs] of healed.byService) {
+    if (isAddressOf(status, service, ({ id }) => id === attempt.victim)) continue;
     const peer = rankInstances(plain, service)[rankInstances(healed, service).indexOf(service)] ?? service;
     const plainMs = plain.byService.get(peer);
     // Without the healing, the downtime of this service has no end.
