@@ -13,6 +13,7 @@ import { readHealingNotes } from '../cib/healing-notes.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { rewrite } from '../scheduler/explain/edit-parts.ts';
 import { withAttribute } from '../xml/element.ts';
+import { judgeFailovers } from './node-losses.ts';
 import { clearOnPaper } from './rehearse.ts';
 
 const start = (text = '', agent = 'ocf:heartbeat:anything', meta = 'meta self-heal=true') =>
@@ -68,6 +69,15 @@ test('a service returns to the node that it has left if no other can run it, and
   const returned = step(failStarts(MOVED, 'shop', ['b', 'c']));
   assert.equal(locate(returned), 'a');
   assert.deepEqual(readHealingNotes(returned).loops[0].avoided, []);
+});
+
+test('a node that the service has left is no spare', () => {
+  const listWarned = cib =>
+    judgeFailovers(healAfter(cib).plan.status)
+      .filter(({ kind }) => kind === 'last-resort')
+      .map(({ subject }) => subject);
+  assert.deepEqual(listWarned(MOVED), []);
+  assert.deepEqual(listWarned(load(MOVED, 'location never shop -inf: c')), ['b']);
 });
 
 test('a cleanup lets the service return to its preferred node', () => {

@@ -35,6 +35,6 @@ test('the pending record that a broken migration has left does not delay the out
   assert.deepEqual({ pendingAction, activeOn }, { pendingAction: 'migrate_from', activeOn: [] });
   assert.deepEqual(
     notes.retries.map(({ id, state }) => `${id} ${state}`),
-    ['single-1 waiting'],
+    ['single-1 probing'],
   );
 });

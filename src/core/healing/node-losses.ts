@@ -1,7 +1,7 @@
 /** The services that the loss of nodes would leave down, after the recovery and after the last resort of `self-heal`. */
 
 import { memoize } from '../base/memoize.ts';
-import { assumeRepeatedStops } from '../cib/healing-notes.ts';
+import { assumeRepeatedStops, readHealingNotes } from '../cib/healing-notes.ts';
 import { findAcceptance } from '../health/acceptance.ts';
 import type { Finding } from '../health/problems.ts';
 import { listReportingClones } from '../health/warming-up.ts';
@@ -23,6 +23,7 @@ import { assumeFailingStarts, explainUnreadiness } from '../rehearsal/unready-no
 import { listOutages } from '../report/status/retries.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
+import { getServiceId } from '../status/healing-settings.ts';
 import { hasFailures } from '../status/history/fail-counts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { withAttribute } from '../xml/element.ts';
@@ -94,7 +95,8 @@ export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): 
   });
   const [first] = settled.transitions;
   const obstacles = listObstacles(first);
-  const { status, retried } = tryLastResorts(present, settled, findCasualties);
+  const { status, retried: attempted } = tryLastResorts(present, settled, findCasualties);
+  const retried = [...new Set([...attempted, ...listReturnsToAvoidedNodes(present, status)])];
   const casualties = findCasualties(status);
   const services = casualties.filter(({ parts }) => parts.length > 0);
   const pins = services.length === 0 ? new Set() : findPinnedParts(first.cluster, nodes);
@@ -152,6 +154,13 @@ function separateAccepted(status: ClusterStatus, casualties: readonly Casualty[]
     }),
   };
 }
+
+/** A service that has kept dying on a node returns there only as the last resort, too. */
+const listReturnsToAvoidedNodes = (present: ClusterStatus, future: ClusterStatus): readonly string[] =>
+  readHealingNotes(present.cib).loops.flatMap(({ resource, avoided }) => {
+    const part = future.resourceById.get(resource);
+    return part?.activeOn.some(({ name }) => avoided.includes(name)) ? getServiceId(part) : [];
+  });
 
 /** The attempts are taken to succeed, but only those for services that work now. */
 function tryLastResorts(
