@@ -34,10 +34,11 @@ export const GATE: readonly string[] = [
   ...Object.values({
     upgrades: 'upgrade healing-upgrade adopt',
     safety: 'safety exerciser twin',
-    fencing: 'fence-agents sbd',
-    postgresql: 'postgresql-two-nodes postgresql-upgrade postgresql-backups postgresql-set-up',
+    fencing: 'fence-agents fencing-health sbd',
+    postgresql:
+      'postgresql-two-nodes postgresql-upgrade postgresql-backups postgresql-set-up postgresql-restart',
     packages: 'package installation rpm-managers',
-    services: 'guide own-application systemd dying-units',
+    services: 'guide own-application systemd dying-units url-check',
     commands: 'setup roll restore web secrets',
     remoteNodes: 'remote remoted',
   }).flatMap(names => names.split(' ').map(name => `lab/${name}`)),
