@@ -85,6 +85,8 @@ export const RELEASE_DIFFERENCES: Readonly<Record<string, string>> = {
   'the operations': 'The shell warns of a new service without a monitor.',
   'New findings of the health':
     'The shell warns of a change after which a service would not survive the loss of a node.',
+  'The advice for an active resource':
+    'The refusal advises --force. A stop before the deletion would interrupt the later members of its group.',
   'What stops':
     'A deletion stops only the deleted resources, as in 0.3.0. In 0.4.0 it also stopped those that depend on them.',
   'The services that continue':

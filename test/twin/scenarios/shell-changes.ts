@@ -127,6 +127,12 @@ export const accepted: readonly AcceptedDifference[] = [
     fact: /^command 0 errors$/,
     ours: /^WARNING: with this, shop would stay down after the loss of node2\nWARNING: this interrupts database, address, disk\n$/,
   },
+  {
+    row: 'The advice for an active resource',
+    step: /^shell-refuses-active-resource\/1$/,
+    fact: /^command [01] errors$/,
+    ours: /^ERROR: resource address is active on node node1; (?:--force ends and deletes it|"crm --force" renames it anyway), /,
+  },
   // 0.4.0 has stopped services that 0.3.0 left alone, and has left `target-role=Stopped` behind.
   {
     row: 'What stops',
