@@ -22,7 +22,7 @@ const SYMPTOMS = {
   /** Until the timeout. A start leaves its service active, like a database in its crash recovery. */
   hangs: { hangShare: 1, failedEffectShare: 1 },
   /** A start leaves nothing behind, like a route without its device. */
-  refuses: { ...FAILING, failedEffectShare: 0 },
+  refuses: { ...FAILING, monitorFailureShare: 1, failedEffectShare: 0 },
 } satisfies Readonly<Record<string, Partial<AgentBehaviour>>>;
 
 export type Symptom = keyof typeof SYMPTOMS;

@@ -58,7 +58,7 @@ export class HealingCluster extends ScenarioCluster {
 
   constructor(text: string, remotes?: Partial<RemoteSettings>) {
     super(createWorld(text, remotes));
-    this.#units = text.match(/\S+(?= systemd:)/g) ?? [];
+    this.#units = text.match(/\S+(?= (?:systemd|service):)/g) ?? [];
     const { world } = this;
     for (const node of world.nodes) node.reset = node.reset.bind(node, 10_000);
     this.boot(30_000);
