@@ -2,8 +2,10 @@
 
 import { pathsOf } from '../../core/model/node-paths.ts';
 import type { ActionResult } from '../../planning/procedures/decision.ts';
+import type { Variables } from '../../system/systemd/environment-file.ts';
 import { toActionResult } from '../cib/client.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { findKeyPath, runWithSettings } from '../hosts/daemon-settings.ts';
 import { runOperation } from '../hosts/operations.ts';
 import type { Session } from '../session/session.ts';
 import type { SavedFile } from './backup-file.ts';
@@ -20,9 +22,16 @@ export const nameSecrets = (files: readonly SavedFile[]): readonly string[] =>
 
 const parseEnabledUnits = (output: string): readonly string[] => output.match(/(?<=^enabled )\S+$/gm) ?? [];
 
+const listKeyFiles = (settings: Variables): readonly string[] => [
+  findKeyPath(settings),
+  ...['cert', 'key', 'ca', 'crl'].flatMap(kind => settings[`PCMK_${kind}_file`] || []),
+];
+
 /** Each folder precedes its content. Returns the result of the command if it has failed. */
 export async function readFiles(session: Session, host: ClusterHost) {
-  const result = await runOperation(session, host, { kind: 'save-files' });
+  const result = await runWithSettings(session, host, settings =>
+    runOperation(session, host, { kind: 'save-files', keyFiles: listKeyFiles(settings) }),
+  );
   if (result.status !== 0) return { failure: { ...result, output: '' } };
   const files = [...result.output.matchAll(/^(\d+) (\S+) (\S+) (\S+) (.+)$/gm)].map(
     ([, mode = '', user = '', group = '', content = '', path = '']): SavedFile => ({

@@ -20,18 +20,19 @@ import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
+import { findKeyPath, probeSetting, runWithSettings } from '../hosts/daemon-settings.ts';
 import { LOCAL_HOST, runOnEach, runOperation, toHost } from '../hosts/operations.ts';
 import { printOutcome } from '../hosts/outcome.ts';
-import { CERTIFICATE, FIND_KEY, REMOTE_UNIT } from '../hosts/scripts/remote.ts';
+import { REMOTE_UNIT } from '../hosts/scripts/remote.ts';
 import type { Session } from '../session/session.ts';
-import { readKey, shareKey, writeKey } from './remote-key.ts';
+import { CERTIFICATE, readKey, shareKey, writeKey } from './remote-key.ts';
 import { connectRemoteNode, removeRemoteNode } from './remote-run.ts';
 import { copySecrets } from './secrets.ts';
 import { ensureAccess, recordUsers } from './ssh-access.ts';
 
 const DEFAULT_PORT = String(REMOTE_PORT);
 
-const remotePort = probeText(`${FIND_KEY}\nsetting PCMK_remote_port`);
+const remotePort = probeSetting('PCMK_remote_port');
 const PROBES = {
   ...selectProbes('name', 'units'),
   remotePort,
@@ -167,7 +168,10 @@ export async function removeRemoteHost(session: Session, givenName: string): Pro
   if (!(await session.confirm(`Move all services away from ${name} and remove it from the cluster`)))
     return session.error('not confirmed; nothing was changed (-y confirms)');
   if (!(await removeRemoteNode(session, node))) return false;
-  const result = await runOperation(session, toHost(address), { kind: 'disable-remote' });
+  const host = toHost(address);
+  const result = await runWithSettings(session, host, settings =>
+    runOperation(session, host, { kind: 'disable-remote', path: findKeyPath(settings) }),
+  );
   if (result.status !== 0)
     session.warn(
       `${name} still has the key of the cluster (${describeFailure(result)}). There: systemctl disable --now ${REMOTE_UNIT}; rm /etc/pacemaker/authkey`,

@@ -3,29 +3,48 @@
 import { randomBytes } from 'node:crypto';
 import { type Failure, failWith, failWithAll, isExpectedFailure } from '../../core/base/failure.ts';
 import { OK } from '../../planning/procedures/decision.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
+import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { performOperation, runOnEach, runOperation } from '../hosts/operations.ts';
-import { failAction, type Outcome } from '../hosts/outcome.ts';
-import { CERTIFICATE } from '../hosts/scripts/remote.ts';
+import { findKeyPath, runWithSettings } from '../hosts/daemon-settings.ts';
+import { runOperation } from '../hosts/operations.ts';
+import { failAction, judgeResults, type Outcome } from '../hosts/outcome.ts';
 import type { Session } from '../session/session.ts';
 import type { Way } from './secrets.ts';
 
 const KEY_BYTES = 256;
 
+/** In the place of a key: the host has certificates, which its administrator distributes. */
+export const CERTIFICATE = 'certificate:';
+
+const fetchKey = (session: Session, host: ClusterHost): Promise<HostResult> =>
+  runWithSettings(session, host, async settings =>
+    settings.PCMK_cert_file
+      ? { status: 0, output: CERTIFICATE, errors: '' }
+      : runOperation(session, host, { kind: 'read-remote-key', path: findKeyPath(settings) }),
+  );
+
 /** Returns the key in base64, empty if the host has none. */
 export async function readKey(session: Session, host: ClusterHost): Promise<string | Failure> {
-  const result = await runOperation(session, host, { kind: 'read-remote-key' });
+  const result = await fetchKey(session, host);
   if (result.status === 0) return result.output.trim();
   return failWith(`${host.name}: cannot read the key of Pacemaker Remote: ${describeFailure(result)}`);
 }
 
-export const writeKey = (session: Session, hosts: readonly ClusterHost[], key: string): Promise<Outcome> =>
-  performOperation(session, hosts, { kind: 'write-remote-key', key }, 'write the key of Pacemaker Remote');
+export async function writeKey(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  key: string,
+): Promise<Outcome> {
+  const write = (host: ClusterHost): Promise<HostResult> =>
+    runWithSettings(session, host, settings =>
+      runOperation(session, host, { kind: 'write-remote-key', path: findKeyPath(settings), key }),
+    );
+  return judgeResults(hosts, await Promise.all(hosts.map(write)), 'write the key of Pacemaker Remote');
+}
 
 /** Gives the cluster's key to the nodes without one, and creates it if none has it. No key is replaced. */
 export async function shareKey(session: Session, hosts: readonly ClusterHost[]): Promise<string | Failure> {
-  const results = await runOnEach(session, hosts, { kind: 'read-remote-key' });
+  const results = await Promise.all(hosts.map(host => fetchKey(session, host)));
   const keys = new Map<ClusterHost, string>();
   for (const [index, result] of results.entries()) {
     const host = hosts[index] as ClusterHost;

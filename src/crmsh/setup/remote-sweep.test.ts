@@ -148,7 +148,7 @@ test('add-remote names the side with certificates, and the members that do not r
     (await createHosts('node add-remote near', 'healthy', new Injector(), undefined, answer).run()).errors;
   assert.match(
     await run((host, { operation }) =>
-      host === 'near' && operation.kind === 'read-remote-key' ? 'certificate:' : undefined,
+      host === 'near' && operation.kind === 'read-settings' ? 'PCMK_cert_file=/etc/near.crt' : undefined,
     ),
     /now only near does/,
   );

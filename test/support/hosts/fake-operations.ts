@@ -125,6 +125,7 @@ const READS = {
   'pack-folder': ({ folder }, host) =>
     folder === CERTIFICATE_FOLDER && host.hasCertificates ? CERTIFICATES : '',
   'create-certificates': () => CERTIFICATES,
+  'read-settings': (_, { name }, fake) => fake.readFile(name, '/etc/default/pacemaker') ?? '',
   'read-remote-key': (_, { remoteKey }) => remoteKey,
   'simulate-packages': (_, host) =>
     `package manager: apt-get\n${host.hasNewPackage ? '' : 'Remv pacemaker [2]\n'}`,

@@ -12,7 +12,9 @@ const formatEntry = ({ mode, user, group, content, path }: FileEntry): string =>
   `${mode} ${user} ${group} ${content === undefined ? '-' : `:${content}`} ${path}\n`;
 
 export const BACKUP_SCRIPTS = {
-  'save-files': () => ({ script: callScript('save-files', pathsOf(undefined).secretFolder) }),
+  'save-files': ({ keyFiles }: { keyFiles: readonly string[] }) => ({
+    script: callScript('save-files', pathsOf(undefined).secretFolder, ...keyFiles),
+  }),
   'restore-files': ({ files }: { files: readonly FileEntry[] }) => ({
     script: readScript('restore-files'),
     input: files.map(formatEntry).join(''),

@@ -37,7 +37,7 @@ export const SBD_SCRIPTS = {
   },
   'set-start-timeout': ({ delaySeconds }: { delaySeconds: number }) =>
     allowLongRun(createTimeoutScript(delaySeconds)),
-  'skip-start-delay': () => allowLongRun(readScript('skip-start-delay')),
+  'skip-start-delay': () => allowLongRun(`${readScript('skip-start-delay')}\nskip_start_delay`),
   /** A restore may have written drop-ins. */
   'enable-restored-sbd': () => allowLongRun('systemctl daemon-reload && systemctl --quiet enable sbd'),
   /** Keeps a copy of the settings in `path`. */
