@@ -1,4 +1,4 @@
-/** The files of a standby of 0.5.0, without its data and WAL. It was the primary until a power cut, and has been rewound since. */
+/** The files of a standby of each release, without its data and WAL. It was the primary until a power cut, and has been rewound since. */
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { test } from 'node:test';
@@ -11,27 +11,51 @@ import { readControl, readMark } from './data-folder.ts';
 import { listKept, nameKept } from './kept-folders.ts';
 import { findManualWork } from './manual-work.ts';
 
-test('the record, the mark, the stamps and the kept folder of 0.5.0 open whole', context => {
-  const db = createCopy(context);
-  const { instance } = db.context;
-  cpSync(`${import.meta.dirname}/../../test/releases/5eadc349/postgresql`, db.folder, { recursive: true });
-  const system = '7642011472967116994';
-  const properties = child(child(parseXml(db.read('cib.xml')).root, 'configuration'), 'crm_config');
-  assert.deepEqual(readRecord(properties, 'postgresql-server'), {
-    system,
-    generation: 4,
-    primary: 'node2',
-    standby: 'node1',
+const SAMPLES = [
+  {
+    commit: '5eadc349',
+    begin: 54665392,
+    lsn: 54803848,
+    stamps: ['91hsoa63', '6g60n71t'],
+    isFlushed: true,
+    kept: ['kept-00001-wal'],
+  },
+  // The control file is still on the timeline before that of the mark.
+  {
+    commit: '810fda9e',
+    isFlushed: false,
+    begin: 50430248,
+    lsn: 50489168,
+    stamps: ['eefnjrw9', '71ls4mn6'],
+    kept: [],
+  },
+];
+
+for (const { commit, begin, lsn, stamps, isFlushed, kept } of SAMPLES)
+  test(`${commit}: the record, the mark, the stamps and the kept folders open whole`, context => {
+    const db = createCopy(context);
+    const { instance } = db.context;
+    cpSync(`${import.meta.dirname}/../../test/releases/${commit}/postgresql`, db.folder, { recursive: true });
+    const system = '7642011472967116994';
+    const properties = child(child(parseXml(db.read('cib.xml')).root, 'configuration'), 'crm_config');
+    assert.deepEqual(readRecord(properties, 'postgresql-server'), {
+      system,
+      generation: 4,
+      primary: 'node2',
+      standby: 'node1',
+    });
+    const mark = readMark(instance);
+    assert.deepEqual(mark, { system, timeline: { id: 3, begin, stamp: stamps[1] }, lsn });
+    const { position } = readControl(instance);
+    assert.deepEqual(
+      listTimelines(position).map(({ stamp }) => stamp),
+      [undefined, ...stamps.slice(0, isFlushed ? 2 : 1)],
+    );
+    assert.equal(holds(withoutEnd(position), mark), isFlushed);
+    assert.equal(findManualWork(instance), undefined);
+    assert.deepEqual(
+      listKept(instance),
+      kept.map(name => db.locate(`side/${name}`)),
+    );
+    assert.equal(nameKept(instance, 'data'), db.locate(`side/kept-0000${kept.length + 1}-data`));
   });
-  const mark = readMark(instance);
-  assert.deepEqual(mark, { system, timeline: { id: 3, begin: 54665392, stamp: '6g60n71t' }, lsn: 54803848 });
-  const { position } = readControl(instance);
-  assert.deepEqual(
-    listTimelines(position).map(({ stamp }) => stamp),
-    [undefined, '91hsoa63', '6g60n71t'],
-  );
-  assert.ok(holds(withoutEnd(position), mark));
-  assert.equal(findManualWork(instance), undefined);
-  assert.deepEqual(listKept(instance), [db.locate('side/kept-00001-wal')]);
-  assert.equal(nameKept(instance, 'data'), db.locate('side/kept-00002-data'));
-});

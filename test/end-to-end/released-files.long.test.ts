@@ -112,9 +112,17 @@ const LINEAGES = [
   { commit: '046eacae', cluster: '449ef3e9e7de2aee', term: 1798474307394, writes: 54, changedAt: 53 },
   { commit: 'c8cba41c', cluster: 'd43d485d08f4ff4b', term: 1798626157843, writes: 55, changedAt: 55 },
   { commit: '5eadc349', cluster: 'b13de186555255cc', term: 1798726483909, writes: 39, changedAt: 38 },
+  {
+    commit: '810fda9e',
+    cluster: '6f8514d8b606cb27',
+    term: 1798980214590,
+    writes: 49,
+    changedAt: 47,
+    savedAt: 48,
+  },
 ];
 
-for (const { commit, cluster, term, writes, changedAt } of LINEAGES) {
+for (const { commit, cluster, term, writes, changedAt, savedAt = changedAt } of LINEAGES) {
   test(
     `${commit}: the lineage, the saved status, the attributes and the events open whole`,
     withSample(commit, node => {
@@ -132,7 +140,7 @@ for (const { commit, cluster, term, writes, changedAt } of LINEAGES) {
       const status = new StatusStore({ path: paths.statusFolder, ...WITHOUT_PROBLEM }).read();
       assert.deepEqual([...readResources(status).keys()].sort(), ['res-Web-IP', 'slow']);
       const restored = restoreStatus({ cib, lineage: { ...lineage, writes: 0 } }, status);
-      assert.equal(restored.lineage.writes, changedAt);
+      assert.equal(restored.lineage.writes, savedAt);
       assert.match(formatXml(restored.cib), /<ticket_state id="site" granted="true"/);
       const saved = JSON.parse(readFileSync(join(paths.attributeFolder, 'attributes.json'), 'utf8'));
       assert.deepEqual(
@@ -152,6 +160,7 @@ for (const [commit, server, isMain] of [
   ['046eacae', { pid: 28990, startTime: '1594073' }],
   ['c8cba41c', { pid: 5964, startTime: '5214378', image: '7626752 140735486948576 494051328' }],
   ['5eadc349', { pid: 8454, startTime: '2658981', image: '7626752 140731545736048 350965760' }, true],
+  ['810fda9e', { pid: 18886, startTime: '1686181', image: '7626752 140726851221520 991977472' }, true],
 ])
   test(
     `${commit}: the processes of a service open`,

@@ -1,4 +1,4 @@
-/** The CIB of a cluster of 0.5.0: `route` has had two nodes fenced, and `shop` and `mail` are in their second attempt. Only `mail` has its own setting. */
+/** The notes and traits that earlier releases have written. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -10,8 +10,11 @@ import { parseXml } from '../xml/parse.ts';
 import { heal } from './heal.ts';
 import { listExecutedActions } from './services.ts';
 
-const SAMPLE = `${import.meta.dirname}/../../../test/releases/5eadc349/attempts.xml`;
-const CIB = parseXml(readFileSync(SAMPLE, 'utf8')).root;
+const readSample = path =>
+  parseXml(readFileSync(`${import.meta.dirname}/../../../test/releases/${path}`, 'utf8')).root;
+
+/** Of 0.5.0: `route` has had two nodes fenced, and `shop` and `mail` are in their second attempt. Only `mail` has its own setting. */
+const CIB = readSample('5eadc349/attempts.xml');
 const WRITTEN_AT = Date.UTC(2026, 11, 31, 14, 10, 36);
 
 const listStarts = ({ plan }) =>
@@ -40,5 +43,13 @@ test('after the attempts of 0.5.0 have failed, only the resource with its own se
   assert.deepEqual(
     readHealingNotes(cib).retries.map(retry => `${retry.id} ${getHoldKind(retry) ?? retry.state}`),
     ['route braked', 'shop no-setting', 'mail waiting'],
+  );
+});
+
+test('the attempts of 0.6.0 continue for a declared unit and a web server, but not for the trait of "Restart="', () => {
+  const { notes } = heal({ cib: readSample('810fda9e/units.xml'), now: Date.UTC(2027, 0, 3, 12, 48, 30) });
+  assert.deepEqual(
+    notes.retries.map(retry => `${retry.id} ${getHoldKind(retry) ?? retry.state} ${retry.attempts}`),
+    ['wiki no-setting 2', 'shop probing 3', 'web probing 3'],
   );
 });

@@ -1,0 +1,1 @@
+ff7839db4ed349cf82e9576bf9f802aa
