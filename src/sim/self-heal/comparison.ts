@@ -42,10 +42,14 @@ function computeAllowedMs(
   return hasFencing ? allowedMs + FAILOVER_MS : allowedMs;
 }
 
-/** The instances of a service, the longest downtime first. If a unique clone has more instances than nodes, any instance can stay down. */
+/** The parts of a bundle end with the number or the address of their replica. */
+const stripReplica = (id: string): string =>
+  stripInstanceNumber(id).replace(/(?<=-(?:podman|ip))-[\d.]+$/, '');
+
+/** The instances of a service, the longest downtime first. If a unique clone or a bundle has more instances than nodes, any one can stay down. */
 const rankInstances = ({ byService }: Downtimes, service: string): readonly string[] =>
   [...byService]
-    .filter(([id]) => stripInstanceNumber(id) === stripInstanceNumber(service))
+    .filter(([id]) => stripReplica(id) === stripReplica(service))
     .sort(([, leftMs], [, rightMs]) => rightMs - leftMs)
     .map(([id]) => id);
 
