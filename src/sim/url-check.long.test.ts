@@ -1,11 +1,13 @@
 /** `check-url` in a whole cluster: the note, the health and the alerts. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { listCheckedCopies } from '../core/health/serving.ts';
 import { listLineProblems } from '../core/health/warning-line.ts';
+import { REQUEST_TIMEOUT } from '../core/model/url-check.ts';
+import { element } from '../core/xml/element.ts';
 import { UrlChecker } from './self-heal/url-checker.ts';
 import type { Ailment } from './world/programs.ts';
 
@@ -109,6 +111,35 @@ test('a change of the attributes restarts nothing, and maintenance ends the chec
     'shop is not checked on n1. In maintenance, no monitor and no check runs.',
   );
 });
+
+function setTicket(cluster: HealingCluster, granted: boolean): void {
+  const input = element('status', {}, [
+    element('tickets', {}, [element('ticket_state', { id: 'A', granted })]),
+  ]);
+  cluster.send({ kind: 'cib', operation: 'modify', section: 'status', input });
+}
+
+for (const [event, act] of Object.entries({
+  'a stop': cluster => cluster.change('stop shop'),
+  'a standby': cluster => cluster.change('standby n1'),
+  'the loss of a ticket': cluster => setTicket(cluster, false),
+}))
+  test(`${event} does not wait for a request without an answer`, () => {
+    const { cluster, afflict } = createCluster(`${define()}rsc_ticket site A: shop loss-policy=stop`);
+    setTicket(cluster, true);
+    cluster.run(MINUTE);
+    const { programs } = cluster.world;
+    const request = mock.method(programs, 'request');
+    afflict('frozen');
+    cluster.run(MINUTE, () => request.mock.callCount() > 0);
+    assert.equal(request.mock.calls[0].result.delay, REQUEST_TIMEOUT);
+    act(cluster);
+    assert.deepEqual(cluster.record(1000, /^stop/), ['stop shop n1']);
+    cluster.run(1000);
+    assert.ok(!cluster.locate('shop').includes('n1'));
+    cluster.run(MINUTE);
+    assert.deepEqual(cluster.status.failures, []);
+  });
 
 const REMOTE = `primitive r1 ocf:pacemaker:remote op monitor interval=10s\nlocation holder r1 10: n1\n${define('check-restart=20s', 'r1')}`;
 
