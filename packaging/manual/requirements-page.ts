@@ -1,4 +1,4 @@
-/** The page on what the cluster needs from its hosts, from the tables and limits of the node check. */
+/** The page on the requirements for hosts, from the tables and limits of the node check. */
 import { MAX_DIGESTED_BYTES, MAX_FOLDER_ENTRIES } from '../../src/node-check/file-facts.ts';
 import { QUESTION_SECONDS } from '../../src/node-check/inquiry.ts';
 import { MIN_FREE_BYTES } from '../../src/node-check/lacks.ts';

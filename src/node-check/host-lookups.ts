@@ -92,7 +92,7 @@ export const listMounts = async (inquiry: Inquiry): Promise<readonly Mount[]> =>
     return { folder: normalizeFolder(folder), options: options.split(',') };
   });
 
-/** By the options of its mount, because a file server can deny root what it allows the service. */
+/** By the options of its mount, because a file server can deny root an access that the service has. */
 export async function isReadOnly(inquiry: Inquiry, { path }: Location): Promise<boolean> {
   const mount = (await listMounts(inquiry)).findLast(({ folder }) => `${path}/`.startsWith(`${folder}/`));
   return mount?.options.includes('ro') === true;

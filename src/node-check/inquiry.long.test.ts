@@ -13,7 +13,7 @@ function createInquiry(context) {
   return { hosts, inquiry: new Inquiry(session, SPARE, { storage: [] }) };
 }
 
-test('questions share a script, and those that can share a program', OPTIONS, async context => {
+test('all questions share one script, and similar ones share one program', OPTIONS, async context => {
   const { hosts, inquiry } = createInquiry(context);
   const answers = await Promise.all([
     inquiry.ask('bus', `it's "$0"`),

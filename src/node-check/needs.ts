@@ -1,4 +1,4 @@
-/** What a start of a service needs on its host, by the parameters of its agent. `unit-needs.ts` has the same for a unit. */
+/** The requirements of a service on its host, by the parameters of its agent. `unit-needs.ts` has the same for a unit. */
 import { lookUp } from '../core/base/table.ts';
 import { hideValue } from '../core/model/secrets.ts';
 import type { Account, Execution } from './programs.ts';

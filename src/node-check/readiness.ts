@@ -1,4 +1,4 @@
-/** Whether a host has what one service needs for a start, and the facts that only the active node can judge. */
+/** Whether a host meets the requirements of one service, and the facts that only the active node can judge. */
 import { type HostFact, type HostFinding, PASSED, type ServiceCheck } from '../core/cib/node-checks.ts';
 import { describeObstacle, listSameFiles } from '../core/health/host-facts.ts';
 import { pathsOf } from '../core/model/node-paths.ts';

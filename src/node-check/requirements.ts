@@ -15,7 +15,7 @@ export const NEED_TEXTS: Readonly<Record<Need['kind'], string>> = {
   source: 'the device, label, UUID or file server of a mount, unless another resource provides it',
 };
 
-/** What the check finds. */
+/** The findings of the check. */
 export const SETUP_TEXTS: Readonly<Record<SetupCheck, string>> = {
   serviceUnits:
     'a unit that is missing, masked or invalid; an enabled unit, socket, timer, path or automount that starts the service, or the server of its agent',

@@ -19,7 +19,7 @@ import { findProjectFolder } from '../system/project-folder.ts';
 import { readText } from './files.ts';
 import { killAll } from './server.ts';
 
-/** Limits a leak, and the age of what Node.js reads only once, such as the time zone. */
+/** Limits a leak, and the age of settings that Node.js reads only once, such as the time zone. */
 const MAX_MONITORS = 1000;
 /** In addition to the interval. */
 const PATIENCE_MS = 30_000;

@@ -1,4 +1,4 @@
-/** What the set-up and the health print about the settings of the hosts: names and places, but never a value. */
+/** The findings of the set-up and the health on the settings of the hosts: names and places, but never a value. */
 import { formatList } from '../../core/base/text.ts';
 import type { Audit } from '../../postgresql/audit.ts';
 

@@ -1,4 +1,4 @@
-/** What the URL checks mean for a procedure. A service that no executor checks is judged by its monitor alone. */
+/** The effect of the URL checks on a procedure. A service that no executor checks is judged by its monitor alone. */
 import { type CheckedCopy, describeNotServing, listCheckedCopies } from '../../core/health/serving.ts';
 import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
 import { formatNames } from '../names.ts';

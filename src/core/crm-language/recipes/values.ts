@@ -11,7 +11,7 @@ export interface TemplateParameter {
   readonly isOptional?: true;
   /** Optional parameters that become required with this one. */
   readonly needs?: readonly string[];
-  /** What it means to leave this parameter out. `{name}` stands for a parameter. */
+  /** The effect of leaving this parameter out. `{name}` stands for a parameter. */
   readonly noteWithoutValue?: string;
 }
 

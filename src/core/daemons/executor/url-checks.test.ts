@@ -176,7 +176,7 @@ test('a monitor that on-fail has left running succeeds again after an answer', (
   assert.deepEqual(bench.play('serves'), ['check serves', 'result 2 monitor 0/0']);
 });
 
-test('one request is pending at a time, and the one that was due follows it', () => {
+test('one request is pending at a time, and an overdue request follows it', () => {
   const bench = new CheckBench();
   const { pending } = bench;
   bench.advanceTo(INTERVAL);
