@@ -33,7 +33,11 @@ for (const [title, outputs, expected] of [
   ['it lacks its address', { ownAddresses: '10.0.1.1' }, /no interface that is up has the address 10.0.0.1/],
   ['it has a wrong address for a peer', { names: 'node2 10.9.9.9' }, /node2 resolves to 10.9.9.9/],
   ['it has another key', { key: 'digest 2' }, /different keys/],
-  ['it has not loaded its key', { key: 'digest 1\nchanged key' }, /key of node1 was written after/],
+  [
+    'it has not loaded its key',
+    { key: 'digest 1\nchanged key' },
+    /key of node1 was written after .*"crm corosync reload" there/,
+  ],
   ['it has no key', { ...STOPPED, key: 'missing /etc/key' }, /copy \/etc\/key/],
   ['it has another cipher', { edit: ['aes256', 'aes128'] }, /differs in totem.crypto_cipher;/],
   ['it has another id for a peer', { edit: ['nodeid: 3', 'nodeid: 7'] }, /differs in nodelist;/],

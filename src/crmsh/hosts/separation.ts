@@ -244,7 +244,7 @@ function blameNetwork(peer: Peer, other: Peer): Cause | undefined {
     ? { kind: 'network', text: `${pair}, although their settings agree: ${firewall}` }
     : {
         kind: 'key',
-        text: `${pair}: the key of ${stale.name} was written after the start of Corosync; restart the cluster there. Otherwise ${firewall}`,
+        text: `${pair}: the key of ${stale.name} was written after the start of Corosync; when all nodes have it, run "crm corosync reload" there. Otherwise ${firewall}`,
       };
 }
 
