@@ -49,8 +49,8 @@ const listComparisonParagraphs = (): readonly string[] => [
     'those that a parameter names',
     'those that the loaded unit names: its files, its conditions, the values of its variables, and the words of `ExecStart`, also relative to `WorkingDirectory`',
   ]),
-  'A path that the spare lacks is a **warning** if it is declared, a word of the command, or in `/etc` or `/usr`. Any other missing path is a note, and so is another mode, owner or content. Logs, databases, and most of `/var` count only if you declare them. A difference counts once both nodes were checked after the change.',
-  `These also warn if they pass only on the active node: the agent's \`meta-data\`, the right of the account to read the files in its command, a condition that a path does not exist, and the servers' own tests (${formatNames(Object.values(SERVER_TESTS))}). So does another uid of a unit's \`User\`, if its storage moves.`,
+  'A path that the spare lacks is a **warning** if it is declared, a word of the command, or in `/etc` or `/usr`. Any other missing path is a note, and so is another mode, owner or content, and a file that is missing inside a compared folder. Logs, databases, and most of `/var` count only if you declare them. A difference counts once both nodes were checked after the change.',
+  `These also warn if they pass only on the active node: the agent's \`meta-data\`, the right of the account to read the files in its command, a condition that a path does not exist, and the servers' own tests (${formatNames(Object.values(SERVER_TESTS))}). So does another uid of a unit's \`User\`, if its storage moves. A test that fails on the active node, too, is a note.`,
   "A server's test runs as root, and loads the server's modules. It is skipped for a unit with another `User`, and for a server whose storage moves; a note then says so.",
   `The CIB gets no content of a file, only digests with a secret key. For those, the hourly check needs \`/etc/corosync/authkey\`. A folder is one digest, and only \`crm cluster health\` names the files that differ. In a folder, links compare as text, and no mount is entered. The limits are ${MAX_PATHS} paths for a service and ${MAX_FOLDER_ENTRIES.toLocaleString('en')} entries in a folder; a file above ${formatSize(MAX_DIGESTED_BYTES)} is compared by its size.`,
   'The check cannot know that an earlier service creates a file or an account. If that is so, [accept the finding](../operating/health.md#accept-a-finding).',
@@ -76,6 +76,7 @@ const GAPS = [
   'Only a start on that node shows these. `crm cluster drill` or a switchover makes one.',
   formatItems([
     'A missing library, or a file that only the code or the configuration of your program names. Declare such a file in `same-files`.',
+    'A file in the words of a command that the active node has lost, too.',
     'A wrong password, an expired certificate, a firewall, a port in use, too little memory, or a denial by SELinux.',
     'Anything on storage that the cluster mounts, in a container, or in a unit with its own root folder or bind mounts.',
     'A script, a job or a unit of another name that starts your service or mounts its disk.',

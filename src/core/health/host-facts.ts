@@ -65,12 +65,15 @@ const compareCommonFacts = (id: string, spare: CheckedNode, active: CheckedNode)
     const model = active.facts.find(
       other => other.kind === kind && (name === '' ? other.mark === fact.mark : other.name === name),
     );
-    if (model === undefined || (kind !== 'file' && model.value === value)) return [];
+    if (model === undefined) return [];
     switch (kind) {
       case 'test':
-        // A test that fails beside the working service says nothing about a start.
-        return model.value === PASSED ? describeObstacle(id, value) : [];
+        if (value === PASSED) return [];
+        if (model.value === PASSED) return describeObstacle(id, value);
+        // Beside the working service, a test can also fail for a key that only a real start gets.
+        return { level: 'note', text: `the next start of ${id} may fail, also on ${active.name}: ${value}` };
       case 'owner': {
+        if (model.value === value) return [];
         const numbers = `${model.value} on ${active.name}, ${value} on ${spare.name}`;
         const text = `the account ${name} has different numbers (${numbers}), so it cannot read its files after a move`;
         return { level: 'warning', text };
