@@ -21,6 +21,8 @@ export interface SettingsAudit {
   readonly loginRules?: Digests | undefined;
   /** Of a running server: pg_hba.conf has lines for the role of the replication. */
   readonly admitsPeers?: boolean | undefined;
+  /** Of a running server: the places of the login rules with which it would not start again. Their errors can quote a password. */
+  readonly refusedRules?: readonly string[] | undefined;
   /** Their value in the files does not apply before a restart. */
   readonly pendingSettings: readonly string[];
   /** Limits such as `max_connections` that are lower than those of the data, which a start by the agent keeps. */
@@ -56,11 +58,16 @@ const IS_PEER_RULE = `user_name IS NOT DISTINCT FROM '{${REPLICATION_ROLE}}'`;
 const formatDigest = (row: string, source: string): string =>
   `(SELECT encode(sha256(textsend(coalesce(string_agg(ROW(${row})::text, '' ORDER BY ordinality), ''))), 'hex') FROM ${source})`;
 
+/** A rule that only gives a warning, such as `hostssl` without TLS, has a type. Only PostgreSQL 16 and later include files. */
+const LIST_REFUSED_RULES = `SELECT format('line %s of %s', line_number, coalesce(to_jsonb(rule) ->> 'file_name', current_setting('hba_file')))
+  FROM pg_hba_file_rules rule WHERE type IS NULL`;
+
 /** A read of `pg_file_settings` updates `pending_restart` in its session, so no reload is needed before. */
 const READ_FILES = `SELECT jsonb_build_object(
   'lines', ARRAY(SELECT jsonb_build_object('file', sourcefile, 'name', lower(name), 'value', setting)
     FROM pg_file_settings WHERE name IS NOT NULL ORDER BY seqno),
   'admitsPeers', EXISTS (SELECT FROM pg_hba_file_rules WHERE ${IS_PEER_RULE}),
+  'refusedRules', ARRAY(${LIST_REFUSED_RULES}),
   'logins', jsonb_build_object(
     'pg_hba.conf', ${formatDigest(
       'type, database, user_name, address, netmask, auth_method, options',
@@ -72,6 +79,7 @@ SELECT jsonb_agg(jsonb_build_object('name', name, 'source', source)) FROM pg_set
 interface Files {
   readonly lines: readonly { readonly file: string; readonly name: string; readonly value: string }[];
   readonly admitsPeers: boolean;
+  readonly refusedRules: readonly string[];
   readonly logins: Digests;
   readonly pending: readonly { readonly name: string; readonly source: string }[];
 }
@@ -119,6 +127,7 @@ export function auditSettings(instance: Instance): SettingsAudit {
     furtherSettings: files && digestSharedLines(files),
     loginRules: files?.logins,
     admitsPeers: files?.admitsPeers,
+    refusedRules: files?.refusedRules,
     pendingSettings: pending.map(({ name }) => name),
     loweredLimits,
     hasSlotName: read('primary_slot_name') !== '',

@@ -100,6 +100,17 @@ test('the audit of running servers', REQUIRES_POSTGRESQL, async context => {
     append(b, 'host.conf', "log_directory = '../data.logs'");
     assert.equal((await audit(b)).logsIntoData, false);
   });
+  await context.test(
+    'names a login rule that prevents a start, but not one that only gives a warning',
+    async () => {
+      append(b, 'data/pg_hba.conf', 'hostssl all all 192.0.2.0/24 reject');
+      await restart(b);
+      assert.deepEqual((await audit(b)).refusedRules, []);
+      b.shell("sed -i '2i host shop report 192.0.2.0/24 hunter2' data/pg_hba.conf");
+      assert.match((await audit(b)).refusedRules.join(), /^line 2 of \S+\/data\/pg_hba.conf$/);
+      assert.doesNotMatch(JSON.stringify(await audit(b)), /hunter2/);
+    },
+  );
   await context.test('has no settings, but the error of the server, after a wrong name', async () => {
     append(a, 'host.conf', 'shared_bufers = 3MB');
     const { audit, problems } = await performSetup({ ...a.parameters, audits: true });

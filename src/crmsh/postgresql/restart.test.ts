@@ -132,6 +132,16 @@ test('no copy stops while the primary cannot read its settings', async () => {
   assert.equal(hosts.cib, cib);
 });
 
+test('a wrong login rule on the primary is refused before any copy stops', async () => {
+  const hosts = new DatabaseHosts();
+  hosts.copies.a.audit = { ...AUDIT, settings: { port: '1' }, refusedRules: ['line 9 of /etc/pg_hba.conf'] };
+  const { cib } = hosts;
+  const { status, errors } = await hosts.crm('resource restart postgresql', { force: false });
+  assert.match(errors, /settings on a have an error: line 9 of \/etc\/pg_hba.conf is no valid login rule/);
+  assert.equal(status, 1);
+  assert.equal(hosts.cib, cib);
+});
+
 test('a word that is no resource is refused before the first restart', async () => {
   const hosts = new DatabaseHosts();
   const { status, errors } = await hosts.crm('resource restart postgresql b', { force: false });

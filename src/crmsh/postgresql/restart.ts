@@ -14,10 +14,12 @@ import { isStreaming, nameAttributes } from '../../core/postgresql/attributes.ts
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute } from '../../core/xml/element.ts';
+import type { HostFacts } from '../../postgresql/setup.ts';
 import { withClient } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
 import { type AuditedPrimary, confirmOnTerminal } from './audits.ts';
 import { findRecord } from './database.ts';
+import { type Audited, describeRefusedRules } from './settings-findings.ts';
 
 /** Longer than the timeouts of a stop and a start together. */
 const TRIAL_MS = 240_000;
@@ -120,6 +122,14 @@ async function runTrial(
   return awaitTrial(client, { id, server, primary, standby, before });
 }
 
+/** The trial on a standby would miss an error that only the primary has. */
+function findSettingErrors(facts: Audited & HostFacts): readonly string[] | undefined {
+  // Such a primary cannot reload either, so its commits would wait for the stopped standby.
+  if (facts.audit && Object.keys(facts.audit.settings).length === 0) return facts.problems;
+  const rules = describeRefusedRules(facts);
+  return rules.length === 0 ? undefined : rules;
+}
+
 /** Returns whether all copies may be restarted. */
 export async function tryStandbyFirst(
   session: Session,
@@ -135,12 +145,10 @@ export async function tryStandbyFirst(
     warn('the restart is forced');
     return true;
   }
-  // Such a primary cannot reload either, so its commits would wait for the stopped standby.
-  if (!isExpectedFailure(facts) && facts.audit && Object.keys(facts.audit.settings).length === 0)
+  const errors = isExpectedFailure(facts) ? undefined : findSettingErrors(facts);
+  if (errors !== undefined)
     return session.error(
-      [`${id} was not restarted, because the settings on ${primary} have an error`, ...facts.problems].join(
-        ': ',
-      ),
+      [`${id} was not restarted, because the settings on ${primary} have an error`, ...errors].join(': '),
     );
   return withClient(session, async client => {
     const result = await runTrial(client, database);

@@ -7,10 +7,17 @@ export interface Audited {
   readonly audit?: Audit | undefined;
 }
 
+export const describeRefusedRules = ({ audit }: Audited): readonly string[] =>
+  (audit?.refusedRules ?? []).map(
+    place =>
+      `${place} is no valid login rule, so the server would not start again; the view pg_hba_file_rules has the error`,
+  );
+
 /** The settings of one host that do not have the effect that a person expects. */
-export function listSettingWarnings({ audit }: Audited): readonly string[] {
-  const { hasSlotName, logsIntoData, misreadLines = [] } = audit ?? {};
+export function listSettingWarnings(copy: Audited): readonly string[] {
+  const { hasSlotName, logsIntoData, misreadLines = [] } = copy.audit ?? {};
   return [
+    ...describeRefusedRules(copy),
     ...(hasSlotName ? ['primary_slot_name has no effect, because the standbys use no slots; delete it'] : []),
     ...(logsIntoData
       ? [
