@@ -176,6 +176,14 @@ test('a fencing does not wait for another node after the loss of a ticket', () =
   assert.deepEqual(listActions(load(deferred, LOST_TICKET), 'stonith'), ['a']);
 });
 
+test('a fencing that waits does not count after its failure has ended, unless its node has left', () => {
+  const waiting = { isDeferred: true };
+  assert.deepEqual(listFenced(afterFencings(RUNNING, ['a'], waiting)), []);
+  assert.deepEqual(listFenced(afterFencings(inject(RUNNING, { nodesDown: ['b'] }, now), ['b'], waiting)), [
+    'b',
+  ]);
+});
+
 test('one fencing is dropped after an hour of good running, and two of one node stay', () => {
   const list = (cib, delayMs) =>
     healAfter(afterFencings(cib, ['a', 'b', 'b']), delayMs).notes.fenced.map(({ node }) => node);

@@ -70,6 +70,9 @@ function listStopsOnLostGuests(status: ClusterStatus): readonly FailedOperation[
   );
 }
 
+const isRecorded = (status: ClusterStatus, failure: FencedFailure): boolean =>
+  listRecordsAt(status, failure).some(({ transitionKey }) => transitionKey === failure.result);
+
 const isOfSameBoot = (
   left: Pick<FencedFailure, 'incarnation'>,
   right: Pick<FencedFailure, 'incarnation'>,
@@ -88,7 +91,7 @@ function deferFencings(plan: Schedule, fenced: readonly FencedFailure[]): readon
     failure =>
       members.some(({ name, online, shutdown }) => name === failure.node && online && !shutdown) &&
       !holdsLostTicket(plan, failure.node) &&
-      listRecordsAt(status, failure).some(({ transitionKey }) => transitionKey === failure.result),
+      isRecorded(status, failure),
   );
   const targets = new Set(open.map(({ node }) => node));
   const lost = listLostMembers(status).filter(name => !targets.has(name));
@@ -177,6 +180,9 @@ function isInForce(status: ClusterStatus, failure: FencedFailure): boolean {
   const failures = instances[0] === undefined ? [] : listFencedFailures(status, instances[0]);
   // The node was removed, or the resource has a new definition.
   if (!status.nodeByName.has(failure.node) || !failures.includes(failure)) return false;
+  // The failure has expired while its fencing waited, so that fencing never takes place.
+  if (failure.isDeferred && status.nodeByName.get(failure.node)?.online && !isRecorded(status, failure))
+    return false;
   if (failure.isCounted || failure.isDeferred || isBraked(failures, failure.node)) return true;
   // Two fencings a year apart are no loop.
   const nodes = instances.filter(isWorking).flatMap(({ activeOn }) => activeOn);
