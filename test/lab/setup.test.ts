@@ -46,7 +46,7 @@ testOnHosts(
     const join = () => hosts.execute('node3', 'crm cluster join -y -c node1 -i eth0');
     await hosts.execute(
       'node3',
-      `nft 'add table inet wall; add chain inet wall in { type filter hook input priority 0; }; add rule inet wall in udp dport 5405 drop'`,
+      `nft 'add table inet wall; add chain inet wall in { type filter hook input priority 0; }; add rule inet wall in udp dport 5405-5412 drop'`,
     );
     await assert.rejects(join(), /a firewall may block/);
     assert.equal(await readState(), state);
