@@ -219,3 +219,19 @@ for (const [lonePauses, status, message] of [
     assert.match(result.errors, message);
     assert.ok(pauses >= 2);
   });
+
+test('a start looks again if the votes of one host are older than the status with all nodes', async () => {
+  let pauses = 0;
+  const wrap =
+    (next: CommandRunner): CommandRunner =>
+    async command => {
+      const result = await next(command);
+      const isOld = pauses === 0 && command.host === 'node2';
+      return isOld ? { ...result, output: result.output.replace(/^ +3 +1 .*\n/m, '') } : result;
+    };
+  const cluster = stopNodes(new ModelCluster(3), 'node1', 'node2', 'node3');
+  const shell = createModelShell(cluster, { wrap, onWait: () => pauses++ });
+  const { status, errors } = await shell.crm('cluster start --all');
+  assert.equal(status, 0, errors);
+  assert.equal(pauses, 1);
+});

@@ -86,7 +86,7 @@ export async function controlServices(
   const ok = reportResults(session, last, goal);
   if (apart.length > 0)
     return session.error(
-      `${listNames(apart)} have started, but have not met; "crm cluster health" checks their network`,
+      `${listNames(selected)} have started, but have not met; "crm cluster health" checks their network`,
     );
   if (isEarly)
     session.info(

@@ -94,7 +94,8 @@ function decideStart(now: Situation, goal: ServiceGoal, peers: Peers): Next {
     return startNodes(now, hosts) ?? awaitMeeting(now, hosts) ?? awaitLinks(now, peers) ?? refusal;
   return (
     startNodes(now, hosts) ??
-    (expectsQuorum ? awaitOnline(now, hosts) : (awaitQuorum(now, goal, peers) ?? awaitMeeting(now, hosts))) ??
+    (expectsQuorum ? awaitOnline(now, hosts) : awaitQuorum(now, goal, peers)) ??
+    awaitMeeting(now, hosts) ??
     refusal ??
     awaitVotes(now, hosts)
   );
