@@ -181,7 +181,8 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
     createSimulation('seeds', seeds(1000), 30),
     createSimulation('remotes', `${seeds(300)} --remotes`, 15),
     createSimulation('self-heal', `${seeds(1000)} --self-heal`, 45),
-    createSimulation('self-heal-sweep', '--sweep all --self-heal', 125),
+    createSimulation('self-heal-sweep', '--sweep ordinary --self-heal', 60),
+    createSimulation('healing-sweep', '--sweep healing --self-heal', 60),
     createWorkstation('macos'),
     createWorkstation('alpine'),
     // It builds dist/ again, which other jobs read.

@@ -14,7 +14,7 @@ const HELP = `Simulates clusters with random faults and checks that services and
 
 Usage: npm run sim -- OPTION...
 
-  --sweep NAMES   repeat these operations, or "all", with each fault at each step
+  --sweep NAMES   repeat these operations with each fault at each step; or "ordinary", "healing" or "all"
   --pairs N       with --sweep: draw N pairs of faults instead, from --seed
   --inject STEP=FAULT,...  with --sweep: run one trial, and print its steps
 
@@ -32,10 +32,10 @@ Usage: npm run sim -- OPTION...
   --bug NAME      add a deliberate bug to the daemons
   --bugs          for each deliberate bug, print the first seed that detects it
 
-Operations:
+Ordinary operations:
   ${Object.keys(OPERATIONS).join('\n  ')}
 
-Further operations with --self-heal:
+Operations of the healing, with --self-heal:
   ${Object.keys(HEALING_OPERATIONS).join('\n  ')}
 
 Deliberate bugs:

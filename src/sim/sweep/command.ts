@@ -1,6 +1,7 @@
 /** `npm run sim -- --sweep` */
 import { formatCounts } from './allowances.ts';
 import { listFaults } from './faults.ts';
+import { OPERATIONS } from './operations.ts';
 import { drawPairs, type Finding, listOperations, type NamedOperation, sweepSingleFaults } from './sweep.ts';
 import { type Injection, runTrial } from './trial.ts';
 
@@ -11,7 +12,8 @@ export function runSweep(options: ReadonlyMap<string, string>, print: Print): bo
   const [list = '', injections, pairs] = ['--sweep', '--inject', '--pairs'].map(name => options.get(name));
   const all = listOperations({ selfHeal: options.has('--self-heal') });
   const allNames = all.map(({ name }) => name);
-  const names = list === 'all' ? allNames : list.split(',').map(name => choose(name, allNames));
+  const groups = Map.groupBy(allNames, (name): string => (name in OPERATIONS ? 'ordinary' : 'healing'));
+  const names = groups.set('all', allNames).get(list) ?? list.split(',').map(name => choose(name, allNames));
   const operations = names.flatMap(name => all.filter(operation => operation.name === name));
   if (injections !== undefined) return operations.every(operation => showTrial(operation, injections, print));
   if (pairs === undefined)
