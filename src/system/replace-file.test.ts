@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { lstatSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { interceptFlushes } from '../../test/support/hosts/flushes.ts';
 import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { replaceFile, replaceFileSync, TEMPORARY_SUFFIX } from './replace-file.ts';
 
@@ -17,6 +18,15 @@ for (const replace of [replaceFile, replaceFileSync]) {
     }
     assert.equal(readFileSync(`${folder}/other`, 'utf8'), 'other');
     assert.ok(!readdirSync(folder).includes('missing'));
+  });
+
+  test(`${replace.name} flushes the new content while the old file is in place`, async context => {
+    const path = `${createTestFolder(context)}/file`;
+    writeFileSync(path, 'old');
+    const flushes = [];
+    await interceptFlushes(context, ({ size }) => flushes.push([size, readFileSync(path, 'utf8')]));
+    await replace(path, 'newer');
+    assert.deepEqual(flushes, [['newer'.length, 'old']]);
   });
 
   test(`${replace.name} leaves no temporary file after an error`, async context => {

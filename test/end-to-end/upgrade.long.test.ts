@@ -128,7 +128,7 @@ async function replacePacemakerds({
 
   await context.test('a failure of pacemakerd on the DC', async () => {
     const webServer = demo.findWebServer();
-    assert.ok(webServer !== undefined);
+    assert.ok(webServer !== undefined, demo.readLogs());
     await journal.expectNoInterruption(async () => restartPacemakerd(await demo.findDc(), 'SIGKILL'));
     assert.deepEqual(demo.findWebServer(), webServer);
   });

@@ -7,6 +7,7 @@ import { after, before, describe, test } from 'node:test';
 import { Cluster } from './cluster.ts';
 import { downloadPackage } from './debian-packages.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { listMissingFiles } from './package-contents.ts';
 import { installKey } from './remote-daemons.ts';
 
 const PACKAGING = join(import.meta.dirname, '../../packaging');
@@ -69,10 +70,13 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     assert.match(await readShell(), /pacemaker-ts/);
   });
 
-  test('the package contains the manual and the licences of its libraries', async () => {
+  test('no .deb lacks a file', () => {
+    assert.deepEqual(listMissingFiles(deb, 'cluster', 'deb'), []);
+    assert.deepEqual(listMissingFiles(buildRemote('deb'), 'remote', 'deb'), []);
+  });
+
+  test('the package contains the licences of its libraries', async () => {
     const folder = '/usr/share/doc/pacemaker-ts';
-    const files = await run(`dpkg-deb --contents ${deb}`);
-    assert.ok(files.includes(`${folder}/docs/operating/security.md`));
     const licences = await run(
       `dpkg-deb --fsys-tarfile ${deb} | tar xO .${folder}/third-party-licenses | grep ^====`,
     );
@@ -185,6 +189,11 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     const install = `rpm --upgrade --replacepkgs --nodeps ${buildRemote('rpm')}`;
     await run(install);
     await exerciseRemote({ upgrade: install, remove: 'rpm --erase --nodeps pacemaker-ts-remote' });
+  });
+
+  test('no .rpm lacks a file', need('/usr/bin/rpmbuild'), () => {
+    assert.deepEqual(listMissingFiles(rpm ?? buildRpm(), 'cluster', 'rpm'), []);
+    assert.deepEqual(listMissingFiles(buildRemote('rpm'), 'remote', 'rpm'), []);
   });
 
   test('rpmlint reports no error', need('/usr/bin/rpmlint'), () => {
