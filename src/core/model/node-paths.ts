@@ -43,6 +43,9 @@ export const NODE_FOLDER_VARIABLE = 'PCMK_node_folder';
  */
 export const NODE_PROCESS_VARIABLE = 'PCMK_process_of_node';
 
+/** The key of the connections to remote nodes, unless `PCMK_authkey_location` names another file. */
+export const REMOTE_KEY_FILE = '/etc/pacemaker/authkey';
+
 const SYSTEM_PATHS: NodePaths = {
   configurationFile: '/etc/pacemaker/node.json',
   clientSocket: '/run/crm/pacemakerd.socket',

@@ -1,5 +1,6 @@
 /** The variables that systemd gives to the daemons of a host. They name the files of its keys, and the port for remote nodes. */
 
+import { REMOTE_KEY_FILE } from '../../core/model/node-paths.ts';
 import type { Probe } from '../../observation/observe.ts';
 import type { HostResult } from '../../system/ssh/host-command.ts';
 import { parseEnvironmentFile, type Variables } from '../../system/systemd/environment-file.ts';
@@ -13,8 +14,7 @@ export const probeSetting = (name: string): Probe<string> => ({
   read: output => parseEnvironmentFile(output)[name] ?? '',
 });
 
-export const findKeyPath = (settings: Variables): string =>
-  settings.PCMK_authkey_location || '/etc/pacemaker/authkey';
+export const findKeyPath = (settings: Variables): string => settings.PCMK_authkey_location || REMOTE_KEY_FILE;
 
 /** If the host cannot be reached, that is the result, and `act` does not run. */
 export async function runWithSettings(

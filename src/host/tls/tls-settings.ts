@@ -1,9 +1,9 @@
 import { readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { REMOTE_KEY_FILE } from '../../core/model/node-paths.ts';
 import { BlockingQueue, diskOf, SharedReads, waitAtMost } from '../../system/blocking-queue.ts';
 import { TlsSetupError } from './gnutls.ts';
 
-const DEFAULT_KEY_FILE = '/etc/pacemaker/authkey';
 /** TLS has two bytes for the length of a shared key. */
 const MAX_KEY_BYTES = 65_535;
 const MAX_CERTIFICATE_BYTES = 16 * 1024 * 1024;
@@ -50,11 +50,7 @@ export async function readTlsSettings(environment: NodeJS.ProcessEnv): Promise<T
     kind: 'shared-key',
     // Pacemaker offers no ECDHE. Where the system's policy forbids finite-field DH, only plain PSK connects to it.
     priorities: `${PCMK_tls_priorities || 'NORMAL:+ECDHE-PSK'}:+DHE-PSK:+PSK`,
-    key: await readSecretFile(
-      environment.PCMK_authkey_location || DEFAULT_KEY_FILE,
-      'the key',
-      MAX_KEY_BYTES,
-    ),
+    key: await readSecretFile(environment.PCMK_authkey_location || REMOTE_KEY_FILE, 'the key', MAX_KEY_BYTES),
   };
 }
 
