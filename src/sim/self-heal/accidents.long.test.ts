@@ -98,6 +98,7 @@ for (const [seed, title] of [
   [200490, 'a monitor whose failure changes before the fencing counts once for the brake'],
   [6000551, 'a failed probe does not have the on-fail of a monitor, so an attempt follows'],
   [6000961, 'the members that an attempt has started stop after the repeated stop of the last one'],
+  [7000313, 'an address follows an application whose failed stop has just succeeded'],
   [270103510, 'after a fencing, the last node may run another replica of a bundle than before'],
 ])
   test(title, () => assert.equal(run({ seed, hasSelfHeal: true }).violation, undefined));

@@ -1,5 +1,5 @@
 import { stripInstanceNumber } from '../../core/model/names.ts';
-import type { NodeStatus } from '../../core/status/cluster-status.ts';
+import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { Families } from '../../core/transition/families.ts';
 import { childrenNamed } from '../../core/xml/element.ts';
@@ -57,7 +57,8 @@ export class RetryChecker extends Checker {
     const world = this.#world;
     const isRunning =
       rest.copies.has(`${service} ${node}`) && world.truth.roleOn(service, node) !== undefined;
-    if (!isRunning || isAddressOfDownService(rest.status, service)) world.verdicts.judge('healing-stop');
+    if (!isRunning || isAddressOfDownService(this.#readPresentStatus(rest), service))
+      world.verdicts.judge('healing-stop');
     else if (this.#isPrimaryOutscored(service, rest)) world.verdicts.excuse('outscored-primary');
     else
       world.fail(
@@ -66,9 +67,15 @@ export class RetryChecker extends Checker {
       );
   }
 
+  /** The status of the rest has an application as active whose failed stop has succeeded since. */
+  #readPresentStatus({ status }: Rest): ClusterStatus {
+    return readClusterStatus({ cib: readCibOfDc(this.#world) ?? status.cib, now: status.now });
+  }
+
   /** In the family of the service, an agent has given a replica its first promotion score, and that is above the primary's. */
-  #isPrimaryOutscored(service: string, { status }: Rest): boolean {
-    const { nodes } = readClusterStatus({ cib: readCibOfDc(this.#world) ?? status.cib, now: status.now });
+  #isPrimaryOutscored(service: string, rest: Rest): boolean {
+    const { status } = rest;
+    const { nodes } = this.#readPresentStatus(rest);
     const families = new Families(childrenNamed(status.cib, 'configuration'));
     return listPrimitives(status).some(({ id, role, activeOn: [primary] }) => {
       if (role !== 'Promoted' || families.of(id) !== families.of(service)) return false;
