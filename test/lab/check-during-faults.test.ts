@@ -84,7 +84,7 @@ async function recoverDuringHang(hosts: Hosts): Promise<void> {
     await hosts.execute('node1', 'crm --wait resource restart shop');
     assert.match(
       await check,
-      /^WARNING: node1: the check is incomplete: no answer about \/srv\/reports.*\n$/,
+      /^WARNING: node1: the check is incomplete: no answer about a path in \/srv within.*\n$/,
     );
     console.log(`the recovery took ${recovery} ms, and the check ${Date.now() - begin} ms`);
   } finally {
