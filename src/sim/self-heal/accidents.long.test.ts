@@ -99,6 +99,7 @@ for (const [seed, title] of [
   [6000551, 'a failed probe does not have the on-fail of a monitor, so an attempt follows'],
   [6000961, 'the members that an attempt has started stop after the repeated stop of the last one'],
   [7000313, 'an address follows an application whose failed stop has just succeeded'],
+  [7000787, 'a running address moves to a node on which its monitor has once failed'],
   [270103510, 'after a fencing, the last node may run another replica of a bundle than before'],
 ])
   test(title, () => assert.equal(run({ seed, hasSelfHeal: true }).violation, undefined));

@@ -22,7 +22,8 @@ const isProbe = ({ action, parameters }: AgentRun): boolean =>
  *
  * 1. `healing-stop`: it stops, demotes or migrates no service that was running, and fences no node. An address does not run a
  *    service while the application of its group, which has its own setting, is down.
- * 2. `retry-probe`: it starts a failed service only after new probes on all nodes that do not run it.
+ * 2. `retry-probe`: it starts a failed service only after new probes on all nodes that do not run it. The move of a running
+ *    service is no such start: the first rule judges it.
  * 3. `forbidden-retry`: it does not touch a service that a person has stopped or unmanaged, and starts none whose failure is final,
  *    or that `self-heal` does not cover.
  */
@@ -117,9 +118,15 @@ export class RetryChecker extends Checker {
     const hasFailed = listFailures(status).some(
       failure => failure.resource === stripInstanceNumber(service) && failure.node === node,
     );
-    if (!hasFailed) return;
+    const primitive = findPrimitive(status, service);
+    const isMoving =
+      primitive?.flags.failed === false &&
+      primitive.activeOn.some(
+        ({ name }) => name !== node && this.#world.truth.roleOn(service, name) === undefined,
+      );
+    if (!hasFailed || isMoving) return;
     // The service of a bundle exists only in its containers. A machine runs only on members, and the scheduler probes no other guest.
-    const isMachine = findPrimitive(status, service)?.launched.length !== 0;
+    const isMachine = primitive?.launched.length !== 0;
     const canRun = ({ kind, name }: NodeStatus): boolean => {
       if (service === GUEST_BUNDLE.resource) return name === node;
       return kind === 'cluster' || (kind === 'remote' && !isMachine);
