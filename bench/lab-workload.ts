@@ -16,8 +16,8 @@ export type Figures = ReadonlyMap<string, number>;
 
 const LIMIT_MS = 900_000;
 const POLL_MS = 20;
-/** The compiler, the garbage collector and the comparison of the CIBs work for a while after the last start. */
-const REST_SECONDS = 90;
+/** The compiler, the garbage collector and the comparison of the CIBs work for a while after the last start. A node also checks itself after two minutes. */
+const REST_SECONDS = 150;
 const IDLE_SECONDS = 20;
 const SLOW_START_SECONDS = 30;
 const CRASHES = 3;
