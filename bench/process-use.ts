@@ -1,4 +1,4 @@
-/** What a process of this machine uses. */
+/** The processor time and the memory of a local process, from `/proc`. */
 import { readFileSync } from 'node:fs';
 
 /** Unit of processor times in `/proc`. */

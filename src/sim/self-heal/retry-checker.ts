@@ -118,12 +118,13 @@ export class RetryChecker extends Checker {
     const hasFailed = listFailures(status).some(
       failure => failure.resource === stripInstanceNumber(service) && failure.node === node,
     );
+    if (!hasFailed) return;
     const primitive = findPrimitive(status, service);
     const hosts = new Set<string>(this.#world.truth.activeOn(service).keys());
     const isMoving =
       primitive?.flags.failed === false &&
       primitive.activeOn.some(({ name }) => name !== node && !hosts.has(name));
-    if (!hasFailed || isMoving) return;
+    if (isMoving) return;
     // The service of a bundle exists only in its containers. A machine runs only on members, and the scheduler probes no other guest.
     const isMachine = primitive?.launched.length !== 0;
     const canRun = ({ kind, name }: NodeStatus): boolean => {
