@@ -5,7 +5,7 @@
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { RunningDemo } from '../test/end-to-end/running-demo.ts';
-import { readMemory, readProcessorMs } from './process-use.ts';
+import { readMemory, readProcessorMs } from '../test/support/hosts/process-use.ts';
 
 const SECONDS = Number(process.argv[2] ?? 60);
 

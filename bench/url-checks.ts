@@ -12,7 +12,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { RunningDemo } from '../test/end-to-end/running-demo.ts';
-import { readMemory, readProcessorMs } from './process-use.ts';
+import { readMemory, readProcessorMs } from '../test/support/hosts/process-use.ts';
 
 const SECONDS = Number(process.argv[2] ?? 60);
 const SERVICES = 100;

@@ -13,6 +13,7 @@ import { attribute, element, idOf, withAttributes, type XmlElement } from '../..
 import { select, type TreePath } from '../../src/core/xml/select.ts';
 import { ClientListener } from '../../src/host/ipc/client-listener.ts';
 import { createLargeCib } from '../support/data/large-cib.ts';
+import { readMemory, readProcessorMs } from '../support/hosts/process-use.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 
@@ -61,14 +62,9 @@ export class LargeCluster {
   }
 
   readServerUsage(): { readonly memoryMiB: number; readonly processorMs: number } {
-    const fields = readFileSync(`/proc/${this.#server?.pid}/stat`, 'utf8')
-      .replace(/.*\) /, '')
-      .split(' ')
-      .map(Number);
-    return {
-      memoryMiB: Math.round((fields[21] ?? 0) / 256),
-      processorMs: 10 * ((fields[11] ?? 0) + (fields[12] ?? 0)),
-    };
+    const pid = this.#server?.pid;
+    if (pid === undefined) throw new Error('pacemaker-web has not started');
+    return { memoryMiB: Math.round(readMemory(pid)), processorMs: readProcessorMs(pid) };
   }
 
   /** Makes a start pending, or completes it. */
