@@ -15,6 +15,10 @@ export function testOnHosts(
   const skip = findObstacle() ?? (missing === undefined ? false : `${missing} is not installed`);
   test(title, { skip, timeout: 3_600_000 }, async context => {
     const hosts = await Hosts.start(count);
+    // A subtest that fails throws no error in the body.
+    context.afterEach(subtest => {
+      if (subtest.error) context.diagnostic(hosts.saveLogs());
+    });
     try {
       await body(hosts, context);
     } catch (error) {
