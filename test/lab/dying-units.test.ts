@@ -29,7 +29,10 @@ const OWN_UNITS = {
 const PACKAGE_UNITS = ['cron', 'haproxy', 'nginx', 'mariadb', 'redis-server', 'prometheus', 'rsync'];
 const COPIES = PACKAGE_UNITS.map(name => `copy-${name}`);
 
-/** The program is replaced. So are the settings without which it could not run. */
+/**
+ * The program is replaced. So are the settings without which it could not run.
+ * A refused start takes a second: the first attempt is on the node with the oldest failure, and the CIB has whole seconds.
+ */
 const REPLACEMENT = `[Unit]
 ConditionPathExists=
 [Service]
@@ -38,7 +41,7 @@ User=root
 PIDFile=
 NoExecPaths=
 ExecStartPre=
-ExecStartPre=+test ! -e /run/refuse
+ExecStartPre=+sh -c 'test ! -e /run/refuse || ! sleep 1'
 ExecStartPost=
 ExecStart=
 ${run('false')}
