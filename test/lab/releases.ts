@@ -14,6 +14,7 @@ export const RELEASES = {
   '0.4.0': 'c8cba41c',
   '0.5.0': '5eadc349',
   '0.6.0': '810fda9e',
+  '0.7.0': '653a6678',
 } as const;
 
 /** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */

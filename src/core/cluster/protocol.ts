@@ -2,7 +2,7 @@
 import type { NodeName } from '../model/names.ts';
 import type { Greeting, ProcessKey, Protocol } from './process-frames.ts';
 
-export const PROTOCOL: Protocol = { version: 4, oldest: 3 };
+export const PROTOCOL: Protocol = { version: 5, oldest: 3 };
 
 /** The first protocol with each ability. An entry is deleted, with the code for its absence, when `oldest` reaches it. */
 const ABILITIES = {
