@@ -2,10 +2,11 @@
 import { USAGE } from '../../src/crmsh/arguments.ts';
 import { METRICS } from '../../src/web/metric-definitions.ts';
 import { listEventParagraphs } from './event-page.ts';
-import { formatTable } from './markdown.ts';
+import { escapeText, formatTable } from './markdown.ts';
 import { createOptionPart } from './option-pages.ts';
 import type { Block, Part } from './page.ts';
 import { listProblemParagraphs } from './problem-page.ts';
+import { listRecipeParagraphs } from './recipe-page.ts';
 import { listRequirementParagraphs } from './requirements-page.ts';
 import { createShellPage } from './shell-page.ts';
 
@@ -35,8 +36,6 @@ const OPTION_SCOPES = [
     'In `/etc/default/pacemaker` (on RHEL and SUSE: `/etc/sysconfig/pacemaker`). The daemons read them at their start.',
   ],
 ] as const;
-
-const escapeText = (text: string): string => text.replace(/[*<[\\]/g, '\\$&');
 
 const formatVerbatim = (text: string): string => `\`\`\`text\n${text.trimEnd()}\n\`\`\``;
 
@@ -108,6 +107,7 @@ export async function createReferencePages(): Promise<ReadonlyMap<string, string
     events: listEventParagraphs(),
     options: listOptionParagraphs(),
     shell: await listShellParagraphs(),
+    recipes: listRecipeParagraphs(),
     metrics: listMetricParagraphs(),
     requirements: listRequirementParagraphs(),
   };

@@ -1,7 +1,7 @@
 /** The configurations that the pages of the manual create. */
 import assert from 'node:assert/strict';
 import { TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
-import { createStatements } from '../../src/crmsh/commands/script.ts';
+import { fillScript } from '../../src/crmsh/commands/script.ts';
 import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
 import { readFile, readPage } from './pages.ts';
 
@@ -11,8 +11,8 @@ const CHANGE =
   /^crm (?:script run (?!postgresql-restore)(.*)(?<!--plan)|configure (?:load update - <<END\n([\s\S]*?)^END|load update \S+\/(docs\/\S+)|((?:primitive|group|clone|location|colocation|order|property|fencing_topology) .*)))$/gm;
 
 function fillRecipe(words: string): string {
-  const text = createStatements(words.split(' '), RECIPES);
-  return typeof text === 'string' ? text : assert.fail(text.message);
+  const filled = fillScript(words.split(' '), RECIPES);
+  return filled.ok ? filled.text : assert.fail(filled.message);
 }
 
 /** The statements of each command in the `sh` blocks of a page, in crm syntax. */

@@ -1,11 +1,7 @@
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
-import {
-  type FilledTemplate,
-  fillTemplate,
-  TEMPLATES,
-  type Template,
-} from '../../core/crm-language/recipes/templates.ts';
+import { describeNeed, type Template } from '../../core/crm-language/recipes/definition.ts';
+import { type FilledTemplate, fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import { readValues } from '../../core/crm-language/recipes/values.ts';
 import { commitDraft, reportProblems } from '../cib/commit.ts';
 import { loadStatements } from '../cib/load.ts';
@@ -20,7 +16,7 @@ const DATABASE_SCRIPTS = {
   'postgresql-takeover': TAKEOVER,
   'postgresql-restore': RESTORE,
 };
-const SCRIPTS: typeof TEMPLATES = { ...TEMPLATES, ...DATABASE_SCRIPTS };
+export const SCRIPTS: typeof TEMPLATES = { ...TEMPLATES, ...DATABASE_SCRIPTS };
 
 const isDatabaseScript = (name = ''): boolean => Object.hasOwn(DATABASE_SCRIPTS, name);
 
@@ -38,15 +34,15 @@ function parseCall([name = '', ...words]: readonly string[], templates = SCRIPTS
   return { name, template, values: Object.fromEntries(words.map(word => word.split(/=(.*)/s))) };
 }
 
-function fillScript(words: readonly string[], templates = SCRIPTS): FilledTemplate {
+/** Fills the template with the values on the command line. */
+export function fillScript(words: readonly string[], templates = SCRIPTS): FilledTemplate {
   const call = parseCall(words, templates);
   return isExpectedFailure(call) ? call : fillTemplate(call.name, call.template, call.values);
 }
 
-/** Fills the template with the values on the command line. */
-export function createStatements(words: readonly string[], templates = TEMPLATES): string | Failure {
-  const filled = fillScript(words, templates);
-  return filled.ok ? filled.text : filled;
+/** They go to stderr, so that the output of `verify` stays a text that `configure load` can read. */
+export function reportConditions(session: Session, conditions: readonly string[] = []): void {
+  for (const condition of conditions) session.info(`Condition: ${condition}`);
 }
 
 async function runOnHosts(session: Session, words: readonly string[]): Promise<boolean> {
@@ -55,6 +51,8 @@ async function runOnHosts(session: Session, words: readonly string[]): Promise<b
   const call = session.accept(parseCall(words.filter(word => word !== '--plan')));
   const values = call && session.accept(readValues(call.name, call.template.parameters, call.values));
   if (call === undefined || values === undefined) return false;
+
+  reportConditions(session, call.template.conditions);
   const { runDatabaseScript } = await import('../postgresql/run-script.ts');
   return runDatabaseScript(session, call.name, Object.fromEntries(values), {
     isPlan: words.includes('--plan'),
@@ -81,10 +79,12 @@ function showScript(session: Session, name = ''): boolean {
   session.writeLine(
     `  ${'id'.padEnd(14)} id of the resource (default: ${isDatabaseScript(name) ? 'postgresql' : name})`,
   );
-  for (const [key, { help, default: value, isOptional }] of Object.entries(template.parameters)) {
-    const kind = isOptional ? 'optional' : value === undefined ? 'required' : `default: ${value}`;
-    session.writeLine(`  ${key.padEnd(14)} ${help} (${kind})`);
-  }
+  for (const [key, parameter] of Object.entries(template.parameters))
+    session.writeLine(`  ${key.padEnd(14)} ${parameter.help} (${describeNeed(parameter)})`);
+
+  const { conditions = [] } = template;
+  if (conditions.length > 0) session.writeLine('\nConditions:');
+  for (const condition of conditions) session.writeLine(`  - ${condition}`);
   return true;
 }
 
@@ -108,7 +108,7 @@ export const SCRIPT_LEVEL: Level = {
     show: {
       usage: 'SCRIPT',
       otherWords: ['all'],
-      summary: 'show the parameters of a script',
+      summary: 'show the parameters and the conditions of a script',
       hasPlan: true,
       disturbsProcedures: false,
       run: (session, { words: [, name] }) => showScript(session, name),
@@ -121,9 +121,11 @@ export const SCRIPT_LEVEL: Level = {
       disturbsProcedures: false,
       run: (session, { words: [, ...words] }) => {
         if (isDatabaseScript(words[0])) return runOnHosts(session, [...words, '--plan']);
-        const text = session.accept(createStatements(words, SCRIPTS));
-        if (text !== undefined) session.write(text);
-        return text !== undefined;
+        const filled = session.accept(fillScript(words));
+        if (filled === undefined) return false;
+        session.write(filled.text);
+        reportConditions(session, filled.conditions);
+        return true;
       },
       complete: completeScript,
     },
@@ -137,6 +139,7 @@ export const SCRIPT_LEVEL: Level = {
         if (isDatabaseScript(words[0])) return runOnHosts(session, words);
         const filled = session.accept(fillScript(words));
         if (filled === undefined) return false;
+        reportConditions(session, filled.conditions);
         const problems = await loadStatements(session, filled.text);
         const ok = problems !== undefined && reportProblems(session, problems);
         const isCommitted = ok && (await commitDraft(session, { force: false }));

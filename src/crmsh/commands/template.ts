@@ -11,6 +11,7 @@ import type { Command, Level } from '../session/command.ts';
 import { editFile } from '../session/programs.ts';
 import type { Session } from '../session/session.ts';
 import { getUserPath, readUserFile, writeUserFile } from '../session/settings.ts';
+import { reportConditions } from './script.ts';
 
 const NEW_USAGE = '[CONFIG] TEMPLATE … [params NAME=VALUE …]';
 const KEYWORDS = ['replace', 'update', 'force'];
@@ -130,6 +131,7 @@ export const TEMPLATE_LEVEL: Level = {
       async (session, name, words) => {
         const filled = session.accept(readStatements(session, name));
         if (filled === undefined) return false;
+        reportConditions(session, filled.conditions);
         for (const note of filled.notes) session.info(note);
         const problems = await loadStatements(
           session,

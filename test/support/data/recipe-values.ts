@@ -1,5 +1,5 @@
 /** For tests: valid values for the parameters of a recipe. Other resources are named `site`. */
-import type { Template } from '../../../src/core/crm-language/recipes/templates.ts';
+import type { Template } from '../../../src/core/crm-language/recipes/definition.ts';
 
 export const createExampleValues = ({ parameters }: Template): Record<string, string> =>
   Object.fromEntries(

@@ -2,7 +2,8 @@
 
 import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts';
 import { lookUp } from '../../base/table.ts';
-import { type FilledTemplate, fillTemplate, TEMPLATES, type Template } from './templates.ts';
+import type { Template } from './definition.ts';
+import { type FilledTemplate, fillTemplate, TEMPLATES } from './templates.ts';
 
 const refuseTemplate = (name: string): FilledTemplate =>
   failWith(`unknown template "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`);
@@ -18,13 +19,16 @@ export function createForm(
     const template = lookUp(TEMPLATES, name);
     if (template === undefined) return refuseTemplate(name);
     const id = names.length === 1 ? values.id : `${values.id}-${name}`;
-    sections.push(`[${name}]\nid=${id}\n${formatParameters(template, values)}`);
+    sections.push(`[${name}]\n${formatConditions(template)}id=${id}\n${formatParameters(template, values)}`);
     parameters.push(...Object.keys(template.parameters));
   }
   const unknown = Object.keys(values).find(name => !parameters.includes(name));
   if (unknown !== undefined) return failWith(`unknown parameter ${unknown}; valid: ${parameters.join(', ')}`);
-  return { ok: true, text: sections.join('\n'), notes: [] };
+  return { ok: true, text: sections.join('\n'), conditions: [], notes: [] };
 }
+
+const formatConditions = ({ conditions = [] }: Template): string =>
+  conditions.map(condition => `# Condition: ${condition}\n`).join('');
 
 const formatParameters = ({ parameters }: Template, values: Readonly<Record<string, string>>): string =>
   Object.entries(parameters)
@@ -39,15 +43,17 @@ export function fillForm(form: string): FilledTemplate {
   const sections = parseForm(form);
   if (isExpectedFailure(sections)) return sections;
   let text = '';
+  const conditions: string[] = [];
   const notes: string[] = [];
   for (const { name, values } of sections) {
     const template = lookUp(TEMPLATES, name);
     const filled = template === undefined ? refuseTemplate(name) : fillTemplate(name, template, values);
     if (!filled.ok) return filled;
     text += filled.text;
+    conditions.push(...filled.conditions);
     notes.push(...filled.notes);
   }
-  return { ok: true, text, notes };
+  return { ok: true, text, conditions, notes };
 }
 
 interface Section {

@@ -123,3 +123,23 @@ test('a form keeps the parameters with a hyphen', () => {
   const form = createForm(['application'], { id: 'shop', unit: 'shop', ip: '1.2.3.4', 'self-heal': 'true' });
   assert.match(fillForm(form.text).text, /systemd:shop meta verify-stop=true self-heal=true /);
 });
+
+test('the help, the output and the form of a recipe have its conditions', async context => {
+  const { crm, takeOutput, takeErrors } = createBench(context);
+  const condition = /first run "redis-cli config set appendonly yes"/;
+  await crm('configure', 'property', 'stonith-enabled=false');
+
+  assert.ok(await crm('script', 'show', 'redis'));
+  assert.match(takeOutput().split('\nConditions:\n')[1], condition);
+
+  assert.ok(await crm('script', 'verify', 'redis', 'ip=192.0.2.9'));
+  assert.match(takeErrors(), condition);
+  assert.doesNotMatch(takeOutput(), condition);
+
+  assert.ok(await crm('script', 'run', 'redis', 'ip=192.0.2.9'));
+  assert.match(takeErrors(), condition);
+
+  const form = createForm(['redis'], { id: 'cache', ip: '192.0.2.9' });
+  assert.match(form.text, condition);
+  assert.deepEqual(fillForm(form.text).conditions, TEMPLATES.redis.conditions);
+});

@@ -1,31 +1,11 @@
 /** Ready-made configurations of common services, in crm syntax with parameters. */
 import { type Failure, isExpectedFailure } from '../../base/failure.ts';
 import { quote } from '../words.ts';
+import { ADDRESS, formatCarrierWatch, optional, required, type Template } from './definition.ts';
 import * as types from './parameter-types.ts';
-import { readValues, type TemplateParameter } from './values.ts';
+import { readValues } from './values.ts';
 
-export interface Template {
-  readonly category: string;
-  readonly summary: string;
-  /** Every template also has the parameter `id`: the id of its resource, by default the name of the template. */
-  readonly parameters: Readonly<Record<string, TemplateParameter>>;
-  /** Crm syntax. `{name}` stands for a parameter. If an optional one has no value, its `key={name}` is left out, or else its line. */
-  readonly text: string;
-  /** Another text, if this optional parameter has a value. */
-  readonly variant?: { readonly parameter: string; readonly text: string };
-}
-
-const required = (type: types.ParameterType, help: string): TemplateParameter => ({ type, help });
-const optional = (type: types.ParameterType, help: string): TemplateParameter => ({
-  type,
-  help,
-  isOptional: true,
-});
-
-const ADDRESS = {
-  ip: required(types.ADDRESS, 'IP address, such as 192.0.2.9 or 192.0.2.9/24'),
-  cidr_netmask: optional(types.NETMASK, 'length of the network part, such as 24'),
-};
+export type { Template };
 
 /** `self-heal` stands on primitives only. On a group, it would also cover a file system that somebody adds later. */
 const OWN_ADDRESS = `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta verify-stop=true self-heal=true \\
@@ -37,16 +17,6 @@ order {id}-after-{storage} Mandatory: {storage} {id}`;
 const formatFileSystem = (id: string): string => `primitive ${id} ocf:heartbeat:Filesystem \\
   params device={device} directory={directory} fstype={fstype} options={options} meta verify-stop=true \\
   op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s`;
-
-/**
- * A ban would stop the service when all hosts have lost their carrier, so the rule is a preference. A node without a value gets it, too:
- * otherwise the start or the stop of the watch would move the service.
- */
-const formatCarrierWatch = ({ id, resource }: { readonly id: string; readonly resource: string }): string =>
-  `primitive ${id}-watch ocf:pacemaker:carrier params ip={ip} nic={nic} name=${id} meta self-heal=true \\
-  op start timeout=20s op stop timeout=20s op monitor interval=5s timeout=20s
-clone ${id} ${id}-watch
-location ${id}-preferred ${resource} rule 10000: not_defined ${id} or ${id} ne 0`;
 
 /** The unit has no `self-heal` by default: only its owner can judge whether a start harms a repair of its data. */
 const formatApplication = (members: string): string => `${OWN_ADDRESS}
@@ -251,6 +221,9 @@ clone {id} {id}-server meta promotable=true clone-max={count} promoted-max={coun
   redis: {
     category: 'Database',
     summary: 'Redis with one primary, and an address that follows it',
+    conditions: [
+      'Set "appendonly yes" in redis.conf on all nodes. Without it, a primary that crashes returns with its last dump, and the replicas copy that old state. If a server has data, first run "redis-cli config set appendonly yes" there, and wait until "redis-cli info persistence" shows aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0: a start with that setting ignores the dump.',
+    ],
     parameters: ADDRESS,
     text: `primitive {id}-server ocf:heartbeat:redis params wait_last_known_master=true meta verify-stop=true \\
   op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s op notify timeout=90s \\
@@ -271,14 +244,19 @@ order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   },
 };
 
-/** The user should see the notes when the text is used. */
+/** The user should see the conditions and the notes when the text is used. */
 export type FilledTemplate =
-  | { readonly ok: true; readonly text: string; readonly notes: readonly string[] }
+  | {
+      readonly ok: true;
+      readonly text: string;
+      readonly conditions: readonly string[];
+      readonly notes: readonly string[];
+    }
   | Failure;
 
 /** Checks the values, and puts them into the text. */
 export function fillTemplate(name: string, template: Template, written: types.Values): FilledTemplate {
-  const { parameters, variant } = template;
+  const { parameters, variant, conditions = [] } = template;
   const given = readValues(name, parameters, written);
   if (isExpectedFailure(given)) return given;
   const values = new Map([['id', name], ...given]);
@@ -293,6 +271,7 @@ export function fillTemplate(name: string, template: Template, written: types.Va
   return {
     ok: true,
     text: `${insertValues(filled.replace(/ params(?= \\\n| op | meta )/g, ''), values)}\n`,
+    conditions,
     notes,
   };
 }

@@ -1,6 +1,7 @@
 /** New resources: from the metadata of an agent, or from a recipe. */
 import { type ReactNode, useState } from 'react';
-import { fillTemplate, TEMPLATES, type Template } from '../../../core/crm-language/recipes/templates.ts';
+import type { Template } from '../../../core/crm-language/recipes/definition.ts';
+import { fillTemplate, TEMPLATES } from '../../../core/crm-language/recipes/templates.ts';
 import { splitStatements } from '../../../planning/statements.ts';
 import { draftStore, showEdit } from '../../data/draft.ts';
 import { backend } from '../../data/live.ts';
@@ -88,6 +89,11 @@ function RecipeDialog({ name, template }: { readonly name: string; readonly temp
           required={!isOptional && preset === undefined}
           onChange={({ target }) => setValue(key, target.value)}
         />
+      ))}
+      {template.conditions?.map(condition => (
+        <p key={condition}>
+          <strong>Condition:</strong> {condition}
+        </p>
       ))}
       <pre>{filled.ok ? filled.text : template.text}</pre>
       {filled.ok &&
