@@ -22,6 +22,10 @@ const UNOBSERVABLE: Readonly<Record<string, string>> = {
   'self-heal': 'Pacemaker has no such option. test/lab/night.test.ts runs it.',
   'check-url': 'Pacemaker has no such option. test/lab/url-check.test.ts runs it.',
   'check-restart': 'Like check-url.',
+  'check-timeout': 'Like check-url.',
+  'check-address': 'Like check-url.',
+  'check-attribute': 'Like check-url.',
+  'reset-connections': 'Pacemaker has no such option.',
   'same-files': 'Only the check of a node reads it, which Pacemaker lacks.',
   ...Object.fromEntries(
     ACCEPTANCE_OPTIONS.map(({ name }) => [name, 'Only the health reads it, which Pacemaker lacks.']),

@@ -95,3 +95,22 @@ test('the check is not inherited, a wrong value is ignored, and an unmanaged res
     cut: { checkUrl },
   });
 });
+
+test('the other options of the check count only beside a URL', () => {
+  const others = { 'check-timeout': '1s', 'check-address': '10.0.0.5', 'check-attribute': 'serves' };
+  const checkUrl = 'http://shop.example/';
+  const { table } = read(
+    `${primitive('web', meta({ 'check-url': checkUrl, ...others }))}${primitive('bare', meta(others))}`,
+  );
+  assert.deepEqual(table, {
+    web: { checkUrl, checkTimeoutMs: 1000, checkAddress: '10.0.0.5', checkAttribute: 'serves' },
+  });
+});
+
+test('of the members of a group, only an address gets reset-connections', () => {
+  const address = '<primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/>';
+  const { table } = read(
+    `<group id="g">${meta({ 'reset-connections': 'true' })}${address}${primitive('web')}</group>`,
+  );
+  assert.deepEqual(table, { ip: { resetsConnections: true } });
+});

@@ -2,7 +2,6 @@
 
 import { memoize } from '../base/memoize.ts';
 import { earliest, type Instant } from '../base/time.ts';
-import { isTrue } from '../model/boolean.ts';
 import {
   EMPTY_OPTION_TABLE,
   EXECUTOR_OPTION_NAMES,
@@ -10,10 +9,8 @@ import {
   type ExecutorOptionTable,
   formatBundleKey,
   isAnyOptionOn,
-  readCheckOptions,
   readExecutorOptions,
 } from '../model/executor-options.ts';
-import { classifyAgent } from '../model/known-agents.ts';
 import { findBundleId } from '../model/names.ts';
 import { attribute, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { idIndexOf } from './id-index.ts';
@@ -27,7 +24,7 @@ export interface ConfiguredOptions {
   readonly nextChange: Instant | undefined;
 }
 
-const NAMES: ReadonlySet<string | undefined> = new Set([...EXECUTOR_OPTION_NAMES, 'self-heal', 'check-url']);
+const NAMES: ReadonlySet<string | undefined> = new Set(EXECUTOR_OPTION_NAMES);
 const PARENTS: ReadonlySet<string> = new Set(['group', 'clone', 'master', 'bundle']);
 
 const hasOption = memoize((xml: XmlElement): boolean =>
@@ -58,13 +55,7 @@ export function readOptionTable(cib: XmlElement, time: RuleContext): ConfiguredO
     addMeta(own);
     const ownMeta = new Map(xml.name === 'primitive' ? meta : []);
     for (const ancestor of ancestors) addMeta(ancestor);
-    const triesStop =
-      isTrue(meta.get('self-heal')) && context.agent && classifyAgent(context.agent) === 'route';
-    return {
-      ...readExecutorOptions(meta),
-      ...readCheckOptions({ own: ownMeta, all: meta }),
-      ...(triesStop && { triesStop }),
-    };
+    return readExecutorOptions(meta, { ownMeta, agent: context.agent });
   };
   const visit = (xml: XmlElement, ancestors: readonly XmlElement[]): void => {
     if (xml.name === 'primitive') options.set(idOf(xml) ?? '', read(xml, ancestors));

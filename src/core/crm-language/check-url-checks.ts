@@ -1,4 +1,4 @@
-/** A wrong `check-url` or `check-restart` would leave a service unchecked, while its administrator relies on the check. */
+/** A wrong option of the URL check would leave a service unchecked, while its administrator relies on the check. */
 import { CHECK_OPTION_NAMES, findCheckMistake } from '../model/url-check.ts';
 import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
 import type { Finding } from './check-references.ts';
@@ -52,7 +52,7 @@ export function checkUrlChecks(
     if (message !== undefined)
       return [{ severity: known.has(identify(setting)) ? 'warning' : 'error', object, message }];
     return lacksUrl(setting)
-      ? [{ severity: 'warning', object, message: 'check-restart has no effect without check-url' }]
+      ? [{ severity: 'warning', object, message: `${setting.name} has no effect without check-url` }]
       : [];
   });
 }

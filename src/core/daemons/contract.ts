@@ -328,6 +328,8 @@ export type ExecutorEffect =
       readonly repeatsStop?: true;
       /** Unlike other stops, this one does not run without its secrets. */
       readonly needsSecrets?: true;
+      /** For the start and the stop of an address with `reset-connections`. `timeoutMs` is the time that the action has left. */
+      readonly resetsConnections?: { readonly timeoutMs: number };
     }
   /** Follows each monitor that has found the service active. The world posts the event `hint`, until `unwatch`. */
   | ({ readonly kind: 'watch' } & Service)

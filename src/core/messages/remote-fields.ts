@@ -2,6 +2,7 @@
 
 import { type Failure, failWith } from '../base/failure.ts';
 import { type Duration, milliseconds } from '../base/time.ts';
+import { collectOptions, isAnyOptionOn, listActionFields } from '../model/executor-options.ts';
 import {
   type AttributeValues,
   attribute,
@@ -101,20 +102,13 @@ export const encodeAction = (action: RemoteAction): AttributeValues => ({
   lrmd_rsc_userdata_str: action.userData,
   lrmd_timeout: action.timeout,
   lrmd_rsc_start_delay: action.startDelay,
-  lrmd_monitors_early: action.options?.monitorsEarly,
-  lrmd_kills_service: action.options?.killsService,
-  lrmd_verifies_stop: action.options?.verifiesStop,
+  ...(action.options && listActionFields(action.options)),
   lrmd_first_probe: action.isFirstProbe,
 });
 
 function readOptions(source: XmlElement): RemoteAction['options'] {
-  const monitorsEarly = readFlag(source, 'lrmd_monitors_early');
-  const killsService = readFlag(source, 'lrmd_kills_service');
-  const verifiesStop = readFlag(source, 'lrmd_verifies_stop');
-  return (
-    (monitorsEarly ?? killsService ?? verifiesStop) &&
-    omitUndefined({ monitorsEarly, killsService, verifiesStop })
-  );
+  const options = collectOptions(({ field }) => (field === undefined ? undefined : readFlag(source, field)));
+  return isAnyOptionOn(options) ? options : undefined;
 }
 
 export const readAction = (source: XmlElement): RemoteAction => ({

@@ -35,8 +35,8 @@ export interface RemoteAction extends RemoteOperation {
   readonly startDelay: Duration;
   readonly userData?: string;
   readonly parameters: Readonly<Record<string, string>>;
-  /** Not in Pacemaker. The holder repeats a monitor itself. */
-  readonly options?: Pick<ExecutorOptions, 'monitorsEarly' | 'killsService' | 'verifiesStop'>;
+  /** Not in Pacemaker. Only the options that have a `field`: the holder acts on the others itself. */
+  readonly options?: ExecutorOptions;
   /** Not in Pacemaker. The probe follows a cleanup or a new connection, so the resource is no longer known to be stopped. */
   readonly isFirstProbe?: true;
 }
@@ -126,6 +126,8 @@ export interface RemoteDaemon {
   readonly verifiesStops?: true;
   /** The daemon accepts `request-url`. */
   readonly checksUrls?: true;
+  /** Also its address and its timeout, which 0.7.0 ignores. */
+  readonly takesCheckSettings?: true;
 }
 
 /** Not in Pacemaker: the name of a `notification` with a hint that its resource has failed. */

@@ -1,32 +1,113 @@
-/** The meta-attributes of a resource that make the executor run its agent earlier or once more, or check a URL. */
+/**
+ * The meta attributes on which the executor acts. Each is one row of `EXECUTOR_OPTIONS`, beside its entry in the registry, which has its
+ * default. The key of a row is its name on the executor's socket: an executor outlives an upgrade, so neither that nor a `field` may change.
+ */
 
 import { lookUp } from '../base/table.ts';
 import { seconds } from '../base/time.ts';
 import { isTrue } from './boolean.ts';
 import { parseIntervalOrZero } from './interval.ts';
+import { classifyAgent, isServiceAddress } from './known-agents.ts';
 import { findBundleId, stripInstanceNumber } from './names.ts';
 import { readOption, type Settings } from './options/registry.ts';
-import { findCheckMistake } from './url-check.ts';
+import { CHECK_OPTION_NAMES, findCheckMistake } from './url-check.ts';
 
-export const EXECUTOR_OPTION_NAMES = [
-  'early-monitor',
-  'monitor-retries',
-  'stop-escalation',
-  'verify-stop',
-] as const;
+type Agent = Parameters<typeof classifyAgent>[0];
+
+/** What `pacemaker-remoted` announces at a registration; see `RemoteDaemon`. */
+export type DaemonAbility = 'supportsOptions' | 'checksUrls' | 'takesCheckSettings';
+
+interface OptionRow {
+  /** The meta attribute. */
+  readonly name: string;
+  /** Returns `undefined` if the option is off. The text is valid. */
+  readonly parse: (text: string) => true | number | string | undefined;
+  /** The option causes an action, so it is off for a resource that is unmanaged or in maintenance. */
+  readonly needsManagement?: true;
+  /** The option is off for other agents, to which a group or the defaults can pass it on. */
+  readonly appliesTo?: (agent: Agent) => boolean;
+  /** The option is off on a remote node whose daemon lacks this ability. */
+  readonly ability: DaemonAbility;
+  /** For a flag on which the daemon of a remote node acts: the XML attribute that carries it with each action. */
+  readonly field?: string;
+}
+
+const MAX_MONITOR_RETRIES = 10;
+
+const parseFlag = (text: string): true | undefined => isTrue(text) || undefined;
+const parseKill = (text: string): true | undefined => text.toLowerCase() === 'kill' || undefined;
+const parseText = (text: string): string => text;
+const parseMilliseconds = (text: string): number | undefined => parseIntervalOrZero(text) || undefined;
+const parseRetries = (text: string): number | undefined =>
+  Math.min(Number.parseInt(text, 10), MAX_MONITOR_RETRIES) || undefined;
+
+const EXECUTOR_OPTIONS = {
+  monitorsEarly: {
+    name: 'early-monitor',
+    parse: parseFlag,
+    needsManagement: true,
+    ability: 'supportsOptions',
+    field: 'lrmd_monitors_early',
+  },
+  monitorRetries: { name: 'monitor-retries', parse: parseRetries, ability: 'supportsOptions' },
+  killsService: {
+    name: 'stop-escalation',
+    parse: parseKill,
+    ability: 'supportsOptions',
+    field: 'lrmd_kills_service',
+  },
+  verifiesStop: {
+    name: 'verify-stop',
+    parse: parseFlag,
+    ability: 'supportsOptions',
+    field: 'lrmd_verifies_stop',
+  },
+  resetsConnections: {
+    name: 'reset-connections',
+    parse: parseFlag,
+    appliesTo: isServiceAddress,
+    ability: 'supportsOptions',
+    field: 'lrmd_resets_connections',
+  },
+  /** See `executor/route-trial.ts`, which also needs no ability. */
+  triesStop: {
+    name: 'self-heal',
+    parse: parseFlag,
+    appliesTo: agent => classifyAgent(agent) === 'route',
+    ability: 'supportsOptions',
+  },
+  checkUrl: { name: 'check-url', parse: parseText, ability: 'checksUrls' },
+  restartAfterMs: {
+    name: 'check-restart',
+    parse: parseMilliseconds,
+    needsManagement: true,
+    ability: 'checksUrls',
+  },
+  checkTimeoutMs: { name: 'check-timeout', parse: parseMilliseconds, ability: 'checksUrls' },
+  checkAddress: { name: 'check-address', parse: parseText, ability: 'takesCheckSettings' },
+  checkAttribute: { name: 'check-attribute', parse: parseText, ability: 'checksUrls' },
+} as const satisfies Readonly<Record<string, OptionRow>>;
+
+type OptionKey = keyof typeof EXECUTOR_OPTIONS;
 
 /** An option that is off is absent. */
-export interface ExecutorOptions {
-  readonly monitorsEarly?: true;
-  readonly monitorRetries?: number;
-  readonly killsService?: true;
-  readonly verifiesStop?: true;
-  /** For a route with `self-heal`: see `executor/route-trial.ts`. */
-  readonly triesStop?: true;
-  readonly checkUrl?: string;
-  /** `check-restart` */
-  readonly restartAfterMs?: number;
+export type ExecutorOptions = {
+  readonly [Key in OptionKey]?: NonNullable<ReturnType<(typeof EXECUTOR_OPTIONS)[Key]['parse']>>;
+};
+
+const ROWS = Object.entries(EXECUTOR_OPTIONS) as readonly (readonly [OptionKey, OptionRow])[];
+
+export const EXECUTOR_OPTION_NAMES: readonly string[] = ROWS.map(([, { name }]) => name);
+
+/** `findValue` must return a value of the type of the row. */
+export function collectOptions(findValue: (row: OptionRow, key: OptionKey) => unknown): ExecutorOptions {
+  const entries = ROWS.map(([key, row]) => [key, findValue(row, key)]);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
+
+/** The options that the daemon of a remote node gets with an action, by their XML attributes. */
+export const listActionFields = (options: ExecutorOptions): Readonly<Record<string, true>> =>
+  Object.fromEntries(ROWS.flatMap(([key, { field }]) => (field && options[key] ? [[field, true]] : [])));
 
 /** By the id of a primitive, and by `formatBundleKey` for the containers and addresses of a bundle. */
 export type ExecutorOptionTable = Readonly<Record<string, ExecutorOptions>>;
@@ -37,7 +118,6 @@ export const EMPTY_OPTION_TABLE: ExecutorOptionTable = {};
 /** The exit reason of a start or monitor that has succeeded. */
 export const NO_PARTS_REASON = 'verify-stop finds no process, address or mount of the service';
 
-const MAX_MONITOR_RETRIES = 10;
 /** Before a recurring monitor is repeated. */
 export const MONITOR_RETRY_PAUSE = seconds(1);
 /** For the end of the killed processes. */
@@ -50,31 +130,32 @@ function isManaged(meta: Settings): boolean {
   return (managed === 'default' || isTrue(managed)) && !isTrue(meta.get('maintenance'));
 }
 
-export function readExecutorOptions(meta: Settings): ExecutorOptions {
-  const read = (name: (typeof EXECUTOR_OPTION_NAMES)[number]) => readOption('resource', name, meta).value;
-  const monitorRetries = Math.min(Number.parseInt(read('monitor-retries') ?? '0', 10), MAX_MONITOR_RETRIES);
-  return {
-    ...(isManaged(meta) && isTrue(read('early-monitor')) && { monitorsEarly: true }),
-    ...(monitorRetries > 0 && { monitorRetries }),
-    ...(read('stop-escalation')?.toLowerCase() === 'kill' && { killsService: true }),
-    ...(isTrue(read('verify-stop')) && { verifiesStop: true }),
-  };
+/** Without these facts, only the options are read that each resource can inherit. */
+interface Primitive {
+  /** The meta attributes of the primitive and its template. */
+  readonly ownMeta?: Settings;
+  readonly agent?: Agent | undefined;
 }
 
-/** `own` are the meta attributes of a primitive without the inherited ones, which `all` has. A wrong value counts as absent. */
-export function readCheckOptions({
-  own,
-  all,
-}: {
-  readonly own: Settings;
-  readonly all: Settings;
-}): ExecutorOptions {
-  const read = (name: string): string | undefined =>
-    own.has(name) && findCheckMistake(name, own.get(name) ?? '') === undefined ? own.get(name) : undefined;
-  const checkUrl = read('check-url');
-  if (checkUrl === undefined) return NO_OPTIONS;
-  const restartAfterMs = parseIntervalOrZero(read('check-restart'));
-  return { checkUrl, ...(restartAfterMs > 0 && isManaged(all) && { restartAfterMs }) };
+/** The options of the URL check are not inherited, and a wrong value counts as absent. */
+function readCheckText(name: string, ownMeta: Settings | undefined): string | undefined {
+  const text = ownMeta?.get(name);
+  return text !== undefined && findCheckMistake(name, text) === undefined ? text : undefined;
+}
+
+/** `meta` includes the inherited attributes. */
+export function readExecutorOptions(meta: Settings, { ownMeta, agent }: Primitive = {}): ExecutorOptions {
+  const hasCheck = readCheckText('check-url', ownMeta) !== undefined;
+
+  return collectOptions(({ name, parse, needsManagement, appliesTo }) => {
+    const isCheckOption = CHECK_OPTION_NAMES.includes(name);
+    if (isCheckOption && !hasCheck) return undefined;
+    if (needsManagement && !isManaged(meta)) return undefined;
+    if (appliesTo !== undefined && (agent === undefined || !appliesTo(agent))) return undefined;
+
+    const text = isCheckOption ? readCheckText(name, ownMeta) : readOption('resource', name, meta).value;
+    return text === undefined ? undefined : parse(text);
+  });
 }
 
 export const isAnyOptionOn = (options: ExecutorOptions): boolean => Object.keys(options).length > 0;

@@ -47,3 +47,11 @@ export function parseIntervalOrZero(text: string | undefined): Duration {
   const interval = text === undefined ? undefined : parseInterval(text);
   return milliseconds(interval === undefined ? 0 : Math.min(interval, MAX_INTERVAL));
 }
+
+/** `parseDuration` reads only the beginning of a text, as Pacemaker does: `1.5min` as one second, and `500 milliseconds` as minutes. */
+export function isMisreadDuration(text: string): boolean {
+  if (/^\s*P/i.test(text)) return false;
+
+  const unit = /^\s*[+-]?\d+\s*([a-z]*)\s*$/i.exec(text)?.[1];
+  return unit === undefined || /^m(?!s|in|$)/i.test(unit);
+}

@@ -46,10 +46,46 @@ test('a wrong URL is refused with its reason', () => {
 });
 
 test('check-restart must be a duration', () => {
-  for (const value of ['0', '60', '60s', '2min', 'PT1M'])
+  for (const value of ['0', '60', '60s', '2min', 'PT1M', '500ms', '2 minutes', '1m', '0s'])
     assert.equal(findCheckMistake('check-restart', value), undefined, value);
-  for (const value of ['true', '', '-5s', '5 apples', '1.5min', '1h30m'])
+  for (const value of ['true', '', '-5s', '5 apples', '1.5min', '1h30m', '500 milliseconds', '2 months'])
     assert.match(findCheckMistake('check-restart', value) ?? 'accepted', /must be a duration/, value);
+});
+
+test('a time of the check is at least 100 ms, and only check-restart can be 0', () => {
+  assert.equal(findCheckMistake('check-timeout', '100ms'), undefined);
+  assert.match(findCheckMistake('check-timeout', '0'), /at least 100ms$/);
+  assert.match(findCheckMistake('check-restart', '500us'), /at least 100ms; 0 turns it off$/);
+  assert.match(findCheckMistake('check-timeout', '500 millis'), /must be a duration/);
+});
+
+test('check-address must be the IP address of a host', () => {
+  for (const value of ['10.0.0.5', 'fd00::5'])
+    assert.equal(findCheckMistake('check-address', value), undefined);
+  for (const value of ['', 'shop.example', '10.0.0.5:80', '10.0.0.5/24', '[::1]', '0.0.0.0', '::'])
+    assert.match(
+      findCheckMistake('check-address', value) ?? 'accepted',
+      /^check-address is not valid/,
+      value,
+    );
+});
+
+test('check-attribute must be a name that has no meaning for the cluster', () => {
+  assert.equal(findCheckMistake('check-attribute', 'shop-serves'), undefined);
+  for (const value of [
+    '',
+    'two words',
+    '#health-shop',
+    'terminate',
+    'standby',
+    'master-db',
+    'fail-count-web',
+  ])
+    assert.match(
+      findCheckMistake('check-attribute', value) ?? 'accepted',
+      /^check-attribute is not valid/,
+      value,
+    );
 });
 
 test('other meta attributes are not examined', () => {

@@ -1,10 +1,9 @@
-/** The meta attributes `check-url` and `check-restart`, which ask whether a running service serves. */
+/** The meta attribute `check-url` and its companions, which ask whether a running service serves. */
 
+import { lookUp } from '../base/table.ts';
 import { seconds } from '../base/time.ts';
-import { parseInterval } from './interval.ts';
-import { isIpv4, isIpv6 } from './ip-addresses.ts';
-
-export const CHECK_OPTION_NAMES: readonly string[] = ['check-url', 'check-restart'];
+import { isMisreadDuration, parseInterval } from './interval.ts';
+import { isAddress as isIpAddress, isIpv4, isIpv6 } from './ip-addresses.ts';
 
 export const REQUEST_TIMEOUT = seconds(10);
 /** So many in a row make a service "not serving". */
@@ -51,6 +50,7 @@ export interface CheckTarget {
 
 const MAX_URL_LENGTH = 1000;
 const DEFAULT_PORTS = { http: 80, https: 443, tcp: undefined } as const;
+const ANY_ADDRESS = /^[0.:]+$/;
 const EXAMPLE = 'as in http://127.0.0.1:8080/health';
 
 /** Returns the target, or the reason why the text is no URL of a check. */
@@ -69,7 +69,7 @@ export function parseCheckUrl(text: string): CheckTarget | string {
   if (bracketed !== undefined && !isIpv6(host)) return `${host} is no IPv6 address`;
   if (bracketed === undefined && isAddress && !isIpv4(host)) return `${host} is no IPv4 address`;
   if (!isAddress && !/^[\w-]+(?:\.[\w-]+)*\.?$/.test(host)) return `${host} is no host name`;
-  if (/^[0.:]+$/.test(host)) return `${host} is no address of a host; use 127.0.0.1 or [::1]`;
+  if (ANY_ADDRESS.test(host)) return `${host} is no address of a host; use 127.0.0.1 or [::1]`;
   const port = portText === undefined ? DEFAULT_PORTS[scheme] : Number(/^\d+$/.exec(portText)?.[0]);
   if (port === undefined) return 'tcp:// needs a port, as in tcp://127.0.0.1:5432';
   if (!(port >= 1 && port <= 65_535)) return 'its port must be a number from 1 to 65535';
@@ -77,19 +77,54 @@ export function parseCheckUrl(text: string): CheckTarget | string {
   return rest === '' || rest === '/' ? { scheme, host, isAddress, port, path: '' } : 'tcp:// takes no path';
 }
 
-/** `parseInterval` alone would read `1.5min` as one second. */
-const isWholeDuration = (text: string): boolean =>
-  /^\s*(?:P.*|\d+\s*[a-z]*)\s*$/i.test(text) && parseInterval(text) !== undefined;
+const MIN_CHECK_TIME_MS = 100;
 
-function findReason(name: string, value: string): string | undefined {
-  if (name === 'check-restart' && !isWholeDuration(value))
-    return 'it must be a duration with one whole number, such as 90s or 2min; 0 turns it off';
-  const target = name === 'check-url' ? parseCheckUrl(value) : undefined;
+function examineTime(text: string, { mayBeZero }: { readonly mayBeZero: boolean }): string | undefined {
+  const time = isMisreadDuration(text) ? undefined : parseInterval(text);
+  const zeroNote = mayBeZero ? '; 0 turns it off' : '';
+  if (time === undefined)
+    return `it must be a duration with one whole number and the unit ms, s, min or h, such as 90s${zeroNote}`;
+
+  const isOff = mayBeZero && !/[1-9]/.test(text);
+  return time >= MIN_CHECK_TIME_MS || isOff
+    ? undefined
+    : `it must be at least ${MIN_CHECK_TIME_MS}ms${zeroNote}`;
+}
+
+function examineUrl(text: string): string | undefined {
+  const target = parseCheckUrl(text);
   return typeof target === 'string' ? target : undefined;
 }
 
-/** A sentence on a wrong value of `check-url` or `check-restart`. It does not repeat the value, which can have a password. */
+function examineAddress(text: string): string | undefined {
+  if (!isIpAddress(text))
+    return 'it must be an IP address without a port or brackets, such as 10.0.0.5 or fd00::5';
+  return ANY_ADDRESS.test(text) ? `${text} is no address of a host` : undefined;
+}
+
+/** With the value 1, these would stop, fence or promote something. */
+const CLUSTER_ATTRIBUTES =
+  /^(?:standby|maintenance|shutdown|terminate|site-name|probe_complete|resource-discovery-enabled|pacemaker-web|(?:fail-count|last-failure|master)-.*)$/;
+
+function examineAttribute(text: string): string | undefined {
+  if (!/^[a-z_][\w.-]{0,199}$/i.test(text))
+    return 'it must be a name of letters, digits and the signs - _ . such as shop-serves';
+  return CLUSTER_ATTRIBUTES.test(text) ? `the cluster itself uses the node attribute ${text}` : undefined;
+}
+
+/** Each function returns the reason why a value is wrong. */
+const EXAMINERS: Readonly<Record<string, (text: string) => string | undefined>> = {
+  'check-url': examineUrl,
+  'check-restart': text => examineTime(text, { mayBeZero: true }),
+  'check-timeout': text => examineTime(text, { mayBeZero: false }),
+  'check-address': examineAddress,
+  'check-attribute': examineAttribute,
+};
+
+export const CHECK_OPTION_NAMES: readonly string[] = Object.keys(EXAMINERS);
+
+/** A sentence on a wrong value of an option of the check. It does not repeat a URL, which can have a password. */
 export function findCheckMistake(name: string, value: string): string | undefined {
-  const reason = findReason(name, value);
+  const reason = lookUp(EXAMINERS, name)?.(value);
   return reason && `${name} is not valid: ${reason}`;
 }

@@ -1,6 +1,6 @@
 /** Finds dates, ranges and durations that the scheduler cannot read, or reads only in part. The schema accepts any text there. */
 import { lookUp } from '../../base/table.ts';
-import { parseDuration, parseInterval } from '../../model/interval.ts';
+import { isMisreadDuration, parseDuration, parseInterval } from '../../model/interval.ts';
 import { parseDate } from '../../model/iso8601.ts';
 import { attributePairs, idOf, walk, type XmlElement } from '../../xml/element.ts';
 
@@ -29,8 +29,7 @@ const checkDate = (value: string): string | undefined =>
 
 /** The scheduler stops reading after the first number and its unit, so `1h30m` and `1.5h` are one hour. */
 export function checkDuration(value: string): string | undefined {
-  const isWhole = /^\s*(?:P.*|[+-]?\d+\s*[a-z]*)\s*$/i.test(value);
-  return isWhole && (parseInterval(value) ?? parseDuration(value)) !== undefined
+  return !isMisreadDuration(value) && (parseInterval(value) ?? parseDuration(value)) !== undefined
     ? undefined
     : 'is not a duration; write one whole number and a unit, such as 90s, 5min or 2h';
 }

@@ -2,6 +2,7 @@
 import { memoize } from '../../base/memoize.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import {
+  collectOptions,
   type ExecutorOptions,
   type ExecutorOptionTable,
   findExecutorOptions,
@@ -10,19 +11,19 @@ import {
 import type { ExecutorEffect } from '../contract.ts';
 import { type ExecutorState, isConnectionAction } from './state.ts';
 
-const OWN_ABILITIES = { supportsOptions: true, checksUrls: true } as const;
-
 /** The loss of a connection counts at once. A fence device has no processes. */
 export function getOptions(state: ExecutorState, action: ExecutorAction): ExecutorOptions {
   const options = action.options ?? findExecutorOptions(state.options, action.resource);
   if (options === NO_OPTIONS || action.asker !== 'controller' || isConnectionAction(action))
     return NO_OPTIONS;
-  const daemon = action.node === undefined ? OWN_ABILITIES : state.remoteNodes.get(action.node)?.daemon;
-  if (!daemon?.supportsOptions) return NO_OPTIONS;
-  if (action.agent.standard === 'stonith') return { monitorRetries: options.monitorRetries ?? 0 };
-  if (daemon.checksUrls) return options;
-  const { checkUrl: _, restartAfterMs: __, ...others } = options;
-  return others;
+
+  const usable = action.node === undefined ? options : keepSupportedOptions(state, action.node, options);
+  return action.agent.standard === 'stonith' ? { monitorRetries: usable.monitorRetries ?? 0 } : usable;
+}
+
+function keepSupportedOptions(state: ExecutorState, node: string, options: ExecutorOptions): ExecutorOptions {
+  const daemon = state.remoteNodes.get(node)?.daemon;
+  return collectOptions(({ ability }, key) => (daemon?.[ability] ? options[key] : undefined));
 }
 
 /** Operations after which processes may stay that belong to the service. */

@@ -16,7 +16,7 @@ import { distrustProbe, recordActionEnd, recordActionStart } from './active-reso
 import { reportAlert } from './alerts.ts';
 import { carryHints, countFailure, endWatch, updateWatch } from './early-monitor.ts';
 import { finishMetadataRun } from './metadata.ts';
-import { selectTracking } from './options.ts';
+import { getOptions, selectTracking } from './options.ts';
 import {
   CANCELLED,
   createTimeout,
@@ -84,6 +84,10 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
   const tracking = run.isRouteTrial ? {} : selectTracking(turn.state, action);
   const isVerifiedStop = tracking.stopsService && tracking.listsParts;
+  const isStartOrStop = action.operation === 'start' || action.operation === 'stop';
+  const resetsConnections = isStartOrStop && getOptions(turn.state, action).resetsConnections;
+  const timeLeftMs = run.deadline - turn.env.now;
+
   turn.effects.push({
     kind: 'spawn',
     effect,
@@ -92,7 +96,8 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     parameters: selectParameters(turn, run),
     resource: action.resource,
     ...tracking,
-    ...(isVerifiedStop && { timeLeftMs: run.deadline - turn.env.now }),
+    ...(isVerifiedStop && { timeLeftMs }),
+    ...(resetsConnections && { resetsConnections: { timeoutMs: timeLeftMs } }),
     ...(isVerifiedStop && run.remains !== undefined && { repeatsStop: true }),
     ...(isNeedlessStop(turn.state, run) && { needsSecrets: true }),
   });

@@ -14,8 +14,7 @@ import {
 } from '../../../base/time.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import type { RemoteAction, RemoteAgent, RemoteResult } from '../../../messages/remote.ts';
-import { omitUndefined } from '../../../messages/remote-fields.ts';
-import { extendTimeout, isAnyOptionOn } from '../../../model/executor-options.ts';
+import { collectOptions, extendTimeout, isAnyOptionOn } from '../../../model/executor-options.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import type { EffectId } from '../../contract.ts';
 import { finishMetadataRun } from '../metadata.ts';
@@ -63,8 +62,8 @@ const getTimeout = (run: NodeRun): Duration =>
 /** The options that the daemon acts on. Each repetition of a monitor is a call of its own. */
 function selectOptions({ state }: Turn, run: NodeRun): Pick<RemoteAction, 'options'> {
   if (run.kind !== 'action') return {};
-  const { monitorsEarly, killsService, verifiesStop } = getOptions(state, run.action);
-  const options = omitUndefined({ monitorsEarly, killsService, verifiesStop });
+  const all = getOptions(state, run.action);
+  const options = collectOptions(({ field }, key) => (field === undefined ? undefined : all[key]));
   return isAnyOptionOn(options) ? { options } : {};
 }
 

@@ -63,3 +63,10 @@ test('verify-stop reaches the daemon, and a start on a daemon of 0.3.0 has found
     assert.equal(bench.replies.findLast(({ kind }) => kind === 'result').result.exitReason, reason);
   }
 });
+
+test('reset-connections reaches the daemon', () => {
+  const { bench, finish } = setUp({ supportsOptions: true });
+  bench.request({ kind: 'set-options', options: { web: { resetsConnections: true } } });
+  bench.orderService(10, 'stop');
+  assert.deepEqual(finish(0), { resetsConnections: true });
+});
