@@ -2,9 +2,10 @@
 import { availableParallelism } from 'node:os';
 import process from 'node:process';
 import { describeError } from '../core/base/failure.ts';
+import { hashEffects } from './base/effect-hash.ts';
 import { BUGS } from './bugs.ts';
 import { runInParallel } from './parallel.ts';
-import { type Outcome, run } from './run.ts';
+import { type Outcome, type RunOptions, run } from './run.ts';
 import { runSweep } from './sweep/command.ts';
 import { HEALING_OPERATIONS } from './sweep/healing-operations.ts';
 import { OPERATIONS } from './sweep/operations.ts';
@@ -28,6 +29,7 @@ Usage: npm run sim -- OPTION...
   --remotes       add remote nodes, guest nodes and a bundle with a resource, and their faults
   --executor-options  set early-monitor, monitor-retries and stop-escalation for all resources
   --self-heal     set self-heal, add faults that end by themselves, and make no cleanup; also with --sweep
+  --hash          with --seeds or --sweep: print the hash of all effects of each seed or operation
   --jobs J        number of parallel simulations (default: number of CPU cores)
   --bug NAME      add a deliberate bug to the daemons
   --bugs          for each deliberate bug, print the first seed that detects it
@@ -52,6 +54,7 @@ function parseOptions(words: readonly string[]): Map<string, string> {
         '--help',
         '--bugs',
         '--keep-going',
+        '--hash',
         '--remotes',
         '--executor-options',
         '--self-heal',
@@ -115,6 +118,19 @@ function testBugs(): boolean {
 }
 const MAX_BUG_SEEDS = 500;
 
+/** Runs the seeds one after the other, so that the outputs of two commits can be compared line by line. */
+function printHashes(seeds: string, overrides: Omit<RunOptions, 'seed'>): boolean {
+  const { first, last } = parseRange(seeds);
+  let haveAllPassed = true;
+  for (let seed = first; seed <= last; seed += 1) {
+    const { result, hash } = hashEffects(() => run({ seed, ...overrides }));
+    const failure = result.violation === undefined ? '' : `, FAILED ${result.violation.checker}`;
+    print(`seed ${seed}: effects ${hash}${failure}`);
+    haveAllPassed &&= result.violation === undefined;
+  }
+  return haveAllPassed;
+}
+
 async function main(): Promise<boolean> {
   const options = parseOptions(process.argv.slice(2));
   if (options.has('--help')) {
@@ -151,6 +167,7 @@ async function main(): Promise<boolean> {
   const hours = options.get('--hours');
   const seeds = options.get('--seeds');
   if (hours === undefined && seeds === undefined) throw new Error('no seeds selected. See --help');
+  if (seeds !== undefined && options.has('--hash')) return printHashes(seeds, overrides);
   const newSeed = (Date.now() >>> 4) & 0x3fff_ffff;
   const { first, last } =
     seeds === undefined ? { first: newSeed, last: Number.MAX_SAFE_INTEGER } : parseRange(seeds);

@@ -1,6 +1,7 @@
 import { assert } from '../../core/base/assert.ts';
 import type { Instant } from '../../core/base/time.ts';
 import type { Machine } from '../../core/daemons/contract.ts';
+import { recordEffect } from './effect-hash.ts';
 import type { ScheduledEvent } from './event-queue.ts';
 
 /** How a process is observed. Without it, a process has no trace, and a failure throws. */
@@ -100,18 +101,21 @@ export class Process<State, Event, Effect, Env> {
     const context = this.#context;
     const description = context.describeEvent?.(event);
     if (description !== undefined) context.note?.(`< ${description}`);
+
+    // As on a host, only a tick enforces a timeout.
+    const env = { ...context.env(), isReading: event !== context.tick };
     let effects: readonly Effect[];
     try {
-      // As on a host, only a tick enforces a timeout.
-      const env = { ...context.env(), isReading: event !== context.tick };
       [this.#state, effects] = this.#machine.step(this.#state, event, env);
     } catch (error) {
       if (!(error instanceof Error) || context.fail === undefined) throw error;
       context.fail(`${error.stack ?? error.message}\nafter the event ${description}`);
       return;
     }
+
     for (const effect of effects) {
       if (!this.#isAlive) return;
+      recordEffect(env.now, effect);
       const line = context.describeEffect?.(effect);
       if (line !== undefined) context.note?.(`> ${line}`);
       context.perform(effect);

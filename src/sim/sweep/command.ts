@@ -1,4 +1,5 @@
 /** `npm run sim -- --sweep` */
+import { hashEffects } from '../base/effect-hash.ts';
 import { formatCounts } from './allowances.ts';
 import { listFaults } from './faults.ts';
 import { OPERATIONS } from './operations.ts';
@@ -16,12 +17,14 @@ export function runSweep(options: ReadonlyMap<string, string>, print: Print): bo
   const names = groups.set('all', allNames).get(list) ?? list.split(',').map(name => choose(name, allNames));
   const operations = names.flatMap(name => all.filter(operation => operation.name === name));
   if (injections !== undefined) return operations.every(operation => showTrial(operation, injections, print));
+
+  const runTrials = options.has('--hash') ? reportWithHash : report;
   if (pairs === undefined)
     return operations
-      .map(operation => report(operation.name, sweepSingleFaults(operation), print))
+      .map(operation => runTrials(operation.name, sweepSingleFaults(operation), print))
       .every(Boolean);
   const seed = parseNumber('--seed', options.get('--seed') ?? '1');
-  return report('pairs', drawPairs(operations, { seed, count: parseNumber('--pairs', pairs) }), print);
+  return runTrials('pairs', drawPairs(operations, { seed, count: parseNumber('--pairs', pairs) }), print);
 }
 
 function choose<Word extends string>(word: string, choices: readonly Word[]): Word {
@@ -63,4 +66,10 @@ function report(title: string, findings: Iterable<Finding>, print: Print): boole
   }
   print(`${title}: ${failures} of ${trials} trials failed; allowed: ${formatCounts(allowed)}`);
   return failures === 0;
+}
+
+function reportWithHash(title: string, findings: Iterable<Finding>, print: Print): boolean {
+  const { result, hash } = hashEffects(() => report(title, findings, print));
+  print(`${title}: effects ${hash}`);
+  return result;
 }
