@@ -2,6 +2,8 @@
 
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
+import type { Values } from '../core/crm-language/recipes/parameter-types.ts';
+import { fillNamedTemplate } from '../core/crm-language/recipes/templates.ts';
 import { rehearseLoss, simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { withoutDatabaseRecords } from '../core/rehearsal/agent-attributes.ts';
@@ -39,6 +41,7 @@ import { findPlaces, type Places } from './places.ts';
 import { createFailedPlan, createPlan, type PlanOptions, scheduleChange } from './plan.ts';
 import { decideMove, type MoveQuestion, planProcedure } from './procedures/procedure.ts';
 import type { ProcedureRequest } from './procedures/stage.ts';
+import { describeTargetCluster } from './recipe-cluster.ts';
 import { findSteps, type Place } from './remedy.ts';
 import { findReturns } from './returns.ts';
 import { findUnreadyPlaces } from './unready-places.ts';
@@ -148,6 +151,11 @@ export class Planner {
       problems: allProblems,
       warnings,
     };
+  }
+
+  /** The statements of a recipe. `text` is the draft that gets them. */
+  recipe({ name, values, ...change }: Change & { readonly name: string; readonly values: Values }) {
+    return fillNamedTemplate(name, values, describeTargetCluster(readClusterStatus(this.#change(change))));
   }
 
   /** The values of the cluster options or defaults after a change. */

@@ -11,7 +11,7 @@ const CHANGE =
   /^crm (?:script run (?!postgresql-restore)(.*)(?<!--plan)|configure (?:load update - <<END\n([\s\S]*?)^END|load update \S+\/(docs\/\S+)|((?:primitive|group|clone|location|colocation|order|property|fencing_topology) .*)))$/gm;
 
 function fillRecipe(words: string): string {
-  const filled = fillScript(words.split(' '), RECIPES);
+  const filled = fillScript(words.split(' '));
   return filled.ok ? filled.text : assert.fail(filled.message);
 }
 

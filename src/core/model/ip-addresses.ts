@@ -13,6 +13,24 @@ export function isIpv6(text: string): boolean {
 
 export const isAddress = (text: string): boolean => isIpv4(text) || isIpv6(text);
 
+/** The eight numbers of an IPv6 address. */
+function listGroups(address: string): readonly number[] {
+  const parseGroup = (group: string): readonly number[] => {
+    if (!isIpv4(group)) return [Number.parseInt(group, 16)];
+    const [first = 0, second = 0, third = 0, fourth = 0] = group.split('.').map(Number);
+    return [first * 256 + second, third * 256 + fourth];
+  };
+
+  const [head = [], tail = []] = address
+    .split('::')
+    .map(half => half.match(/[^:]+/g)?.flatMap(parseGroup) ?? []);
+  return [...head, ...new Array<number>(8 - head.length - tail.length).fill(0), ...tail];
+}
+
+/** An IPv6 address has many spellings. */
+export const isSameAddress = (left: string, right: string): boolean =>
+  isIpv6(left) && isIpv6(right) ? listGroups(left).join() === listGroups(right).join() : left === right;
+
 /** An address, which can have a zone as in `fe80::1%eth0`, or a name. Digits and dots alone are no name. */
 export const isHost = (text: string): boolean =>
   isAddress(text.replace(/%[\w.-]+$/, '')) || (/^\w[\w.-]*$/.test(text) && !/^[\d.]+$/.test(text));

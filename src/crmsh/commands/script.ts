@@ -1,8 +1,13 @@
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
-import { describeNeed, type Template } from '../../core/crm-language/recipes/definition.ts';
+import {
+  describeNeed,
+  type TargetCluster,
+  type Template,
+} from '../../core/crm-language/recipes/definition.ts';
 import { type FilledTemplate, fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import { readValues } from '../../core/crm-language/recipes/values.ts';
+import { hostTime } from '../../system/clock.ts';
 import { commitDraft, reportProblems } from '../cib/commit.ts';
 import { loadStatements } from '../cib/load.ts';
 import { RESTORE, SETUP, TAKEOVER } from '../postgresql/templates.ts';
@@ -26,18 +31,34 @@ interface Call {
   readonly values: Readonly<Record<string, string>>;
 }
 
-function parseCall([name = '', ...words]: readonly string[], templates = SCRIPTS): Call | Failure {
-  const template = lookUp(templates, name);
+function parseCall([name = '', ...words]: readonly string[]): Call | Failure {
+  const template = lookUp(SCRIPTS, name);
   if (template === undefined)
-    return failWith(`unknown script "${name}"; valid: ${Object.keys(templates).join(', ')}`);
+    return failWith(`unknown script "${name}"; valid: ${Object.keys(SCRIPTS).join(', ')}`);
   if (!words.every(word => /^[\w-]+=/.test(word))) return failWith(`usage: ${RUN_USAGE}`);
   return { name, template, values: Object.fromEntries(words.map(word => word.split(/=(.*)/s))) };
 }
 
 /** Fills the template with the values on the command line. */
-export function fillScript(words: readonly string[], templates = SCRIPTS): FilledTemplate {
-  const call = parseCall(words, templates);
-  return isExpectedFailure(call) ? call : fillTemplate(call.name, call.template, call.values);
+export function fillScript(words: readonly string[], cluster?: TargetCluster): FilledTemplate {
+  const call = parseCall(words);
+  return isExpectedFailure(call) ? call : fillTemplate(call.name, call.template, call.values, cluster);
+}
+
+/** Prints no error if there is no cluster: a recipe can also be shown on a workstation. */
+export async function readTargetCluster(session: Session): Promise<TargetCluster | undefined> {
+  const reply = await session.request({ kind: 'cib', operation: 'query' });
+  const cib = session.draft?.cib ?? (reply.ok ? reply.output : undefined);
+  if (cib === undefined) return undefined;
+
+  const { describeTargetCluster } = await import('../../planning/recipe-cluster.ts');
+  const { readClusterStatus } = await import('../../core/status/read-cluster-status.ts');
+  return describeTargetCluster(readClusterStatus({ cib, ...hostTime() }));
+}
+
+async function fillForSession(session: Session, words: readonly string[]) {
+  const needsCluster = lookUp(SCRIPTS, words[0] ?? '')?.derive !== undefined;
+  return session.accept(fillScript(words, needsCluster ? await readTargetCluster(session) : undefined));
 }
 
 /** They go to stderr, so that the output of `verify` stays a text that `configure load` can read. */
@@ -119,12 +140,13 @@ export const SCRIPT_LEVEL: Level = {
       summary: 'show the configuration that a script would create',
       hasPlan: true,
       disturbsProcedures: false,
-      run: (session, { words: [, ...words] }) => {
+      run: async (session, { words: [, ...words] }) => {
         if (isDatabaseScript(words[0])) return runOnHosts(session, [...words, '--plan']);
-        const filled = session.accept(fillScript(words));
+        const filled = await fillForSession(session, words);
         if (filled === undefined) return false;
         session.write(filled.text);
         reportConditions(session, filled.conditions);
+        for (const note of filled.notes) session.info(note);
         return true;
       },
       complete: completeScript,
@@ -137,7 +159,7 @@ export const SCRIPT_LEVEL: Level = {
       operandsWithOwnPlan: Object.keys(DATABASE_SCRIPTS),
       run: async (session, { words: [, ...words] }) => {
         if (isDatabaseScript(words[0])) return runOnHosts(session, words);
-        const filled = session.accept(fillScript(words));
+        const filled = await fillForSession(session, words);
         if (filled === undefined) return false;
         reportConditions(session, filled.conditions);
         const problems = await loadStatements(session, filled.text);

@@ -11,7 +11,7 @@ import type { Command, Level } from '../session/command.ts';
 import { editFile } from '../session/programs.ts';
 import type { Session } from '../session/session.ts';
 import { getUserPath, readUserFile, writeUserFile } from '../session/settings.ts';
-import { reportConditions } from './script.ts';
+import { readTargetCluster, reportConditions } from './script.ts';
 
 const NEW_USAGE = '[CONFIG] TEMPLATE … [params NAME=VALUE …]';
 const KEYWORDS = ['replace', 'update', 'force'];
@@ -41,8 +41,8 @@ function saveNewForm(session: Session, words: readonly string[]): boolean {
 }
 
 /** Returns the crm syntax for a form. Fails if the form is incomplete. */
-function readStatements(session: Session, name: string): FilledTemplate {
-  const filled = fillForm(readUserFile(getPath(session, name)) ?? '');
+async function readStatements(session: Session, name: string): Promise<FilledTemplate> {
+  const filled = fillForm(readUserFile(getPath(session, name)) ?? '', await readTargetCluster(session));
   if (filled.ok) return filled;
   return failWith(`${name}: ${filled.message}; "edit ${name}" changes the values`);
 }
@@ -114,8 +114,8 @@ export const TEMPLATE_LEVEL: Level = {
         hasPlan: true,
         disturbsProcedures: false,
       },
-      (session, name) => {
-        const filled = session.accept(readStatements(session, name));
+      async (session, name) => {
+        const filled = session.accept(await readStatements(session, name));
         session.write(filled?.text ?? '');
         return filled !== undefined;
       },
@@ -129,7 +129,7 @@ export const TEMPLATE_LEVEL: Level = {
         help: 'The default is "update". "replace" deletes all other objects except the nodes.',
       },
       async (session, name, words) => {
-        const filled = session.accept(readStatements(session, name));
+        const filled = session.accept(await readStatements(session, name));
         if (filled === undefined) return false;
         reportConditions(session, filled.conditions);
         for (const note of filled.notes) session.info(note);

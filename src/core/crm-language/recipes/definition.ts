@@ -1,6 +1,21 @@
 /** The form of a recipe, and the parts that several recipes share. `templates.ts` lists all recipes. */
+import type { Failure } from '../../base/failure.ts';
+import type { XmlElement } from '../../xml/element.ts';
 import * as types from './parameter-types.ts';
 import type { TemplateParameter } from './values.ts';
+
+/** The cluster that gets the configuration. */
+export interface TargetCluster {
+  readonly cib: XmlElement;
+  /** Whether at most one side of a broken network has quorum. */
+  readonly hasOneQuorum: boolean;
+}
+
+export interface Derivation {
+  /** Further placeholders of the text. One that is missing here counts as an optional parameter without a value. */
+  readonly values: types.Values;
+  readonly notes?: readonly string[];
+}
 
 export interface Template {
   readonly category: string;
@@ -16,6 +31,11 @@ export interface Template {
   readonly text: string;
   /** Another text, if this optional parameter has a value. */
   readonly variant?: { readonly parameter: string; readonly text: string };
+  /** Refuses values that do not fit together, and computes further ones. `script verify` also works without a cluster. */
+  readonly derive?: (
+    values: ReadonlyMap<string, string>,
+    cluster: TargetCluster | undefined,
+  ) => Derivation | Failure;
 }
 
 export const required = (type: types.ParameterType, help: string): TemplateParameter => ({ type, help });

@@ -2,11 +2,8 @@
 
 import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts';
 import { lookUp } from '../../base/table.ts';
-import type { Template } from './definition.ts';
-import { type FilledTemplate, fillTemplate, TEMPLATES } from './templates.ts';
-
-const refuseTemplate = (name: string): FilledTemplate =>
-  failWith(`unknown template "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`);
+import type { TargetCluster, Template } from './definition.ts';
+import { type FilledTemplate, fillNamedTemplate, refuseTemplate, TEMPLATES } from './templates.ts';
 
 /** `values` must have an `id`. With several templates, it is the beginning of their ids. */
 export function createForm(
@@ -39,15 +36,14 @@ const formatParameters = ({ parameters }: Template, values: Readonly<Record<stri
     .join('');
 
 /** Converts a form to crm syntax. */
-export function fillForm(form: string): FilledTemplate {
+export function fillForm(form: string, cluster?: TargetCluster): FilledTemplate {
   const sections = parseForm(form);
   if (isExpectedFailure(sections)) return sections;
   let text = '';
   const conditions: string[] = [];
   const notes: string[] = [];
   for (const { name, values } of sections) {
-    const template = lookUp(TEMPLATES, name);
-    const filled = template === undefined ? refuseTemplate(name) : fillTemplate(name, template, values);
+    const filled = fillNamedTemplate(name, values, cluster);
     if (!filled.ok) return filled;
     text += filled.text;
     conditions.push(...filled.conditions);

@@ -204,11 +204,28 @@ export const GALERA_ADDRESS: ParameterType = {
   },
 };
 
+/** The option of the URL check with this name judges the value. */
+const checking = (option: string): Pick<ParameterType, 'read' | 'explain'> => ({
+  read: text => keepIf(findCheckMistake(option, text) === undefined, text),
+  explain: text => findCheckMistake(option, text),
+});
+
 export const CHECK_URL: ParameterType = {
   expected: 'a URL with http://, https:// or tcp://, the last with a port',
   example: 'http://localhost:8080/health',
-  read: text => keepIf(findCheckMistake('check-url', text) === undefined, text),
-  explain: text => findCheckMistake('check-url', text),
+  ...checking('check-url'),
+};
+
+export const CHECK_ADDRESS: ParameterType = {
+  expected: 'an IPv4 or IPv6 address',
+  example: '127.0.0.1',
+  ...checking('check-address'),
+};
+
+export const CHECK_TIMEOUT: ParameterType = {
+  expected: 'a duration',
+  example: '2s',
+  ...checking('check-timeout'),
 };
 
 export const CHECK_DURATION: ParameterType = {

@@ -1,15 +1,27 @@
 /** Ready-made configurations of common services, in crm syntax with parameters. */
-import { type Failure, isExpectedFailure } from '../../base/failure.ts';
+import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts';
+import { lookUp } from '../../base/table.ts';
 import { quote } from '../words.ts';
-import { ADDRESS, formatCarrierWatch, optional, required, type Template } from './definition.ts';
+import {
+  ADDRESS,
+  formatCarrierWatch,
+  optional,
+  required,
+  type TargetCluster,
+  type Template,
+} from './definition.ts';
 import * as types from './parameter-types.ts';
+import { STATELESS } from './stateless.ts';
 import { readValues } from './values.ts';
 
 export type { Template };
 
 /** `self-heal` stands on primitives only. On a group, it would also cover a file system that somebody adds later. */
-const OWN_ADDRESS = `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta verify-stop=true self-heal=true \\
+const formatOwnAddress = (...options: readonly string[]): string =>
+  `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta ${['verify-stop=true self-heal=true', ...options].join(' ')} \\
   op monitor interval=10s timeout=20s`;
+
+const OWN_ADDRESS = formatOwnAddress();
 
 const ON_STORAGE = `colocation {id}-with-{storage} inf: {id} {storage}
 order {id}-after-{storage} Mandatory: {storage} {id}`;
@@ -66,6 +78,7 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
       text: `${formatFileSystem('{id}-files')}\n${formatApplication('{id}-files {id}-ip {id}-unit')}`,
     },
   },
+  stateless: STATELESS,
   'virtual-ip': {
     category: 'Basic',
     summary: 'an IP address that moves between the nodes',
@@ -229,7 +242,7 @@ clone {id} {id}-server meta promotable=true clone-max={count} promoted-max={coun
   op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s op notify timeout=90s \\
   op monitor interval=10s role=Promoted timeout=60s op monitor interval=11s role=Unpromoted timeout=60s
 clone {id} {id}-server meta promotable=true notify=true
-${OWN_ADDRESS}
+${formatOwnAddress('reset-connections=true')}
 colocation {id}-ip-with-primary inf: {id}-ip {id}:Promoted
 order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   },
@@ -255,26 +268,51 @@ export type FilledTemplate =
   | Failure;
 
 /** Checks the values, and puts them into the text. */
-export function fillTemplate(name: string, template: Template, written: types.Values): FilledTemplate {
-  const { parameters, variant, conditions = [] } = template;
+export function fillTemplate(
+  name: string,
+  template: Template,
+  written: types.Values,
+  cluster?: TargetCluster,
+): FilledTemplate {
+  const { parameters, variant, derive, conditions = [] } = template;
   const given = readValues(name, parameters, written);
   if (isExpectedFailure(given)) return given;
-  const values = new Map([['id', name], ...given]);
+
+  const ownValues = new Map([['id', name], ...given]);
+  const derived = derive?.(ownValues, cluster) ?? { values: {} };
+  if (isExpectedFailure(derived)) return derived;
+  const values = new Map([...ownValues, ...Object.entries(derived.values)]);
+
   const { text } = variant !== undefined && values.has(variant.parameter) ? variant : template;
-  const filled = text
-    .replace(/ ?[\w-]+=\{([\w-]+)\}/g, (word, key: string) => (values.has(key) ? word : ''))
-    .replace(/\n.*/g, line => (listPlaceholders(line).every(key => values.has(key)) ? line : ''));
   const notes = Object.entries(parameters).flatMap(([key, { noteWithoutValue }]) =>
     noteWithoutValue === undefined || values.has(key) ? [] : insertValues(noteWithoutValue, values),
   );
-  // Without any value, `params` would have no meaning.
   return {
     ok: true,
-    text: `${insertValues(filled.replace(/ params(?= \\\n| op | meta )/g, ''), values)}\n`,
+    text: `${insertValues(dropPartsWithoutValue(text, values), values)}\n`,
     conditions,
-    notes,
+    notes: [...notes, ...(derived.notes ?? [])],
   };
 }
+
+export const refuseTemplate = (name: string): Failure =>
+  failWith(`unknown template "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`);
+
+export function fillNamedTemplate(
+  name: string,
+  written: types.Values,
+  cluster?: TargetCluster,
+): FilledTemplate {
+  const template = lookUp(TEMPLATES, name);
+  return template === undefined ? refuseTemplate(name) : fillTemplate(name, template, written, cluster);
+}
+
+const dropPartsWithoutValue = (text: string, values: ReadonlyMap<string, string>): string =>
+  text
+    .replace(/ ?[\w-]+=\{([\w-]+)\}/g, (word, key: string) => (values.has(key) ? word : ''))
+    .replace(/\n.*/g, line => (listPlaceholders(line).every(key => values.has(key)) ? line : ''))
+    // Without any value, `params` would have no meaning.
+    .replace(/ params(?= \\\n| op | meta )/g, '');
 
 const insertValues = (text: string, values: ReadonlyMap<string, string>): string =>
   text.replace(/(=?)\{([\w-]+)\}/g, (_, sign: string, key: string) => {

@@ -1,10 +1,11 @@
 /** New resources: from the metadata of an agent, or from a recipe. */
 import { type ReactNode, useState } from 'react';
 import type { Template } from '../../../core/crm-language/recipes/definition.ts';
-import { fillTemplate, TEMPLATES } from '../../../core/crm-language/recipes/templates.ts';
+import { TEMPLATES } from '../../../core/crm-language/recipes/templates.ts';
 import { splitStatements } from '../../../planning/statements.ts';
 import { draftStore, showEdit } from '../../data/draft.ts';
 import { backend } from '../../data/live.ts';
+import { usePlanner } from '../../data/queries.ts';
 import { Field, MenuButton, Pending, Sheet } from '../../parts/controls.tsx';
 import { Dialog, dialogStore } from '../../parts/dialog.tsx';
 import { AgentSearch } from './agents.tsx';
@@ -67,13 +68,18 @@ export const Recipes = (): ReactNode => (
 function RecipeDialog({ name, template }: { readonly name: string; readonly template: Template }): ReactNode {
   const [values, setValues] = useState<Values>({});
   const setValue = (key: string, value: string): void => setValues({ ...values, [key]: value });
-  const filled = fillTemplate(name, template, Object.fromEntries(listFilled(values)));
+  const question = { name, values: Object.fromEntries(listFilled(values)), text: draftStore.get()?.text };
+  const { answer: filled } = usePlanner('recipe', question);
+
+  // The answer above can be that of an earlier keystroke.
+  const submit = async (): Promise<void> => {
+    const result = await backend.query('recipe', question);
+    if (!result.ok) throw new Error(result.message);
+    await addObjects(result.text);
+  };
+
   return (
-    <Dialog
-      title={`Add ${template.summary}`}
-      action="Add to draft"
-      onSubmit={() => (filled.ok ? addObjects(filled.text) : Promise.reject(new Error(filled.message)))}
-    >
+    <Dialog title={`Add ${template.summary}`} action="Add to draft" onSubmit={submit}>
       <Field
         label="Name"
         placeholder={name}
@@ -95,8 +101,8 @@ function RecipeDialog({ name, template }: { readonly name: string; readonly temp
           <strong>Condition:</strong> {condition}
         </p>
       ))}
-      <pre>{filled.ok ? filled.text : template.text}</pre>
-      {filled.ok &&
+      <pre>{filled?.ok ? filled.text : template.text}</pre>
+      {filled?.ok &&
         filled.notes.map(note => (
           <p key={note} className="hint">
             Note: {note}
