@@ -2,22 +2,21 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { createTestFolder } from '../test/support/hosts/test-folder.ts';
-import { listReleaseJobs } from './release/jobs.ts';
-import { formatReport } from './release/report.ts';
 
 const FUNCTIONS = `release() { node "$RELEASE_COMMAND" "$@"; }
 commit() { git add .; git -c user.name=test -c user.email=test@example.org commit -qm change; }`;
 
 /** Its simulators pass at once, unless the file `broken` is beside the clone. */
-const PROJECT = `git init -q first; cd first; mkdir -p .ci scripts/tests src/sim; touch scripts/build
+const PROJECT = `git init -q first; cd first; mkdir -p .ci scripts/tests src/sim; touch scripts/build page.md
 echo 'process.exit(Number(require("fs").existsSync("../broken")))' | tee src/sim/main.ts >scripts/tests/commit-seeds.ts
 echo '{"version":"1.0.0"}' >package.json; echo {} >.ci/release-waivers.json; commit`;
 
-/** The stand-in project has no files of lab tests, and a further job in a report does no harm. */
-const FULL_REPORT = formatReport(
-  listReleaseJobs(1).map(job => ({ job, state: 'passed', result: { commit: 'COMMIT', seconds: 1 } })),
-);
-const PASS_ALL = `echo "$FULL_REPORT" | sed "s/COMMIT/$(git rev-parse HEAD)/" >.ci/release-report.md; commit`;
+/** Writes a report in which all jobs have passed on the commit in its argument. */
+const REPORT_WRITER = `import { listReleaseJobs } from '${import.meta.resolve('./release/jobs.ts')}';
+import { formatReport } from '${import.meta.resolve('./release/report.ts')}';
+const result = { commit: process.argv[1], seconds: 1 };
+console.log(formatReport(listReleaseJobs(1).map(job => ({ job, state: 'passed', result })), () => '1.0.0').trim());`;
+const PASS_ALL = `node -e "$REPORT_WRITER" "$(git rev-parse HEAD)" >.ci/release-report.md; commit`;
 
 /** Returns the function that runs a script beside the clone `first`. */
 function createProject(context) {
@@ -25,7 +24,7 @@ function createProject(context) {
   const env = {
     PATH: process.env.PATH,
     RELEASE_COMMAND: `${import.meta.dirname}/test-release.ts`,
-    FULL_REPORT,
+    REPORT_WRITER,
   };
   function run(script: string, expectedStatus = 0): string {
     const { status, stdout, stderr } = spawnSync('sh', ['-ec', `${FUNCTIONS}\n${script}`], {
@@ -73,4 +72,47 @@ test('--verify fails until a failed campaign has passed on a later commit', cont
   assert.match(verify(), /sim\/seeds has failed/);
   run('cd first; release sim/seeds');
   assert.doesNotMatch(verify(), /sim\/seeds/);
+});
+
+test('a changed page opens only the jobs that read it, and a new page the whole gate', context => {
+  const run = createProject(context);
+  run(
+    `cd first; mkdir -p test/lab; echo "readPage('guide.md')" >test/lab/guide.test.ts; touch guide.md test/lab/sbd.test.ts`,
+  );
+  run(`cd first; commit; ${PASS_ALL}`);
+  const listOpenJobs = change => run(`cd first; ${change}; commit; release --verify`, 1).match(/^\S+/gm);
+  assert.deepEqual(listOpenJobs('echo text >page.md'), ['manual']);
+  assert.deepEqual(listOpenJobs('echo text >guide.md'), ['manual', 'lab/guide']);
+  assert.ok(listOpenJobs('touch new.md').includes('lab/sbd'));
+});
+
+test('--verify refuses the results of a commit that is no ancestor, even if it has the same files', context => {
+  const run = createProject(context);
+  run(`cd first; ${PASS_ALL}; git checkout -q --orphan rewritten; commit`);
+  const faults = run('cd first; release --verify', 1);
+  assert.match(faults, /^tests has run on \w+, which is no ancestor/m);
+  assert.match(faults, /^sim\/seeds has run on \w+, which is no ancestor/m);
+});
+
+test('the command refuses a report that was edited', context => {
+  const run = createProject(context);
+  run(
+    `cd first; ${PASS_ALL}; sed 's/| 1 |/| 2 |/' .ci/release-report.md >../edited; mv ../edited .ci/release-report.md`,
+  );
+  for (const words of ['--verify', 'sim/seeds'])
+    assert.match(run(`cd first; release ${words}`, 1), /was edited/);
+});
+
+test('the report shows the release of a result, and each failure before it', context => {
+  const run = createProject(context);
+  const readLine = () => run('grep fresh-seeds */.ci/release-report.md | tail -n 1');
+  run('touch broken; cd first; release sim/fresh-seeds || release sim/fresh-seeds', 1);
+  run('rm broken; cd first; release sim/fresh-seeds; commit');
+  assert.match(readLine(), /passed \| 1\.0\.0 \| (\w+) \| \d+ \| \1 \1 \|/);
+
+  run('git clone -q first second; cd second; touch change; commit; release sim/fresh-seeds');
+  assert.match(readLine(), /^second.* \| (\w+) \1 \|$/m, 'another clone keeps them');
+
+  run(`cd second; echo '{"version":"1.1.0"}' >package.json; commit; release sim/fresh-seeds`);
+  assert.match(readLine(), /passed \| 1\.1\.0 \| \w+ \| \d+ \| \|/);
 });

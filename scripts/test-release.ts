@@ -4,15 +4,24 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join, matchesGlob, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import {
+  fail,
+  findRelease,
+  findTestedCommit,
+  isCommitted,
+  listEditedPages,
+  runGit,
+} from './release/commits.ts';
 import { findFirstSeed, listReleaseJobs, type ReleaseJob } from './release/jobs.ts';
 import { formatNeed, isMet, type Need, provide, ROOT } from './release/needs.ts';
-import { formatReport, parseReport, REPORT_PATH } from './release/report.ts';
+import { formatReport, isUnedited, parseReport, REPORT_PATH } from './release/report.ts';
 import { type JobResult, Results } from './release/results.ts';
 import { runJobs } from './release/run.ts';
 import {
   findLastResult,
   isGood,
   judgeJob,
+  listFailures,
   type Verdict,
   WAIVERS_PATH,
   type Waivers,
@@ -26,28 +35,6 @@ Runs the jobs of the gate that have not passed on this code. JOB is a name or a 
   --jobs N   number of jobs at a time (default: 2)
   --verify   check that the gate has passed on this code, and each campaign on its last commit`;
 
-function fail(text: string): never {
-  console.error(text);
-  process.exit(1);
-}
-
-function runGit(...words: string[]): string {
-  const { status, stdout, stderr } = spawnSync('git', words, { encoding: 'utf8' });
-  return status === 0 ? stdout.trim() : fail(`git ${words.join(' ')}: ${stderr}`);
-}
-
-/** No job reads the report. */
-const READ_FILES = ['--', `:!${REPORT_PATH}`];
-
-/** A commit that changes only the report has the results of its parent. */
-const findTestedCommit = (): string => runGit('rev-list', '--max-count=1', 'HEAD', ...READ_FILES);
-
-const isCommitted = (): boolean => runGit('status', '--porcelain', ...READ_FILES) === '';
-
-/** False for a commit that this clone lacks. */
-const hasFilesOf = (commit: string): boolean =>
-  isCommitted() && spawnSync('git', ['diff', '--quiet', commit, 'HEAD', ...READ_FILES]).status === 0;
-
 function readArguments() {
   const flag = { type: 'boolean' } as const;
   try {
@@ -60,8 +47,18 @@ function readArguments() {
   }
 }
 
+function readReport(): ReadonlyMap<string, JobResult> {
+  if (!existsSync(REPORT_PATH)) return new Map();
+
+  const report = readFileSync(REPORT_PATH, 'utf8');
+  if (!isUnedited(report))
+    fail(`${REPORT_PATH} was edited. Restore it from git: only this command writes it.`);
+  return parseReport(report);
+}
+
 const { values, positionals: patterns } = readArguments();
-const all = listReleaseJobs(findFirstSeed(JSON.parse(readFileSync('package.json', 'utf8')).version));
+const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
+const all = listReleaseJobs(findFirstSeed(version));
 for (const pattern of patterns)
   if (!all.some(({ name }) => matchesGlob(name, pattern)))
     fail(`No job matches "${pattern}". --list prints the names.`);
@@ -72,27 +69,30 @@ const selected = all.filter(({ name, isGate }) =>
 const folder = resolve(runGit('rev-parse', '--git-common-dir'), 'release-results');
 const results = new Results({ folder, commit: findTestedCommit() });
 const history = runGit('rev-list', '--topo-order', 'HEAD').split('\n');
-const reported = parseReport(existsSync(REPORT_PATH) ? readFileSync(REPORT_PATH, 'utf8') : '');
+const reported = readReport();
 const waivers: Waivers = JSON.parse(readFileSync(WAIVERS_PATH, 'utf8'));
-const isPresentCode = memoizeByCommit(hasFilesOf);
+const testedCommits = history.filter(commit => commit === results.commit || existsSync(join(folder, commit)));
 
-function memoizeByCommit(test: (commit: string) => boolean): (commit: string) => boolean {
-  const answers = new Map<string, boolean>();
-  return commit => answers.get(commit) ?? answers.set(commit, test(commit)).get(commit) === true;
+function isPresentCode({ isGate, readsPage }: ReleaseJob, commit: string): boolean {
+  const pages = listEditedPages(commit);
+  if (pages === undefined) return false;
+  return isGate ? !pages.some(page => readsPage?.(page)) : pages.length === 0;
 }
 
-const testedCommits = history.filter(commit => commit === results.commit || existsSync(join(folder, commit)));
+function judgeWith(job: ReleaseJob, stored: readonly JobResult[]): Verdict {
+  const result = findLastResult(job, { stored, reported: reported.get(job.name) }, history);
+  return judgeJob(job, { result, isPresentCode: commit => isPresentCode(job, commit), waivers });
+}
 
 function judge(job: ReleaseJob): Verdict {
   const stored = testedCommits.flatMap(commit => new Results({ folder, commit }).read(job.name) ?? []);
-  const result = findLastResult(job, { stored, reported: reported.get(job.name) }, history);
-  return judgeJob(job, { result, isPresentCode, waivers });
+  return judgeWith(job, stored);
 }
 
 /** A campaign that a person names runs once on each commit. */
 function isDue(job: ReleaseJob): boolean {
   const { result, state } = judge(job);
-  return state !== 'passed' || result === undefined || !isPresentCode(result.commit);
+  return state !== 'passed' || result === undefined || !isPresentCode(job, result.commit);
 }
 
 const isUnchanged = (): boolean => findTestedCommit() === results.commit && isCommitted();
@@ -110,7 +110,7 @@ function printJob(job: ReleaseJob): void {
   if (state === 'failed' && existsSync(log)) console.log(`        ${log}`);
 }
 
-const writeReport = (): void => writeFileSync(REPORT_PATH, formatReport(all.map(judge)));
+const writeReport = (): void => writeFileSync(REPORT_PATH, formatReport(all.map(judge), findRelease));
 
 /** Prints the needs that are not met, and returns the jobs that can run. */
 function selectRunnable(jobs: readonly ReleaseJob[], meet: (need: Need) => boolean): readonly ReleaseJob[] {
@@ -140,7 +140,15 @@ async function runSelected(): Promise<void> {
     writeReport();
     printJob(job);
   };
-  await runJobs(jobs, { results, waivers, concurrency, signal: interruption.signal, isUnchanged, onEnd });
+  await runJobs(jobs, {
+    results,
+    waivers,
+    concurrency,
+    signal: interruption.signal,
+    isUnchanged,
+    listFailures: job => listFailures(judge(job).result, version, findRelease),
+    onEnd,
+  });
   rmSync(packages, { recursive: true });
   if (!isUnchanged()) fail('The files have changed during the run, so the last results were dropped.');
 }
@@ -159,12 +167,16 @@ function conclude(): void {
 
 function describeFault({ job, state, result }: Verdict): string {
   if (state === 'failed') return `${job.name} has failed on ${result?.commit.slice(0, 8)}`;
+
+  const foreignCommit = result === undefined ? reported.get(job.name)?.commit : undefined;
+  if (foreignCommit !== undefined)
+    return `${job.name} has run on ${foreignCommit}, which is no ancestor of this commit`;
   return `${job.name} has not passed${job.isGate ? ' on this code' : ''}`;
 }
 
 /** The report alone must suffice, and no later result of this clone may contradict it. */
 function verifyReport(): void {
-  const byReport = all.map(job => judgeJob(job, { result: reported.get(job.name), isPresentCode, waivers }));
+  const byReport = all.map(job => judgeWith(job, []));
   const faults = [...byReport, ...all.map(judge)].filter(verdict => !isGood(verdict)).map(describeFault);
   if (faults.length > 0) fail([...new Set(faults)].join('\n'));
 }

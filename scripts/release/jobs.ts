@@ -1,5 +1,6 @@
 /** The jobs of a release: the gate, which tests each subject once, and the campaigns. */
 import { globSync } from 'node:fs';
+import { readsPage } from '../tests/test-inputs.ts';
 import {
   ANSIBLE_ROLE,
   CONFORMANCE,
@@ -25,11 +26,14 @@ export interface ReleaseJob {
   readonly runsAlone?: boolean;
   /** It counts only if it has run on the released code. A campaign counts on any commit. */
   readonly isGate?: boolean;
+  /** A change of a page repeats only the jobs of the gate that read it. Absent if the job reads none. */
+  readonly readsPage?: (page: string) => boolean;
 }
 
 /** Together they must fit into two hours on two processors. */
 export const GATE: readonly string[] = [
   'tests',
+  'manual',
   'sim/fresh-seeds',
   ...Object.values({
     upgrades: 'upgrade healing-upgrade adopt',
@@ -97,7 +101,14 @@ function createLabJob(
   file: string,
   { variables, needs = [], ...rest }: LabSettings = {},
 ): ReleaseJob {
-  return { name, command: runTests(file, variables), needs: [...LAB, ...needs], minutes: 4, ...rest };
+  return {
+    name,
+    command: runTests(file, variables),
+    needs: [...LAB, ...needs],
+    minutes: 4,
+    readsPage: page => readsPage(file, page),
+    ...rest,
+  };
 }
 
 function listLabJobs(): readonly ReleaseJob[] {
@@ -152,6 +163,14 @@ const createWorkstation = (system: 'macos' | 'alpine'): ReleaseJob => ({
 const FULL_SWEEPS =
   'test/procedures/*sweep.long.test.ts test/models/postgresql.long.test.ts src/sim/supported-size.long.test.ts src/crmsh/setup/remote-sweep.test.ts';
 
+/** These read every page. The job `manual` repeats them after a change of a page, in the place of the long job `tests`. */
+const MANUAL_TESTS = 'test/manual/*.test.ts test/tidy/*.test.ts';
+
+const isReadByOtherTests = (page: string): boolean =>
+  globSync('{src,packaging,test}/**/*.test.ts')
+    .filter(file => !/^test\/(?:manual|tidy|lab|guests)\//.test(file))
+    .some(file => readsPage(file, page));
+
 /** Each release has new seeds. A new commit has the same ones, so that only a correction gets rid of a seed that fails. */
 export const findFirstSeed = (version: string): number =>
   10_000 * (version.match(/\d+/g) ?? []).slice(0, 3).reduce((sum, part) => 100 * sum + Number(part), 0);
@@ -165,7 +184,9 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
       needs: [...LAB, CONFORMANCE, PACEMAKER_SOURCE],
       minutes: 30,
       runsAlone: true,
+      readsPage: isReadByOtherTests,
     },
+    { name: 'manual', command: runTests(MANUAL_TESTS), needs: [], minutes: 1, readsPage: () => true },
     { name: 'full-sweeps', command: runTests(FULL_SWEEPS, 'FULL_SWEEP=1'), needs: [], minutes: 120 },
     {
       name: 'postgresql-18',

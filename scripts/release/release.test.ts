@@ -3,10 +3,10 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { after, test } from 'node:test';
 import { GATE, LAB_SETTINGS, listReleaseJobs } from './jobs.ts';
-import { formatReport, parseReport } from './report.ts';
+import { formatReport, isUnedited, parseReport } from './report.ts';
 import { Results } from './results.ts';
 import { runJobs } from './run.ts';
-import { findLastResult, judgeJob, WAIVERS_PATH } from './verdicts.ts';
+import { findLastResult, judgeJob, listFailures, WAIVERS_PATH } from './verdicts.ts';
 
 const folder = mkdtempSync(`${tmpdir()}/release-`);
 after(() => rmSync(folder, { recursive: true }));
@@ -32,6 +32,7 @@ async function run(commands, options = {}) {
     concurrency: 1,
     signal,
     isUnchanged: () => true,
+    listFailures: () => [],
     onEnd: () => {},
     ...options,
   });
@@ -117,20 +118,54 @@ test('the result on the later commit counts, whether the report or this clone ha
   assert.deepEqual(find([fail('aa')], pass('b')), pass('b'));
   assert.deepEqual(find([pass('aa')], fail('b')), fail('b'));
   assert.deepEqual(find([pass('bb')], fail('b')), fail('b'));
-  assert.deepEqual(find([], fail('ff')), fail('ff'));
+  assert.deepEqual(find([], fail('c')), fail('c'));
+});
+
+test('a reported result counts only if its commit is an ancestor', () => {
+  const find = stored => findLastResult(CAMPAIGN, { stored, reported: pass('ff') }, ['bb', 'aa']);
+  assert.equal(find([]), undefined);
+  assert.deepEqual(find([fail('aa')]), fail('aa'));
+});
+
+test('a result keeps the failures of its release, and not those of an earlier one', () => {
+  const list = result => listFailures(result, '2.0.0', commit => (commit === 'aa' ? '1.0.0' : '2.0.0'));
+  assert.deepEqual(list({ ...fail('cc'), earlierFailures: ['bb'] }), ['bb', 'cc']);
+  assert.deepEqual(list({ ...pass('cc'), earlierFailures: ['bb'] }), ['bb']);
+  assert.deepEqual(list(fail('aa')), []);
+  assert.deepEqual(list(undefined), []);
+});
+
+test('a page is read by the job for the manual, and by the jobs whose tests name it', () => {
+  const gate = listReleaseJobs(1).filter(({ isGate }) => isGate);
+  const listReaders = page => gate.filter(({ readsPage }) => readsPage?.(page)).map(({ name }) => name);
+  assert.deepEqual(listReaders('CHANGELOG.md'), ['manual']);
+  assert.deepEqual(listReaders('docs/internals/formats.md'), ['tests', 'manual']);
+  assert.ok(listReaders('docs/internals/checkers.md').includes('tests'), 'named by a template');
+
+  const readersOfGuide = listReaders('docs/start/three-servers.md');
+  assert.ok(readersOfGuide.includes('lab/guide'), 'named by a helper');
+  assert.ok(!readersOfGuide.includes('lab/sbd'));
 });
 
 test('a report has one line for each job, and restores the results that count', () => {
-  const report = formatReport([
-    { job: GATE_JOB, state: 'passed', result: pass('a'.repeat(40)) },
-    { job: { name: 'tests', isGate: true }, state: 'open', result: pass('cc') },
-    { job: CAMPAIGN, state: 'failed', result: fail('bb') },
-  ]);
+  const report = formatReport(
+    [
+      { job: GATE_JOB, state: 'passed', result: pass('a'.repeat(40)) },
+      { job: { name: 'tests', isGate: true }, state: 'open', result: pass('cc') },
+      { job: CAMPAIGN, state: 'failed', result: { ...fail('bb'), earlierFailures: ['99', 'bb'] } },
+    ],
+    commit => (commit === 'bb' ? '1.0.0' : '2.0.0'),
+  );
+  assert.match(report, /^\| lab\/night \| failed \| 1\.0\.0 \| bb \| 1 \| 99 bb \|$/m);
+  assert.ok(isUnedited(report));
+  assert.ok(!isUnedited(report.replace('| failed |', '| passed |')));
+  assert.ok(!isUnedited(`${report}| lab/sbd | passed | 2.0.0 | aa | 1 | |\n`));
   assert.equal(report.match(/^\| (?:lab|tests)/gm).length, 3);
   const results = parseReport(report);
   assert.deepEqual([...results.keys()], [GATE_JOB.name, CAMPAIGN.name]);
   assert.deepEqual(results.get(GATE_JOB.name), pass('a'.repeat(10)));
   assert.notEqual(results.get(CAMPAIGN.name).failure, undefined);
+  assert.deepEqual(results.get(CAMPAIGN.name).earlierFailures, ['99', 'bb']);
 });
 
 test('the estimates of the gate fit into two hours on two processors', () => {

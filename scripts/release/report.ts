@@ -1,4 +1,5 @@
 /** The report that a release must contain: one line for each job, with its last result. Another clone continues from these lines. */
+import { createHash } from 'node:crypto';
 import type { JobResult } from './results.ts';
 import type { Verdict } from './verdicts.ts';
 
@@ -6,29 +7,67 @@ export const REPORT_PATH = '.ci/release-report.md';
 
 const COMMIT_DIGITS = 10;
 
-function formatLine({ job, state, result }: Verdict): string {
-  if (result === undefined || state === 'open') return `| ${job.name} | ${state} | | |`;
-  return `| ${job.name} | ${state} | ${result.commit.slice(0, COMMIT_DIGITS)} | ${result.seconds} |`;
+const INTRODUCTION = `# The last result of each job
+
+\`npm run test:release\` writes this file, and refuses it after an edit. The gate runs on the released code. A campaign runs when its subject
+has changed, so its result can be that of an earlier release. The last column has a commit for each failure in that release after which the job was repeated.`;
+
+const COLUMNS = ['result', 'release', 'commit', 'seconds', 'repeated after failing on'];
+
+const LINE =
+  /^\| (?<job>\S+) \| (?<state>passed|failed) \| \S+ \| (?<commit>[0-9a-f]+) \| (?<seconds>\d+) \|(?<failures>[0-9a-f ]*)\|$/gm;
+
+/** Returns the version that a commit has. */
+export type FindRelease = (commit: string) => string;
+
+const shorten = (commit: string): string => commit.slice(0, COMMIT_DIGITS);
+
+const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`.replaceAll('  ', ' ');
+
+function formatLine({ job, state, result }: Verdict, findRelease: FindRelease): string {
+  if (result === undefined || state === 'open' || state === 'waived')
+    return formatRow([job.name, state, '', '', '', '']);
+
+  const { commit, seconds, earlierFailures = [] } = result;
+  const failures = earlierFailures.map(shorten).join(' ');
+  return formatRow([job.name, state, findRelease(commit), shorten(commit), String(seconds), failures]);
 }
 
-const formatTable = (title: string, verdicts: readonly Verdict[]): string =>
-  [`| ${title} | result | commit | seconds |`, '| --- | --- | --- | --- |', ...verdicts.map(formatLine)].join(
-    '\n',
-  );
+function formatTable(title: string, verdicts: readonly Verdict[], findRelease: FindRelease): string {
+  const titles = [title, ...COLUMNS];
+  const lines = verdicts.map(verdict => formatLine(verdict, findRelease));
+  return [formatRow(titles), formatRow(titles.map(() => '---')), ...lines].join('\n');
+}
 
-export function formatReport(verdicts: readonly Verdict[]): string {
+/** The checksum reveals an edit or a merge. It is no signature. */
+const addChecksum = (text: string): string =>
+  `${text}Checksum: ${createHash('sha256').update(text).digest('hex').slice(0, 16)}\n`;
+
+export const isUnedited = (report: string): boolean =>
+  report === addChecksum(report.replace(/^Checksum: \w+\n$/m, ''));
+
+export function formatReport(verdicts: readonly Verdict[], findRelease: FindRelease): string {
   const gate = verdicts.filter(({ job }) => job.isGate);
   const campaigns = verdicts.filter(({ job }) => !job.isGate);
-  return `# The tests of this release\n\n${formatTable('the gate', gate)}\n\n${formatTable('campaign', campaigns)}\n`;
+  const tables = [
+    formatTable('the gate', gate, findRelease),
+    formatTable('campaign', campaigns, findRelease),
+  ];
+  return addChecksum(`${[INTRODUCTION, ...tables].join('\n\n')}\n\n`);
 }
 
-/** By job. */
+/** Returns the results by the names of their jobs. */
 export function parseReport(report: string): ReadonlyMap<string, JobResult> {
-  const lines = report.matchAll(/^\| (\S+) \| (passed|failed) \| ([0-9a-f]+) \| (\d+) \|$/gm);
-  return new Map(
-    Array.from(lines, ([, job = '', state, commit = '', seconds]) => [
-      job,
-      { commit, seconds: Number(seconds), ...(state === 'failed' && { failure: `see ${REPORT_PATH}` }) },
-    ]),
-  );
+  const results = new Map<string, JobResult>();
+  for (const { groups = {} } of report.matchAll(LINE)) {
+    const { job = '', state, commit = '', seconds, failures = '' } = groups;
+    const earlierFailures = failures.match(/\w+/g);
+    results.set(job, {
+      commit,
+      seconds: Number(seconds),
+      ...(state === 'failed' && { failure: `see ${REPORT_PATH}` }),
+      ...(earlierFailures !== null && { earlierFailures }),
+    });
+  }
+  return results;
 }

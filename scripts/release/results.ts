@@ -7,6 +7,8 @@ export interface JobResult {
   readonly commit: string;
   readonly seconds: number;
   readonly failure?: string | undefined;
+  /** The commits of the failures after which the job was repeated in this release, the oldest first. */
+  readonly earlierFailures?: readonly string[];
 }
 
 export class Results {

@@ -21,6 +21,8 @@ export interface RunOptions {
   readonly signal: AbortSignal;
   /** Whether the files are still those of the commit. */
   readonly isUnchanged: () => boolean;
+  /** Returns the failures that the next result of a job must show. */
+  readonly listFailures: (job: ReleaseJob) => readonly string[];
   readonly onEnd: (job: ReleaseJob) => void;
 }
 
@@ -88,14 +90,16 @@ async function runJob(job: ReleaseJob, options: RunOptions): Promise<void> {
   const skips = readJsonLines<Result>(list)
     .filter(({ title, skip }) => skip && !waivers[`${job.name}: ${title}`])
     .map(({ title, skip }) => `skipped "${title}": ${skip}`);
+
+  const result = {
+    commit: results.commit,
+    seconds: Math.round((performance.now() - start) / 1000),
+    failure: failure ?? (skips.join('; ') || undefined),
+    earlierFailures: options.listFailures(job),
+  };
   // A failure that happens only now and then is still there when a repetition passes.
-  const hasFailedBefore = !job.isGate && results.read(job.name)?.failure !== undefined;
-  if (!hasFailedBefore)
-    results.write(job.name, {
-      commit: results.commit,
-      seconds: Math.round((performance.now() - start) / 1000),
-      failure: failure ?? (skips.join('; ') || undefined),
-    });
+  const hidesFailure = result.failure === undefined && results.read(job.name)?.failure !== undefined;
+  if (job.isGate || !hidesFailure) results.write(job.name, result);
   options.onEnd(job);
 }
 

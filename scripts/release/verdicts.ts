@@ -1,5 +1,6 @@
 /** Which result of a job counts, and whether it permits a release. */
 import type { ReleaseJob } from './jobs.ts';
+import type { FindRelease } from './report.ts';
 import type { JobResult } from './results.ts';
 
 export const WAIVERS_PATH = '.ci/release-waivers.json';
@@ -28,19 +29,32 @@ export function findLastResult(
   { stored: [stored], reported }: Results,
   history: readonly string[],
 ): JobResult | undefined {
-  if (stored === undefined || reported === undefined) return stored ?? reported;
-  const findAge = ({ commit }: JobResult): number => {
-    const index = history.findIndex(id => id.startsWith(commit));
-    return index < 0 ? history.length : index;
-  };
+  const findAge = ({ commit }: JobResult): number => history.findIndex(id => id.startsWith(commit));
+
+  // After a rebase, or from another branch, a result says nothing about this history.
+  if (reported === undefined || findAge(reported) < 0) return stored;
+  if (stored === undefined) return reported;
+
   if (findAge(stored) !== findAge(reported)) return findAge(stored) < findAge(reported) ? stored : reported;
   // Only a later commit ends the failure of a campaign.
   return !isGate && reported.failure !== undefined ? reported : stored;
 }
 
+/** Returns the commits on which a job has failed in `release`, up to its last result. */
+export function listFailures(
+  lastResult: JobResult | undefined,
+  release: string,
+  findRelease: FindRelease,
+): readonly string[] {
+  if (lastResult === undefined || findRelease(lastResult.commit) !== release) return [];
+
+  const { commit, failure, earlierFailures = [] } = lastResult;
+  return failure === undefined ? earlierFailures : [...earlierFailures, commit];
+}
+
 interface Evidence {
   readonly result: JobResult | undefined;
-  /** Whether the present files are those of a commit. */
+  /** Whether the files that the job reads are still those of a commit. */
   readonly isPresentCode: (commit: string) => boolean;
   readonly waivers: Waivers;
 }
