@@ -2,6 +2,9 @@ name: test
 on: [push, pull_request]
 permissions:
   contents: read
+env:
+  # A pull request gets fixed seeds: a new one could find an old fault, which its author has not caused.
+  TEST_SEED: ${{ github.event_name == 'pull_request' && '1' || '' }}
 jobs:
   test:
     runs-on: ubuntu-latest

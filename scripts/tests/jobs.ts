@@ -67,6 +67,7 @@ async function runJob({
   const words = [
     `--test-reporter=${join(import.meta.dirname, 'reporter.cjs')}`,
     `--test-reporter-destination=${report}`,
+    ...(process.env.TEST_SEED ? [`--import=${import.meta.resolve('./fix-seed.ts')}`] : []),
     ...options,
   ];
   const child = spawn(
