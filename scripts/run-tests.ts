@@ -1,7 +1,7 @@
 /**
  * `run-tests.ts PART [--list]` runs a part of the tests. Each test that needs no root is `short` unless its file is named `*.long.test.ts`.
  * A part appends its skipped tests to the file SKIPPED_TESTS, and `run-tests.ts skipped FILE` runs those.
- * `lab` has the tests on several hosts that CI runs.
+ * `lab` has the tests on several hosts that the last changes need.
  */
 import { appendFileSync } from 'node:fs';
 import {

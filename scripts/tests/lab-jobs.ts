@@ -1,48 +1,21 @@
 /** The share of the tests on several hosts that CI runs. */
-import { globSync } from 'node:fs';
-import { basename } from 'node:path';
-import { readCommitNumber } from '../../test/support/data/commit-number.ts';
 import type { Job } from './jobs.ts';
+import { BUDGET_MINUTES, type Choice, locateLabTest, selectLabTests, sumMinutes } from './lab-selection.ts';
+import { listRecentChanges } from './recent-changes.ts';
 
-/** The longest come first. */
-const ALWAYS =
-  'upgrade safety guide systemd package remote node-list broken-host crashed-corosync program'.split(' ');
+const formatChoice = ({ name, minutes, changedFile = 'always' }: Choice): string =>
+  `  ${name.padEnd(24)}${minutes.toFixed(1)} min  ${changedFile}`;
 
-/** Together these would take too long for each run. */
-const IN_TURN = ['roll', 'exerciser', 'restore', 'drill'];
-/** Each takes more than ten minutes, needs an idle machine, or downloads many packages, so they run only before a release. */
-const CAMPAIGNS = [
-  'matrix',
-  'night',
-  'database-crashes',
-  'false-alarms',
-  'interrupted-upgrade',
-  'stalls',
-  'outside-tools',
-  'check-during-faults',
-  'healthy-guides',
-  'postgresql',
-  'postgresql-judge',
-  'postgresql-idle-cost',
-  'postgresql-backups',
-  'healing-defaults',
-  'clients',
-  'newer-clients',
-  'company-hosts',
-  'recipes',
-  'repository',
-  'spare-node',
-];
-
-/** The id of the commit chooses one file of `IN_TURN`, and one of the other files. */
+/** Prints the reason for each test to stderr. The variable `CI_BASE` can name the commit after which the changes begin. */
 export function listLabJobsOfCommit(): Job[] {
-  const others = globSync('test/lab/*.test.ts')
-    .map(file => basename(file, '.test.ts'))
-    .filter(name => ![...ALWAYS, ...IN_TURN, ...CAMPAIGNS].includes(name))
-    .sort();
-  const drawn = [others, IN_TURN].map(names => names[readCommitNumber() % names.length]);
-  return [...drawn, ...ALWAYS].map(name => ({
-    name: `test/lab/${name}.test.ts`,
-    files: [`test/lab/${name}.test.ts`],
-  }));
+  const { selected, omitted } = selectLabTests(listRecentChanges(process.env.CI_BASE || undefined));
+
+  console.error(`Selected, with ${sumMinutes(selected)} of ${BUDGET_MINUTES} minutes:`);
+  console.error(selected.map(formatChoice).join('\n'));
+  if (omitted.length > 0) console.error(`Beyond the budget: ${omitted.map(({ name }) => name).join(' ')}`);
+
+  // The longest come first, so that no processor is idle at the end.
+  return selected
+    .toSorted((left, right) => right.minutes - left.minutes)
+    .map(({ name }) => ({ name: locateLabTest(name), files: [locateLabTest(name)] }));
 }

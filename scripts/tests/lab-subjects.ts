@@ -1,0 +1,121 @@
+/** The tests on several hosts that CI can run, and the folders that each of them tests. A name stands for `test/lab/NAME.test.ts`. */
+
+/**
+ * The minutes of each test on two processors. A file that is missing here is a campaign, which CI never runs: it takes more than seven
+ * minutes, needs an idle machine, or downloads something.
+ */
+export const LAB_MINUTES: Readonly<Record<string, number>> = {
+  adopt: 2,
+  'adopt-remotes': 3.5,
+  'agents-manual': 1.5,
+  'broken-host': 2,
+  causes: 1.5,
+  'crashed-corosync': 0.5,
+  'database-manual': 5,
+  dlm: 0.5,
+  drill: 3.5,
+  'dying-units': 1,
+  'executor-options': 1.5,
+  exerciser: 6.5,
+  'failed-stops': 1.5,
+  'fence-agents': 0.5,
+  'fencing-health': 0.5,
+  'fencing-manual': 2.5,
+  'first-cluster': 1,
+  git: 1,
+  'guest-nodes': 2,
+  guide: 1.5,
+  'healing-upgrade': 1.5,
+  installation: 3.5,
+  'keepalived-guide': 7,
+  'node-list': 1,
+  'old-programs': 1,
+  'own-application': 3.5,
+  package: 1.5,
+  'postgresql-resident': 2.5,
+  'postgresql-restart': 2.5,
+  'postgresql-set-up': 2.5,
+  'postgresql-two-nodes': 5,
+  'postgresql-upgrade': 3,
+  'postgresql-wrong-clone': 2,
+  procedures: 1.5,
+  program: 1,
+  'quorum-device-health': 1.5,
+  remote: 0.5,
+  'remote-commands': 4,
+  'remote-events': 7,
+  'remote-tools': 1,
+  remoted: 1.5,
+  restarts: 4,
+  restore: 2,
+  roll: 6.5,
+  safety: 5,
+  sbd: 4,
+  secrets: 0.5,
+  setup: 4.5,
+  'shared-storage': 4,
+  'start-and-stop': 2.5,
+  sudo: 3,
+  systemd: 2,
+  'two-nodes-manual': 1,
+  upgrade: 4,
+  'url-check': 1,
+  'verified-stops': 3,
+  'virtual-machines': 5.5,
+  web: 0.5,
+};
+
+export const ALWAYS: readonly string[] = ['guide', 'package', 'remote'];
+
+/** A change whose folder is no subject selects these tests. The foundations, such as `src/core/xml`, are no subject on purpose. */
+export const GENERAL_TESTS: readonly string[] = [
+  ...ALWAYS,
+  ...'upgrade safety systemd node-list broken-host crashed-corosync program'.split(' '),
+];
+
+/** The tests of each file or folder, with the most telling one first. The longest path that contains a file decides. */
+const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
+  ['src/core/daemons/fencer agents/fence', 'fence-agents fencing-manual safety dlm'],
+  ['src/core/daemons/cib-manager src/host/disk', 'safety broken-host restarts'],
+  ['src/core/daemons/controller src/core/transition', 'safety exerciser restarts'],
+  ['src/core/daemons/attributes', 'url-check restarts'],
+  ['src/core/daemons/executor src/host/executor', 'executor-options url-check failed-stops verified-stops'],
+  ['src/core/daemons/executor/remote', 'remote-events guest-nodes'],
+  ['src/core/daemons/recorder src/core/events', 'causes drill'],
+  ['src/core/daemons/remoted src/host/remoted src/host/tls', 'remoted remote-tools guest-nodes'],
+  ['src/core/daemons', 'safety upgrade'],
+  ['src/core/cluster src/host/corosync', 'node-list crashed-corosync safety upgrade'],
+  ['src/core/messages', 'upgrade old-programs'],
+  ['src/core/ipc src/host/libqb src/host/sbd', 'sbd dlm remote-tools'],
+  ['src/core/cib src/core/model schema', 'upgrade first-cluster'],
+  ['src/core/scheduler src/core/status src/core/operation-history', 'first-cluster exerciser'],
+  ['src/core/healing src/core/rehearsal src/core/injection', 'dying-units healing-upgrade failed-stops'],
+  ['src/core/health', 'fencing-health quorum-device-health causes start-and-stop'],
+  ['src/node-check src/observation', 'fencing-health own-application'],
+  ['src/core/crm-language', 'own-application git'],
+  ['src/core/report src/tools src/client', 'two-nodes-manual secrets remote-tools'],
+  [
+    'src/postgresql src/core/postgresql agents/ocf/pacemaker/PostgreSQL agents/lib/postgresql-resident.sh',
+    'postgresql-restart postgresql-resident postgresql-upgrade postgresql-wrong-clone',
+  ],
+  ['src/crmsh/postgresql', 'postgresql-set-up postgresql-restart'],
+  ['src/crmsh/setup src/core/corosync', 'setup adopt start-and-stop remote-commands adopt-remotes'],
+  ['src/crmsh/hosts src/system/ssh', 'sudo setup restore'],
+  ['src/crmsh/procedures src/planning', 'procedures restore roll drill'],
+  ['src/crmsh', 'first-cluster agents-manual git'],
+  ['src/host/agents src/system/systemd', 'systemd dying-units secrets'],
+  ['src/host/watch src/host/process', 'verified-stops executor-options'],
+  ['src/host src/programs src/system', 'broken-host restarts upgrade'],
+  ['agents', 'agents-manual own-application'],
+  ['src/web src/page src/core/api', 'web'],
+  ['packaging bin scripts package.json package-lock.json', 'installation upgrade'],
+  ['test/lab/program', 'program'],
+  ['test/lab/exerciser', 'exerciser'],
+  // No lab host runs these. A test or a page selects the tests that read it: see lab-selection.ts.
+  ['src/sim src/demo src/playground src/host/local-bus', ''],
+  ['test docs bench scripts/tests scripts/release .ci .github biome.json knip.json', ''],
+];
+
+export const TESTS_BY_PATH: ReadonlyMap<string, readonly string[]> = new Map(
+  SUBJECTS.flatMap(([paths, tests]) => paths.split(' ').map(path => [path, tests.match(/\S+/g) ?? []])),
+);
