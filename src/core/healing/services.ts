@@ -23,7 +23,7 @@ import { thresholdReached } from '../scheduler/constraints/node-criteria.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { isBarredFromPromotion } from '../status/failed-promotions.ts';
-import { isConfined } from '../status/fenced-failures.ts';
+import { barsAllNodes } from '../status/fenced-failures.ts';
 import { getPlaceId, healsItself } from '../status/healing-settings.ts';
 import { getFailCount, hasFailures } from '../status/history/fail-counts.ts';
 import { findLastRecord, listRecordsAt } from '../status/place-records.ts';
@@ -145,7 +145,7 @@ function readFailure(
     isFatal:
       isBanned &&
       record?.exitStatus === OCF.notConfigured &&
-      !isConfined(status, { resource: first, node: host, record }),
+      barsAllNodes(status, { resource: first, node: host, record }),
   };
 }
 

@@ -19,6 +19,7 @@ import {
   readHealingNotes,
 } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
+import { classifyAgent } from '../model/known-agents.ts';
 import { OCF } from '../model/operation-status.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
@@ -75,14 +76,16 @@ export interface RecordedFailure {
 export const followsLateProbe = (probe: LateProbe | undefined, record: OperationRecord): boolean =>
   probe !== undefined && record.call > probe.call && (isProbe(record) || record.operation === 'stop');
 
+const isRefusedStart = ({ operation, exitStatus }: OperationRecord): boolean =>
+  operation === 'start' && exitStatus === OCF.notConfigured;
+
 /** The failure of a retry must not interrupt a running service. So by itself it fences no node, and stops no other instance of its clone. */
 export function isConfined(status: ClusterStatus, { resource, node, record }: RecordedFailure): boolean {
   const { cib } = status;
   const place = { resource: getPlaceId(resource), node: node.name };
   // The configuration has worked on the node that a dying service has left, so the way back stays open.
-  const isRefusedStart = record.operation === 'start' && record.exitStatus === OCF.notConfigured;
   if (
-    isRefusedStart &&
+    isRefusedStart(record) &&
     readHealingNotes(cib).loops.some(
       ({ avoided, moved }) => avoided.length > 0 && moved.includes(place.resource),
     )
@@ -99,6 +102,17 @@ export function isConfined(status: ClusterStatus, { resource, node, record }: Re
     );
   // A person has switched `self-heal` off. That must not fence a node for a stop whose repetition has succeeded.
   return isNoted && isStoppedAt(status, place);
+}
+
+/** Whether the result "not configured" bars the resource on all nodes, as it does in Pacemaker. */
+export function barsAllNodes(status: ClusterStatus, failure: RecordedFailure): boolean {
+  const { resource, record } = failure;
+
+  // IPaddr2 has that result if the interface of `nic` is missing. One host without its VLAN would keep the service down everywhere.
+  const isAddress = resource.agent !== undefined && classifyAgent(resource.agent) === 'address';
+  if (isAddress && healsItself(resource) && isRefusedStart(record)) return false;
+
+  return !isConfined(status, failure);
 }
 
 /** By its last stop or probe. A monitor for the role `Stopped` may run. */

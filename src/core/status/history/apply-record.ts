@@ -28,7 +28,7 @@ import {
   type ResourceDraft,
   type ResourceOnNode,
 } from '../draft.ts';
-import { isConfined, limitReaction } from '../fenced-failures.ts';
+import { barsAllNodes, limitReaction } from '../fenced-failures.ts';
 import { addStop, markFailed } from '../fencing.ts';
 import {
   findOperation,
@@ -144,7 +144,12 @@ function handleFailure(result: EvaluatedResult): void {
   if (result.executionStatus === EXECUTION.errorHard) {
     addNodeScore(draft, resourceToBan(result), node, MINUS_INFINITY);
   } else if (result.executionStatus === EXECUTION.errorFatal) {
-    addNodeScore(draft, resourceToBan(result), isConfined(draft, result) ? node : undefined, MINUS_INFINITY);
+    addNodeScore(
+      draft,
+      resourceToBan(result),
+      barsAllNodes(draft, result) ? undefined : node,
+      MINUS_INFINITY,
+    );
   }
 }
 
