@@ -35,16 +35,28 @@ const CONFLICTS = listRivals('deb')
   .flatMap(name => ['<<', '>>'].map(relation => `${name} (${relation} ${ALIAS_VERSIONS.deb})`))
   .join(', ');
 
+/** For each host that runs agents. */
+const RECOMMENDATIONS = [
+  'pacemaker-resource-agents',
+  // Ubuntu has the agents in two packages, and none with Debian's name.
+  'resource-agents | resource-agents-base',
+  'resource-agents | resource-agents-extra',
+  // `ss` and `nft`, for `reset-connections`.
+  'iproute2',
+  'nftables',
+  'logrotate',
+];
+
 const RELATIONS: Readonly<Record<Role, string>> = {
   cluster: `Depends: ${DEPENDENCIES.join(', ')}
-Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2, logrotate
+Recommends: ${RECOMMENDATIONS.join(', ')}, fence-agents, bzip2
 Provides: ${formatProvided(listAliases('cluster', 'deb'))}
 Conflicts: ${CONFLICTS}
 Replaces: ${listAliases('cluster', 'deb').join(', ')}`,
   // Without systemd, because the image of a container has none. `Provides` is last: dpkg reads the fields in their order, and
   // refuses the package unless it has already decided to remove Debian's pacemaker.
   remote: `Depends: ${Object.values(REMOTE_LIBRARIES).join(', ')}, pacemaker-common
-Recommends: pacemaker-resource-agents, resource-agents, logrotate
+Recommends: ${RECOMMENDATIONS.join(', ')}
 Conflicts: ${CONFLICTS}
 Replaces: ${listRivals('deb').join(', ')}
 Provides: ${formatProvided(listAliases('remote', 'deb'))}`,

@@ -32,16 +32,19 @@ const formatProvided = (role: Role): string =>
     .concat('user(hacluster)', 'group(haclient)')
     .join(', ');
 
+/** For each host that runs agents. `reset-connections` needs nftables and `ss`, whose package SUSE calls iproute2. */
+const RECOMMENDATIONS = 'resource-agents, nftables, (iproute or iproute2)';
+
 const RELATIONS: Readonly<Record<Role, string>> = {
   // The booth of SUSE requires pacemaker-ticket-support.
   cluster: `Requires: ${REQUIREMENTS.join(', ')}
 Requires(post): sed, pam
-Recommends: resource-agents, (fence-agents-all or fence-agents), bzip2
+Recommends: ${RECOMMENDATIONS}, (fence-agents-all or fence-agents), bzip2
 Provides: ${formatProvided('cluster')}, pacemaker-ticket-support = 2.0`,
   remote: `Requires: glibc >= ${MINIMUM_VERSIONS.glibc}, ${Object.keys(REMOTE_LIBRARIES)
     .map(name => `${name}()(64bit)`)
     .join(', ')}, logrotate
-Recommends: resource-agents
+Recommends: ${RECOMMENDATIONS}
 Provides: ${formatProvided('remote')}`,
 };
 
