@@ -55,7 +55,7 @@ function createHosts(context, { shell = '', states = ['loaded', 'loaded'], ...fi
     if (probes === undefined) return answerQuestions(input, states[host === 'node1' ? 0 : 1]);
     if (probes.every(name => name in NEW_HOST) && !probes.includes('names'))
       return answerProbes(probes, { ...NEW_HOST, units: 'enabled corosync\nenabled pacemaker' });
-    const text = script.replace(/\/(?:etc|run|dev)\/(?!null)/g, `${root}$&`);
+    const text = script.replace(/\/(?:etc|run|dev|proc|boot|lib)\/(?!null)/g, `${root}$&`);
     const { status, stdout, stderr } = spawnSync(
       'sh',
       ['-c', `host=${host} root=${root}\n${PROGRAMS}\n${shell}\n${text}`],
@@ -112,6 +112,24 @@ const mountUnit = (what, where, starters, state = 'static') => ({
 });
 const AT_BOOT = { 'data.mount': 'multi-user.target' };
 const NONE = /^$/;
+/** The hosts have no address in the network of these two. */
+const foreign = (first = 'cidr_netmask=24', second = first) =>
+  `primitive shop IPaddr2 ip=10.9.0.50 nic=eth0 ${first}\nprimitive wiki IPaddr2 ip=10.9.0.60 nic=eth0 ${second}`;
+const promotion = (all, eth0) => ({
+  '/proc/sys/net/ipv4/conf/all/promote_secondaries': `${all}\n`,
+  '/proc/sys/net/ipv4/conf/eth0/promote_secondaries': `${eth0}\n`,
+});
+const NO_PROMOTION = promotion(0, 0);
+const RESETTING = `${VIP} meta reset-connections=true`;
+/** A host on which only the shell's own commands and these functions exist, for the question of `command -v`. */
+const resetting = (programs, destroy = 'CONFIG_INET_DIAG_DESTROY=y', account = 0) => ({
+  '/boot/config-6.1': `CONFIG_INET_DIAG=m\n${destroy}\n`,
+  shell: `uname() { echo 6.1; }; id() { echo ${account}; }; ${programs}
+    command() { case $(type "$2") in *function*) ;; *) return 1 ;; esac; }`,
+});
+const SS = 'ss() { :; }';
+const BOTH = `${SS}; nft() { :; }`;
+const NO_TABLES = `${SS}; nft() { return 1; }`;
 
 for (const [title, configuration, host, expected] of [
   [
@@ -307,6 +325,76 @@ for (const [title, configuration, host, expected] of [
     { '/etc/network/interfaces': 'address 10.0.0.10\ngateway 10.0.0.100\n' },
     NONE,
   ],
+  [
+    'two addresses in a network without one of the host',
+    foreign(),
+    NO_PROMOTION,
+    /node1, node2: the stop of shop can also delete wiki, .*all.promote_secondaries=1.*\n.*of wiki can also delete shop/,
+  ],
+  [
+    'such addresses with a dotted netmask',
+    foreign('cidr_netmask=255.255.255.0', 'cidr_netmask=24'),
+    NO_PROMOTION,
+    /promote_sec/,
+  ],
+  [
+    'such addresses while the host has both',
+    foreign(''),
+    {
+      ...NO_PROMOTION,
+      shell: `ip() { case $2 in
+        link) echo '2: eth0: <UP,LOWER_UP>' ;;
+        addr) echo '2: eth0 inet 10.9.0.50/24 scope global'; echo '2: eth0 inet 10.9.0.60/24 scope global secondary' ;;
+      esac; }`,
+    },
+    /promote_sec/,
+  ],
+  ['such addresses with promote_secondaries for all', foreign(), promotion(1, 0), NONE],
+  ['such addresses with promote_secondaries for the interface', foreign(), promotion(0, 1), NONE],
+  ['such addresses without a common network', foreign('cidr_netmask=32'), NO_PROMOTION, NONE],
+  [
+    'such addresses with different netmasks',
+    foreign('cidr_netmask=24', 'cidr_netmask=25'),
+    NO_PROMOTION,
+    NONE,
+  ],
+  ['such addresses with a wrong netmask', foreign('cidr_netmask=99'), NO_PROMOTION, NONE],
+  ['such addresses in one group', `${foreign()}\ngroup site shop wiki`, NO_PROMOTION, NONE],
+  [
+    'such addresses that meet only on node1',
+    `${foreign()}\nlocation ban wiki -inf: node2`,
+    NO_PROMOTION,
+    /^(?:WARNING: node1: .*\n){2}$/,
+  ],
+  [
+    'two addresses beside that of the host',
+    `${VIP}\nprimitive wiki IPaddr2 ip=10.0.0.101`,
+    NO_PROMOTION,
+    NONE,
+  ],
+  ['reset-connections with its programs', RESETTING, resetting(BOTH), NONE],
+  ['an address without reset-connections and its programs', VIP, resetting(''), NONE],
+  [
+    'reset-connections without ss',
+    RESETTING,
+    resetting('nft() { :; }'),
+    /vip leaves its clients.*ss is missing/,
+  ],
+  ['reset-connections without nft', RESETTING, resetting(SS), /vip cannot hold.*nft is missing/],
+  [
+    'reset-connections without nftables in the kernel',
+    RESETTING,
+    resetting(NO_TABLES),
+    /kernel refuses nftables/,
+  ],
+  ['nftables that only root may list', RESETTING, resetting(NO_TABLES, undefined, 1000), NONE],
+  [
+    'reset-connections with a kernel that ends no socket',
+    RESETTING,
+    resetting(BOTH, '# CONFIG_INET_DIAG_DESTROY is not set'),
+    /kernel lacks CONFIG_INET_DIAG_DESTROY/,
+  ],
+  ['reset-connections with an unknown kernel', RESETTING, { shell: resetting(BOTH).shell }, NONE],
   ['an init script for NFS', NFS, initScript('+x'), /"chmod -x \/etc\/init.d\/nfs"/],
   ['an init script that is not executable', NFS, initScript('-x'), NONE],
   ['an nfsdcld that stops with the server', NFS, initScript('+x', 'nfs-server.service'), NONE],

@@ -5,6 +5,7 @@ import { GLANCE, observeHost } from '../observation/observe.ts';
 import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { checkAutostart, checkPostgresqlStart } from './boot-files.ts';
 import { checkBootMounts } from './boot-mounts.ts';
+import { checkConnectionResets } from './connection-resets.ts';
 import { checkAddresses } from './network.ts';
 import { checkNfsInitScript } from './nfs.ts';
 import { checkGaleraNames, checkMigrationLogins, probeOwners } from './peers.ts';
@@ -19,6 +20,7 @@ const CHECKS = {
   autostart: checkAutostart,
   postgresql: checkPostgresqlStart,
   network: checkAddresses,
+  resets: checkConnectionResets,
   nfs: checkNfsInitScript,
   logins: checkMigrationLogins,
   names: checkGaleraNames,

@@ -1,6 +1,7 @@
 /** The network of an address. Its agent reports success as long as the interface has the address, even without a cable. */
 
-import { isIP } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
+import { formatList } from '../core/base/text.ts';
 import {
   type InterfaceAddress,
   isInNetwork,
@@ -33,22 +34,31 @@ export const isAddress = (service: Service): boolean =>
 interface Network {
   /** Whether each interface is up, and has a carrier. */
   readonly links: ReadonlyMap<string, boolean>;
+  readonly addresses: readonly InterfaceAddress[];
   /** The addresses, and the routes without a gateway. */
   readonly prefixes: readonly InterfaceAddress[];
+  /** The interfaces, and `all`, for which `promote_secondaries` is off. */
+  readonly withoutPromotion: ReadonlySet<string>;
 }
+
+const readNetwork = (output: string): Network => ({
+  links: new Map(
+    listValues(output, 'link').map(line => [
+      line.replace(/ .*/, ''),
+      /[ ,]UP,LOWER_UP/.test(line) && !line.includes('NO-CARRIER'),
+    ]),
+  ),
+  addresses: parseAddresses(listValues(output, 'address').join('\n')),
+  prefixes: parseAddresses(listValues(output, 'address|route').join('\n')),
+  withoutPromotion: new Set(listValues(output, 'no_promotion')),
+});
 
 export function checkAddresses(all: readonly Service[]): Check | undefined {
   const services = all.filter(isAddress);
   if (services.length === 0) return undefined;
   const read = (output: string): readonly ServiceResult[] => {
-    const links = new Map(
-      listValues(output, 'link').map(line => [
-        line.replace(/ .*/, ''),
-        /[ ,]UP,LOWER_UP/.test(line) && !line.includes('NO-CARRIER'),
-      ]),
-    );
-    if (links.size === 0) return [];
-    const network = { links, prefixes: parseAddresses(output) };
+    const network = readNetwork(output);
+    if (network.links.size === 0) return [];
     const files = new Map(
       listValues(output, 'static').map(line => [
         normalizeAddress(line.replace(/.*[\s="']/, '')),
@@ -57,6 +67,7 @@ export function checkAddresses(all: readonly Service[]): Check | undefined {
     );
     return services.flatMap(service => [
       ...describeLink(service, network),
+      ...describeSharedNetwork(service, network),
       ...describeStaticAddress(service, files),
     ]);
   };
@@ -94,6 +105,59 @@ function describeLink(service: Service, network: Network): readonly ServiceResul
   return parameters.has('cidr_netmask')
     ? []
     : [warnOfObstacle(id, `no interface is in the network of ${getAddress(service)}`)];
+}
+
+/** `cidr_netmask` is a length, or a mask such as 255.255.255.0. */
+function parsePrefixLength(netmask: string): number {
+  if (!isIPv4(netmask)) return Number(netmask);
+  const bits = netmask.split('.').map(part => Number(part).toString(2));
+  return bits.join('').replaceAll('0', '').length;
+}
+
+/** The IPv4 address as its agent adds it. Without a netmask, the agent takes that of the narrowest route. */
+function placeAddress(service: Service, network: Network): InterfaceAddress | undefined {
+  const address = getAddress(service);
+  const [device] = listDevices(service, network);
+  if (device === undefined || !isIPv4(address)) return undefined;
+
+  const netmask = service.parameters.get('cidr_netmask');
+  const routes = network.prefixes.filter(prefix => prefix.device === device && isInNetwork(prefix, address));
+  const prefixLength = netmask
+    ? parsePrefixLength(netmask)
+    : Math.max(...routes.map(route => route.prefixLength));
+  const isValid = Number.isInteger(prefixLength) && prefixLength >= 0 && prefixLength <= 32;
+  return isValid ? { device, address, prefixLength } : undefined;
+}
+
+const isSameNetwork = (left: InterfaceAddress, right: InterfaceAddress | undefined): boolean =>
+  left.device === right?.device &&
+  left.prefixLength === right.prefixLength &&
+  isInNetwork(left, right.address);
+
+/**
+ * The first IPv4 address of a network is the primary one of its interface, and the kernel deletes all later ones with it. If the host
+ * has none of its own there, the move of one service takes the address of another.
+ */
+function describeSharedNetwork(service: Service, network: Network): readonly ServiceResult[] {
+  const place = service.mayRunHere ? placeAddress(service, network) : undefined;
+  if (place === undefined) return [];
+  if (!network.withoutPromotion.has('all') || !network.withoutPromotion.has(place.device)) return [];
+
+  const neighbours = service.listNeighbours().filter(isAddress);
+  const managed = new Set([service, ...neighbours].map(getAddress));
+  if (network.addresses.some(other => !managed.has(other.address) && isSameNetwork(place, other))) return [];
+
+  // A group stops its first address last.
+  const { parent } = service.resource;
+  const victims = neighbours
+    .filter(other => other.mayRunHere && !(parent?.kind === 'group' && other.resource.parent === parent))
+    .filter(other => isSameNetwork(place, placeAddress(other, network)))
+    .map(({ id }) => id);
+  if (victims.length === 0) return [];
+
+  const danger = `the stop of ${service.id} can also delete ${formatList(victims)}, because ${place.device} has no address of the host in their network`;
+  const remedy = 'set net.ipv4.conf.all.promote_secondaries=1 in /etc/sysctl.d, and run "sysctl --system"';
+  return [warnOf(service.id, `${danger}; ${remedy}`)];
 }
 
 /** Behind a load balancer with direct routing, each host rightly has the address on its loopback interface. */

@@ -24,7 +24,9 @@ export const SETUP_TEXTS: Readonly<Record<SetupCheck, string>> = {
   autostart: '`virsh autostart` for a virtual machine',
   postgresql: "`auto` in Debian's `start.conf` of PostgreSQL",
   network:
-    "for an address: a link that is down, a missing interface or network, or the address in the host's own settings",
+    "for an address: a link that is down, a missing interface or network, the address in the host's own settings, or no `promote_secondaries` for a network in which only resources have addresses",
+  resets:
+    'for an address with `reset-connections`: a missing `ss` or `nft`, or a kernel without their support',
   nfs: 'an init script that makes the stop of an NFS server fail',
   logins: 'an `ssh` for a live migration that fails or asks a question',
   names: 'a name in `wsrep_cluster_address` of Galera that does not resolve',

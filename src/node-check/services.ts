@@ -39,6 +39,8 @@ export interface Service {
   readonly migrationTargets: readonly Peer[];
   /** The agents of the resources without which it cannot start. */
   readonly listRequiredAgents: () => readonly AgentName[];
+  /** The other services of this node, also those that a check leaves out. */
+  readonly listNeighbours: () => readonly Service[];
 }
 
 export type ServiceResult = readonly [id: string, result: HostFinding | HostFact];
@@ -81,7 +83,7 @@ export function listServices(status: ClusterStatus, node: NodeStatus): readonly 
       records.length === 0 || records.some(isPending) ? [] : stripInstanceNumber(id),
     ),
   );
-  return [...index].flatMap(([id, resource]) => {
+  const services: readonly Service[] = [...index].flatMap(([id, resource]) => {
     const { agent, flags } = resource;
     const mayRunHere = active.has(id) || !barred.get(node)?.has(id);
     if (agent === undefined || !isHostService(resource, node) || (!mayRunHere && partlyProbed.has(id)))
@@ -108,8 +110,10 @@ export function listServices(status: ClusterStatus, node: NodeStatus): readonly 
         incarnation: readIncarnation(status, other),
       })),
       listRequiredAgents: () => required.flatMap(other => other.agent ?? []),
+      listNeighbours: () => services.filter(other => other.id !== id),
     };
   });
+  return services;
 }
 
 function findPlainClone({ parent }: ResourceStatus): ResourceStatus['clone'] {
