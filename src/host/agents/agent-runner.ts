@@ -126,8 +126,15 @@ export class AgentRunner {
     return this.#processRecords?.killLeftovers(reportUnreadable) ?? 0;
   }
 
-  /** Runs an agent, and resolves when it has begun. Later, one event `exited` or `spawn-failed` is posted. */
-  spawn(request: Spawn, around: AroundCreation = create => create()): Promise<unknown> {
+  /**
+   * Runs an agent, and resolves when it has begun. Later, one event `exited` or `spawn-failed` is posted. `before` is awaited only if the
+   * agent is about to run.
+   */
+  spawn(
+    request: Spawn,
+    around: AroundCreation = create => create(),
+    before?: () => Promise<void>,
+  ): Promise<unknown> {
     const { effect, action } = request;
     const kill = (signal: 'TERM' | 'KILL'): void => {
       this.#running.delete(effect);
@@ -140,7 +147,7 @@ export class AgentRunner {
     };
     this.#running.set(effect, { kill, killAfterRecord });
     return (
-      this.#prepare(request)
+      this.#prepare(request, before)
         .catch(
           ({ message }: Error) =>
             () =>
@@ -152,7 +159,7 @@ export class AgentRunner {
   }
 
   /** Reads the files of an action. Returns the function that begins it. */
-  async #prepare(request: Spawn): Promise<() => void> {
+  async #prepare(request: Spawn, before: (() => Promise<void>) | undefined): Promise<() => void> {
     const startedAt = performance.now();
     const secrets = await readSecrets(this.#options.secretFolder, request);
     if (!secrets.ok)
@@ -171,6 +178,9 @@ export class AgentRunner {
     if (resolved.kind === 'systemd') return () => this.#startUnitAction(call, resolved.unit);
     const metadata = await this.#findMetadata(call, resolved);
     if (typeof metadata === 'string') return () => this.#postOutput(call, metadata);
+
+    const isKilled = !this.#running.has(request.effect);
+    if (!isKilled) await before?.();
     return () => this.#start(call, this.#buildProgram(call, resolved), metadata);
   }
 

@@ -148,11 +148,15 @@ export const isAddressInUse = (service: Service): boolean =>
 export const isObjectAgent = (service: Service): boolean =>
   isAddressAgent(service) || service.agent.type === 'Filesystem';
 
+/** The address or the mount point in the parameters of the usual agents, in the spelling of the kernel. */
+export const readManagedName = ({ parameters: { ip, ipv6addr, directory } }: Service): string =>
+  normalizeName(ip ?? ipv6addr ?? directory ?? '');
+
 /** The objects that the usual agent would have added for these parameters. */
 export function listManagedObjects(service: Service): readonly HostObject[] {
   if (!isObjectAgent(service)) return [];
-  const { ip, ipv6addr, nic, directory } = service.parameters;
-  const name = normalizeName(ip ?? ipv6addr ?? directory ?? '');
+  const { nic } = service.parameters;
+  const name = readManagedName(service);
   const named = listNamedObjects(service).filter(object => object.name === name);
   if (!isAddressAgent(service)) return named;
   if (nic) return named.filter(({ link }) => link === nic.replace(/:.*/, ''));
