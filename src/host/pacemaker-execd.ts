@@ -17,6 +17,7 @@ import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import { readRemotePort } from './remote-port.ts';
 import { CertificateWatch } from './tls/certificate-watch.ts';
+import { ConnectionReset } from './watch/connection-reset.ts';
 import { ServiceParts, type ServicePartsOptions } from './watch/service-parts.ts';
 import { type Hint, ServiceWatch } from './watch/service-watch.ts';
 
@@ -47,6 +48,7 @@ export class PacemakerExecd {
   readonly #agents: AgentRunner;
   readonly #alerts: AlertRunner;
   readonly #parts: ServiceParts;
+  readonly #resets: ConnectionReset;
   readonly #services: ServiceWatch;
   readonly #links = new RemoteLinks(process.env, event => {
     if (event.kind === 'link-opened') void this.#certificates.check();
@@ -83,7 +85,12 @@ export class PacemakerExecd {
     const remotePort = readRemotePort(process.env, log);
     const performers: Performers<ExecutorEffect> = {
       reply: ({ reply }) => this.#listener.reply(reply),
-      spawn: effect => void this.#agents.spawn(effect, create => this.#parts.runAgent(effect, create)),
+      spawn: effect =>
+        void this.#agents.spawn(
+          effect,
+          create => this.#parts.runAgent(effect, create),
+          () => this.#resets.beforeAgent(effect),
+        ),
       watch: service => this.#services.watch(service),
       unwatch: ({ resource }) => this.#services.unwatch(resource),
       'kill-service': ({ effect, ...service }) =>
@@ -144,7 +151,11 @@ export class PacemakerExecd {
     const post = (event: ExecutorEvent) => this.#loop.post(event);
     this.#parts = new ServiceParts(services);
     this.#services = new ServiceWatch({ ...services, parts: this.#parts, hint: passHint ?? post });
-    this.#agents = agents(event => this.#parts.passEvent(event, post));
+    this.#resets = new ConnectionReset(services);
+    this.#agents = agents(event => {
+      void this.#resets.afterAgent(event);
+      this.#parts.passEvent(event, post);
+    });
     this.#alerts = alerts(event => this.#loop.post(event));
   }
 
@@ -155,6 +166,7 @@ export class PacemakerExecd {
   async start(): Promise<void> {
     const { paths, localBus } = this.#configuration;
     await this.#endLeftovers();
+    void this.#resets.deleteLeftTables();
     this.#loop.post({ kind: 'started', activeResources: this.#activeResources.read() });
     await this.#listener.listen(paths.executorSocket, this.#clientAccount);
     this.#certificates.start();
