@@ -334,6 +334,7 @@ function checkFailoverTime(world: World, random: Random, runs: Runs): void {
       tokenMs,
       consensusMs: getDetectionTime(world) - tokenMs,
       quorumDeviceMs: 0,
+      deviceTimeoutMs: 0,
       isTwoNode: false,
     },
     sbd: { watchdogMs: WATCHDOG_TIMEOUT },

@@ -2,6 +2,7 @@
 
 import { listProcedures } from '../../src/core/cib/procedure-records.ts';
 import { formatDocument } from '../../src/core/corosync/document.ts';
+import { applyTiming } from '../../src/core/corosync/timing.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
 import { COROSYNC_CONF } from '../../src/crmsh/hosts/cluster-hosts.ts';
 import { formatCall } from '../support/hosts/fake-hosts.ts';
@@ -79,6 +80,19 @@ const hasSbd = (pattern: RegExp) => (cluster: ModelCluster) =>
 const isNew = (cluster: ModelCluster) =>
   isOnline(cluster, 'node1', 'node2', 'node3') && !cluster.cib.hasShop && cluster.cib.hasDefaults;
 
+/** Two nodes and a witness, which fence by watchdog. */
+const WITNESS = { count: 2, options: { hasDevice: true, ...WATCHDOG } };
+const hasFastTimes = (cluster: ModelCluster) =>
+  allHave(cluster, 'sync_timeout: 5000') && hasSbd(/TIMEOUT=10/)(cluster) && areAllOnline(cluster);
+
+function useFastTimes(cluster: ModelCluster): void {
+  for (const host of cluster.members) {
+    host.loaded = applyTiming(host.loaded, 'fast');
+    cluster.files.set(`${host.name}:${COROSYNC_CONF}`, formatDocument(host.loaded));
+    if (host.active.has('sbd')) cluster.files.set(`${host.name}:${SBD_FILE}`, 'SBD_WATCHDOG_TIMEOUT=10\n');
+  }
+}
+
 function useTicket({ cib, status }: ModelCluster): void {
   cib.needsTicket = true;
   status.hasTicket = true;
@@ -91,6 +105,13 @@ export const SCENARIOS: readonly Scenario[] = [
     line: 'cluster join -y -c node1',
     on: 'node4',
     isReached: cluster => isOnline(cluster, 'node4') && allHave(cluster, 'node4'),
+  },
+  {
+    line: 'cluster join -y -c node2',
+    on: 'node4',
+    count: 2,
+    prepare: useFastTimes,
+    isReached: cluster => isOnline(cluster, 'node4') && noneHas(cluster, 'consensus'),
   },
   { line: 'cluster remove -y node3', isReached: isRemoved('node3'), may: 'move' },
   { line: 'cluster remove -y node2', count: 2, isReached: isRemoved('node2'), may: 'move' },
@@ -159,6 +180,14 @@ export const SCENARIOS: readonly Scenario[] = [
     isReached: ({ hosts, cib }) =>
       hosts.every(({ active }) => !active.has('sbd')) && !cib.properties.has('stonith-watchdog-timeout'),
   },
+  { line: 'cluster timing -y fast', ...WITNESS, prepare: useTicket, isReached: hasFastTimes },
+  {
+    line: 'cluster timing -y default',
+    ...WITNESS,
+    prepare: useFastTimes,
+    isReached: cluster => noneHas(cluster, 'sync_timeout') && hasSbd(/TIMEOUT=35/)(cluster),
+  },
+  { line: 'cluster timing fast -y', count: 2, isReached: cluster => allHave(cluster, 'consensus: 600') },
   {
     line: 'cluster adopt -y pacemaker-ts',
     prepare: useTicket,
@@ -274,7 +303,7 @@ class Trial implements SweptHosts {
     const inspection = this.describe(result);
     if (!this.isHealthy || result?.status === 0 || injector.injected in this.events) return inspection;
     const { crm } = createModelShell(cluster, { on: scenario.on });
-    if (scenario.line.includes('sbd')) await crm('cluster start --all');
+    if (/sbd|timing/.test(scenario.line)) await crm('cluster start --all');
     const { errors } = await crm(scenario.line);
     const { misses, downServices, brokenPromises } = this.describe(undefined);
     const faults = [...misses, ...brokenPromises, ...(scenario.may === 'stop' ? [] : downServices)];

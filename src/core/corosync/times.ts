@@ -11,6 +11,8 @@ export interface CorosyncTimes {
   readonly consensusMs: number;
   /** `sync_timeout` of the quorum device; 0 without one. */
   readonly quorumDeviceMs: number;
+  /** Its `timeout`; 0 without one. */
+  readonly deviceTimeoutMs: number;
   /** Each of two nodes has quorum alone. */
   readonly isTwoNode: boolean;
 }
@@ -27,6 +29,10 @@ export function readCorosyncTimes(document: Section): CorosyncTimes {
     tokenMs,
     consensusMs: read('totem.consensus', Math.floor(1.2 * tokenMs)),
     quorumDeviceMs: hasDevice ? read('quorum.device.sync_timeout', 30_000) : 0,
+    deviceTimeoutMs: hasDevice ? read('quorum.device.timeout', 10_000) : 0,
     isTwoNode: nodeCount === 2 && !hasDevice && read('quorum.two_node', 0) !== 0,
   };
 }
+
+/** The longest time from the loss of a node until the server of the quorum device drops it, and votes for the others. */
+export const getVoteTime = (deviceTimeoutMs: number): number => (12 * deviceTimeoutMs) / 10;

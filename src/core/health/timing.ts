@@ -1,5 +1,6 @@
 /** Compares the timeouts of Corosync, `sbd` and fencing with each other, and reads those of operations. */
-import type { CorosyncTimes } from '../corosync/times.ts';
+import { formatSeconds } from '../base/duration-text.ts';
+import { type CorosyncTimes, getVoteTime } from '../corosync/times.ts';
 import { type Device, getDelayRange } from '../daemons/fencer/device.ts';
 import { readActionTimeout } from '../model/fence-parameters.ts';
 import { type NodeName, stripInstanceNumber } from '../model/names.ts';
@@ -10,6 +11,7 @@ import { findFenceCoverage, listFenceDevices, readWatchdogOption } from '../sche
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { findOperation, readOperationMeta } from '../status/operations.ts';
+import { describeShortConsensus, getWatchdogWait, listBrokenConditions } from './unsafe-times.ts';
 
 /** The times that are not in the CIB, in milliseconds. */
 export interface HostTimes {
@@ -21,23 +23,28 @@ export interface HostTimes {
 
 /** Returns a sentence for each time that does not fit. */
 export const checkTiming = (status: ClusterStatus, times: HostTimes): readonly string[] => [
-  ...checkConsensus(times),
-  ...(status.options.fencingEnabled ? [...checkSbd(status, times), ...checkDelays(status, times)] : []),
+  ...new Set([
+    ...checkConsensus(times),
+    ...checkConditions(status, times),
+    ...(status.options.fencingEnabled ? [...checkSbd(status, times), ...checkDelays(status, times)] : []),
+  ]),
 ];
 
-const formatSeconds = (ms: number): string => `${Number((ms / 1000).toFixed(2))} s`;
+function checkConditions(status: ClusterStatus, { corosync, sbd }: HostTimes): readonly string[] {
+  if (corosync === undefined) return [];
+  const reliesOnWatchdog = sbd !== undefined && sbd.messageWaitMs === undefined;
+  const times = { ...corosync, ...(reliesOnWatchdog && { watchdogMs: sbd.watchdogMs }) };
+  const watchdogOption = status.options.fencingEnabled ? readWatchdogOption(status) : 0;
+  return listBrokenConditions(times, watchdogOption).map(({ message }) => message);
+}
 
 /** corosync.conf(5) permits a shorter consensus for two nodes. */
 function checkConsensus({ corosync }: HostTimes): readonly string[] {
   if (corosync === undefined || corosync.nodeCount < 3) return [];
-  const { tokenMs, consensusMs } = corosync;
-  if (consensusMs >= Math.floor(1.2 * tokenMs)) return [];
-  return [
-    `totem.consensus (${formatSeconds(consensusMs)}) is less than 1.2 times the token timeout (${formatSeconds(tokenMs)}): a new membership can leave out working nodes`,
-  ];
+  return corosync.consensusMs >= Math.floor(1.2 * corosync.tokenMs) ? [] : [describeShortConsensus(corosync)];
 }
 
-function checkSbd(status: ClusterStatus, { sbd, corosync }: HostTimes): readonly string[] {
+function checkSbd(status: ClusterStatus, { sbd }: HostTimes): readonly string[] {
   if (sbd === undefined) return [];
   const { watchdogMs, messageWaitMs } = sbd;
   const waitMs = readWatchdogOption(status);
@@ -47,13 +54,7 @@ function checkSbd(status: ClusterStatus, { sbd, corosync }: HostTimes): readonly
     warnings.push(
       `stonith-watchdog-timeout (${formatSeconds(waitMs)}) is less than twice ${watchdog}: a node can count as fenced while it runs`,
     );
-  if (messageWaitMs === undefined) {
-    if (corosync !== undefined && watchdogMs <= corosync.quorumDeviceMs)
-      warnings.push(
-        `${watchdog} is not longer than sync_timeout of the quorum device (${formatSeconds(corosync.quorumDeviceMs)}): a node can reset itself while it waits for the vote`,
-      );
-    return warnings;
-  }
+  if (messageWaitMs === undefined) return warnings;
   const messageWait = `msgwait of the disk (${formatSeconds(messageWaitMs)})`;
   if (messageWaitMs <= watchdogMs)
     warnings.push(`${messageWait} is not longer than ${watchdog}: a node can count as fenced while it runs`);
@@ -112,7 +113,7 @@ export function getFencingLimit(status: ClusterStatus, target: string, { sbd }: 
   const devices = new Map(listFenceDevices(status, target).map(device => [device.id, device]));
   const getLimit = (ids: readonly string[], id: string): number => {
     const device = devices.get(id);
-    if (device === undefined) return option < 0 ? 2 * (sbd?.watchdogMs ?? 0) : option;
+    if (device === undefined) return getWatchdogWait(option, sbd?.watchdogMs ?? 0);
     // The devices of a level reboot a node by switching it off one after the other, and then on.
     const runs = ids.length > 1 && status.options.fencingAction === 'reboot' ? 2 : 1;
     return getDelay(device, target) + runs * getDeviceTimeout(status, device);
@@ -120,6 +121,26 @@ export function getFencingLimit(status: ClusterStatus, target: string, { sbd }: 
   const means = coverage.obstacle === undefined ? coverage.means : [];
   const limits = means.map(ids => ids.reduce((sum, id) => sum + getLimit(ids, id), 0));
   return status.options.priorityFencingDelay + Math.max(0, ...limits);
+}
+
+/** The server of the quorum device can need longer than Corosync to notice the loss of a node. The survivors wait for its vote. */
+export function getVoteDelay({ corosync }: HostTimes): number {
+  if (corosync === undefined) return 0;
+  const { tokenMs, consensusMs, deviceTimeoutMs, quorumDeviceMs } = corosync;
+  return Math.min(Math.max(getVoteTime(deviceTimeoutMs) - tokenMs - consensusMs, 0), quorumDeviceMs);
+}
+
+/** The duration of a fencing for which the cluster has only the watchdog. Nothing if a device comes first: its duration is unknown. */
+export function findWatchdogWait(
+  status: ClusterStatus,
+  target: string,
+  { sbd }: HostTimes,
+): number | undefined {
+  const coverage = findFenceCoverage(status, target);
+  const [first] = coverage.obstacle === undefined ? coverage.means : [];
+  const devices = listFenceDevices(status, target).map(({ id }) => id);
+  if (first === undefined || first.some(id => devices.includes(id))) return undefined;
+  return getWatchdogWait(readWatchdogOption(status), sbd?.watchdogMs ?? 0) || undefined;
 }
 
 /** Finds a configured primitive by its id in a history. */

@@ -7,7 +7,14 @@ import {
 } from '../../../test/support/clusters/stated-cluster.ts';
 import { predictFailovers } from './failover-times.ts';
 
-const corosync = { nodeCount: 3, tokenMs: 3000, consensusMs: 4000, quorumDeviceMs: 0, isTwoNode: false };
+const corosync = {
+  nodeCount: 3,
+  tokenMs: 3000,
+  consensusMs: 4000,
+  quorumDeviceMs: 0,
+  deviceTimeoutMs: 0,
+  isTwoNode: false,
+};
 
 const predict = (device: Record<string, string>, constraints = '') =>
   predictFailovers(

@@ -2,7 +2,13 @@
 
 import { lookUp } from '../base/table.ts';
 import { findMonitorInterval } from '../health/recommendations.ts';
-import { getFencingLimit, type HostTimes, readTimeout } from '../health/timing.ts';
+import {
+  findWatchdogWait,
+  getFencingLimit,
+  getVoteDelay,
+  type HostTimes,
+  readTimeout,
+} from '../health/timing.ts';
 import { listUnfenceableNodes } from '../health/unfenceable-nodes.ts';
 import { extendTimeout, readExecutorOptions } from '../model/executor-options.ts';
 import { parseInterval } from '../model/interval.ts';
@@ -28,7 +34,7 @@ export interface FailoverTime {
   readonly node: string;
   /** Absent if the first transition does not start the resource, or does not promote another instance. */
   readonly times?: {
-    /** With the recorded durations, and without the fencing, whose duration the CIB does not record. */
+    /** With the recorded durations and the wait for a watchdog, but without a fence device, whose duration the CIB does not record. */
     readonly expectedMs: number;
     /** If the fencing and each operation succeed just before their timeouts. */
     readonly slowestMs: number;
@@ -77,7 +83,7 @@ function predictForNode(
   // The loss can delete the node's history, which has the durations.
   const expected = listPlannedActions(
     { graph: recovery.graph, status },
-    { ...times.durations, ' stonith': 0 },
+    { ...times.durations, ' stonith': findWatchdogWait(status, node, times) ?? 0 },
   );
   const slowest = listPlannedActions(recovery, {
     ...listTimeouts(recovery),
@@ -90,7 +96,8 @@ function predictForNode(
       [action.resource, stripInstanceNumber(action.resource)].includes(resource);
     const [early, late] = [expected.findLast(isEnd), slowest.findLast(isEnd)];
     if (early === undefined || late === undefined) return { resource, node };
-    const expectedMs = detectionMs + getEnd(early) + getQueueTime(expected, early, limits);
+    const expectedMs =
+      detectionMs + getVoteDelay(times) + getEnd(early) + getQueueTime(expected, early, limits);
     const slowestMs = detectionMs + quorumDeviceMs + getEnd(late) + getQueueTime(slowest, late, limits);
     return { resource, node, times: { expectedMs, slowestMs } };
   });

@@ -8,7 +8,7 @@ import { DRILL_KINDS, findPassedDrill } from '../../core/events/drills.ts';
 import { listDurations } from '../../core/events/durations.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
 import { type Pause, recommendTimeouts, recommendToken } from '../../core/health/recommendations.ts';
-import { checkTiming, type HostTimes } from '../../core/health/timing.ts';
+import { checkTiming, findWatchdogWait, type HostTimes } from '../../core/health/timing.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import { isAnyOptionOn, readExecutorOptions } from '../../core/model/executor-options.ts';
 import { type FailoverInput, predictFailovers, predictRestart } from '../../core/rehearsal/failover-times.ts';
@@ -73,14 +73,15 @@ function describeRestarts(status: ClusterStatus, durations: Durations): readonly
   );
 }
 
-function reportFailovers(session: Session, status: ClusterStatus, times: FailoverInput): void {
-  const failovers = status.quorate && status.nodes.length > 1 ? predictFailovers(status, times) : [];
+function reportFailovers(session: Session, status: ClusterStatus, input: FailoverInput): void {
+  const failovers = status.quorate && status.nodes.length > 1 ? predictFailovers(status, input) : [];
   if (failovers.length === 0) return;
   session.writeLine(
-    `Failover after the loss of a node${times.corosync === undefined ? ', from its detection' : ''}:`,
+    `Failover after the loss of a node${input.corosync === undefined ? ', from its detection' : ''}:`,
   );
-  const fencing = status.options.fencingEnabled ? ' plus the fencing' : '';
   for (const { resource, node, times } of failovers) {
+    const usesDevice = status.options.fencingEnabled && findWatchdogWait(status, node, input) === undefined;
+    const fencing = usesDevice ? ' plus the fencing' : '';
     const text =
       times === undefined
         ? 'no other node would take it over at once'

@@ -22,7 +22,7 @@ export const CLUSTER_LEVEL: Level = {
   commands: {
     init: {
       usage:
-        '[qdevice|sbd] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [-F] [--qnetd-hostname HOST] [-S|-s DISK …] [-w WATCHDOG]',
+        '[qdevice|sbd] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [-F] [--qnetd-hostname HOST] [-S|-s DISK …] [-w WATCHDOG] [--fast]',
       summary: 'create a cluster of this host and others',
       hasPlan: false,
       disturbsProcedures: false,
@@ -49,6 +49,9 @@ export const CLUSTER_LEVEL: Level = {
                            "init sbd" adds it to an existing cluster, which restarts while its services continue.
 -s, --sbd-device DISK      fence with sbd and a disk that all nodes share; up to three. All data on it will be lost
 -w, --watchdog WATCHDOG    a device, or the name of a driver such as softdog (default: /dev/watchdog)
+
+--fast                     short times for Corosync, the quorum device and sbd: see "crm help cluster timing".
+                           A host that pauses for 4 s, as a virtual machine can, may then be expelled and reset.
 
 Gives access over ssh between all nodes, writes corosync.conf with encrypted connections, and starts the
 cluster. At the end, it prints the steps that are still missing.`,
@@ -87,6 +90,27 @@ Several hosts can run this command at the same time. They join one after the oth
         const { runRemove } = await import('../setup/arguments.ts');
         return runRemove(session, words.slice(1));
       },
+    },
+    timing: {
+      usage: '[-y] fast|default',
+      summary: 'choose how long the nodes wait for a lost one',
+      hasPlan: false,
+      disturbsProcedures: false,
+      help: `                                     fast     default
+consensus of Corosync, two nodes     0.6 s    1.2 times the token timeout
+timeout of the quorum device         3 s      10 s
+sync_timeout of the quorum device    5 s      30 s
+watchdog timeout of sbd              10 s     15 s; 35 s with a quorum device and without disks
+
+With "fast", a host that pauses for 4 s, as a virtual machine can, may be expelled and reset.
+The cluster restarts on all nodes. Meanwhile it is in maintenance mode, and its services continue.
+
+-y, --yes   begin without a confirmation`,
+      run: async (session, { words }) => {
+        const { runTiming } = await import('../setup/arguments.ts');
+        return runTiming(session, words.slice(1));
+      },
+      complete: () => ['fast', 'default'],
     },
     adopt: {
       usage: '[-y] PACKAGE …',

@@ -1,7 +1,8 @@
-/** The options of `crm cluster init`, `join`, `remove` and `adopt`, with the names of crmsh, and those for remote nodes. */
+/** The options of `crm cluster init`, `join`, `remove`, `timing` and `adopt`, with the names of crmsh, and those for remote nodes. */
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import { describeError, type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { TIMINGS, type Timing } from '../../core/corosync/timing.ts';
 import type { Session } from '../session/session.ts';
 
 const YES = { yes: { type: 'boolean', short: 'y' }, quiet: { type: 'boolean', short: 'q' } } as const;
@@ -34,6 +35,7 @@ const INIT_OPTIONS = {
   'sbd-device': { type: 'string', short: 's', multiple: true },
   'enable-sbd': { type: 'boolean', short: 'S' },
   watchdog: { type: 'string', short: 'w' },
+  fast: { type: 'boolean' },
 } as const satisfies ParseArgsOptionsConfig;
 
 const JOIN_OPTIONS = {
@@ -101,7 +103,8 @@ export async function runInit(session: Session, words: readonly string[]): Promi
   if (stage !== undefined && otherHosts.length > 0)
     return session.error(`init ${stage} acts on all nodes, and takes no -N`);
   const disks = (values['sbd-device'] ?? []).flatMap(text => text.split(';')).filter(path => path !== '');
-  const sbd = { disks, watchdog: values.watchdog, isForced };
+  const timing: Timing = values.fast === true ? 'fast' : 'default';
+  const sbd = { disks, watchdog: values.watchdog, isForced, timing };
   const usesSbd =
     stage === 'sbd' || disks.length > 0 || values['enable-sbd'] === true || values.watchdog !== undefined;
   if (usesSbd && disks.length > 0 === (values['enable-sbd'] === true))
@@ -115,7 +118,7 @@ export async function runInit(session: Session, words: readonly string[]): Promi
   if (stage === 'qdevice') {
     if (device === undefined) return session.error('usage: init qdevice --qnetd-hostname HOST');
     const { addQuorumDevice } = await import('./quorum-device.ts');
-    return runWithAnswers(session, values.yes, () => addQuorumDevice(session, device));
+    return runWithAnswers(session, values.yes, () => addQuorumDevice(session, device, timing));
   }
   const transport = values.multicast === true ? 'udp (multicast)' : (values.transport ?? 'knet');
   if (transport !== 'knet') {
@@ -127,6 +130,7 @@ export async function runInit(session: Session, words: readonly string[]): Promi
       clusterName: values.name ?? 'hacluster',
       otherHosts,
       isForced,
+      timing,
       usesAgent: values['use-ssh-agent'] === true,
       interfaces: values.interface ?? [],
       usesIpv6: values.ipv6 === true,
@@ -205,6 +209,16 @@ export async function runRemove(session: Session, words: readonly string[]): Pro
   if (names.length === 0) return session.error('usage: remove NODE …');
   const { removeNodes } = await import('./remove.ts');
   return runWithAnswers(session, values.yes, () => removeNodes(session, names, { isForced }));
+}
+
+export async function runTiming(session: Session, words: readonly string[]): Promise<boolean> {
+  const parsed = session.accept(parseOptions(words, YES));
+  if (parsed === undefined) return false;
+  const [word, extra] = parsed.positionals;
+  const timing = TIMINGS.find(name => name === word);
+  if (timing === undefined || extra !== undefined) return session.error('usage: timing [-y] fast|default');
+  const { changeTiming } = await import('./timing.ts');
+  return runWithAnswers(session, parsed.values.yes, () => changeTiming(session, timing));
 }
 
 const REMOTE_OPTIONS = {

@@ -5,11 +5,12 @@ import { isIP } from 'node:net';
 import { isExpectedFailure } from '../../core/base/failure.ts';
 import { createConfiguration, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, formatDocument, parseDocument } from '../../core/corosync/document.ts';
-import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { type QuorumDevice, setQuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { applyTiming, type Timing } from '../../core/corosync/timing.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import { type Facts, findErasureProblem, isActive } from '../../planning/procedures/setup/facts.ts';
 import { decideAdminAddress, decideInit, giveInitBack } from '../../planning/procedures/setup/init-steps.ts';
-import type { ClusterFiles } from '../../planning/procedures/setup/operations.ts';
+import type { ClusterFiles, ClusterHost } from '../../planning/procedures/setup/operations.ts';
 import type { Situation } from '../../planning/procedures/setup/steps.ts';
 import { splitDestination } from '../../system/ssh/logins.ts';
 import { withRunContext } from '../cib/client.ts';
@@ -29,6 +30,7 @@ import { type Link, type LinkOptions, selectLinks } from './links.ts';
 import { printMissingParts } from './missing-parts.ts';
 import { runSetup, surveyHosts } from './run-setup.ts';
 import { initializeSbd, type SbdOptions } from './sbd/changes.ts';
+import { listMisfits } from './sbd/device-fit.ts';
 import { ensureAccess, exchangeKeys } from './ssh-access.ts';
 
 export interface InitOptions extends LinkOptions {
@@ -39,12 +41,15 @@ export interface InitOptions extends LinkOptions {
   readonly adminAddress?: string;
   readonly quorumDevice?: QuorumDevice;
   readonly sbd?: SbdOptions;
+  readonly timing: Timing;
   readonly isForced: boolean;
   readonly usesAgent: boolean;
 }
 
 /** Corosync's recommended size of the key. */
 const AUTHKEY_BYTES = 256;
+
+const OTHER_TIMES = '--fast does not change the times of a running cluster; "crm cluster timing fast" does';
 
 export async function initializeCluster(session: Session, options: InitOptions): Promise<boolean> {
   const hosts = await findHosts(session, options.otherHosts);
@@ -61,13 +66,17 @@ export async function initializeCluster(session: Session, options: InitOptions):
   if (isExpectedFailure(links)) return session.error(links.message);
   const isRepeated = !options.isForced && isRunning(first, options, links);
   if (isRepeated) session.info(`the cluster ${options.clusterName} exists already`);
+  if (isRepeated && options.timing === 'fast' && !isFast(first)) return session.error(OTHER_TIMES);
   const files = isRepeated ? undefined : await prepareFiles(session, hosts, links, options);
   if (!isRepeated && files === undefined) return false;
+  const unfitSbdHosts = await findUnfitSbdHosts(session, first, files, options);
+  if (unfitSbdHosts === undefined) return false;
+  const goal = { files, unfitSbdHosts, isForced: options.isForced };
   const last = await withRunContext(session, context =>
     runSetup(session, context, {
       command: 'crm cluster init',
       first,
-      decide: now => decideInit(now, { files, isForced: options.isForced }),
+      decide: now => decideInit(now, goal),
       giveBack: (now, taken) => giveInitBack(now, taken, first),
     }),
   );
@@ -104,6 +113,11 @@ function isRunning(
   );
 }
 
+function isFast({ hosts }: Facts): boolean {
+  const { document } = parseDocument(hosts[0]?.configuration ?? '');
+  return formatDocument(applyTiming(document, 'fast')) === formatDocument(document);
+}
+
 /** Prints the errors. */
 async function prepareFiles(
   session: Session,
@@ -124,17 +138,39 @@ async function prepareFiles(
     name,
     addresses: new Map(addresses.entries()),
   }));
+  const document = createConfiguration({ name: options.clusterName, nodes });
   const files = {
-    configuration: formatDocument(createConfiguration({ name: options.clusterName, nodes })),
+    configuration: formatDocument(applyTiming(document, options.timing)),
     authkey: randomBytes(AUTHKEY_BYTES).toString('base64'),
   };
   return (await checkCorosyncConfiguration(session, hosts, files.configuration)) ? files : undefined;
 }
 
+/**
+ * The package of Debian enables `sbd` with a timeout of 5 s, and an earlier cluster can have left one, too. It would start with
+ * Corosync, and then allow no quorum device. Prints the errors.
+ */
+async function findUnfitSbdHosts(
+  session: Session,
+  { hosts }: Facts,
+  files: ClusterFiles | undefined,
+  { quorumDevice, timing, sbd }: InitOptions,
+): Promise<readonly ClusterHost[] | undefined> {
+  if (files === undefined || quorumDevice === undefined) return [];
+
+  const withDevice = setQuorumDevice(parseDocument(files.configuration).document, quorumDevice);
+  const document = applyTiming(withDevice, timing);
+  const misfits = session.accept(await listMisfits(session, hosts, { document, watchdogOption: 0 }));
+
+  for (const { host, message } of sbd === undefined ? (misfits ?? []) : [])
+    session.warn(`${host.name}: ${message}. So sbd is disabled until "crm cluster init sbd"`);
+  return misfits?.map(({ host }) => host);
+}
+
 async function addParts(session: Session, first: Facts, options: InitOptions): Promise<boolean> {
   if (options.quorumDevice !== undefined) {
     const { addQuorumDevice } = await import('./quorum-device.ts');
-    if (!(await addQuorumDevice(session, options.quorumDevice))) return false;
+    if (!(await addQuorumDevice(session, options.quorumDevice, options.timing))) return false;
   }
   if (options.sbd !== undefined && !(await initializeSbd(session, options.sbd)))
     return session.error(

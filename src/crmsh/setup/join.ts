@@ -14,6 +14,7 @@ import {
 } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { deleteShortConsensus } from '../../core/corosync/timing.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { isInNetwork, normalizeAddress } from '../../observation/addresses.ts';
 import type { Task } from '../../planning/procedures/setup/actions.ts';
@@ -167,7 +168,11 @@ async function addOwnNode(
     );
   const position = readNodes(document).findIndex(entry => isEntryOf(entry, own));
   const isListed = isDeepStrictEqual(readNodes(document)[position], node);
-  const changed = isListed ? document : addNode(removeNode(document, position), node);
+  const extended = isListed ? document : addNode(removeNode(document, position), node);
+  // The members load this file before the new node starts, so three nodes never have the consensus of two.
+  const changed = deleteShortConsensus(extended);
+  if (changed !== extended)
+    session.info('totem.consensus is too short for more than two nodes, and is deleted');
   const configuration = formatDocument(changed);
   const first = session.accept(await surveyHosts(session, [own, ...members], own.name));
   if (first === undefined || !(await checkCorosyncConfiguration(session, first.hosts, configuration)))

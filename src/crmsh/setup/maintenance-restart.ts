@@ -1,5 +1,6 @@
 /** Runs a restart in maintenance mode. `planning/procedures/setup/restart-steps.ts` decides. */
 
+import type { RunContext } from '../../client/procedure-runner.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
 import type { RestartBegin } from '../../planning/procedures/setup/actions.ts';
 import {
@@ -15,6 +16,7 @@ import { withRunContext } from '../cib/client.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { LOCAL_HOST, runOperation } from '../hosts/operations.ts';
 import type { Session } from '../session/session.ts';
+import { withConfigurationLock } from './configuration-lock.ts';
 import { runSetup, type Setup, surveyHosts } from './run-setup.ts';
 import { hasHolds } from './takeover-remotes.ts';
 
@@ -48,17 +50,25 @@ export async function runRestart(
   restart: Restart,
   { advice, ...texts }: Texts,
 ): Promise<boolean> {
-  const last = await withRunContext(session, context =>
-    runSetup(session, context, {
+  const { change, first } = restart;
+  const run = async (context: RunContext): Promise<boolean> => {
+    const last = await runSetup(session, context, {
       ...texts,
       command: restart.command,
-      first: restart.first,
+      first,
       decide: now => decideRestart(now, restart),
       giveBack: (now, taken) => giveRestartBack(now, taken, restart),
       advise: now => (now.status === undefined || isUnfinished(now) ? advice : REPEAT),
-    }),
-  );
+    });
+    return last !== undefined;
+  };
+
+  const changesCorosync = change.kind === 'sbd' && change.timing !== undefined;
+  const isDone = await (changesCorosync
+    ? withConfigurationLock(session, first.hosts, run)
+    : withRunContext(session, run));
+
   // The shell's connection has ended with pacemakerd.
   await session.close();
-  return last !== undefined;
+  return isDone;
 }

@@ -1,5 +1,7 @@
 /** `crm cluster init qdevice` and `crm cluster remove --qdevice`: a further host that votes, but runs no services. */
 
+import { isDeepStrictEqual } from 'node:util';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, formatDocument, type Section } from '../../core/corosync/document.ts';
 import {
@@ -9,6 +11,8 @@ import {
   removeQuorumDevice,
   setQuorumDevice,
 } from '../../core/corosync/quorum-device.ts';
+import { readCorosyncTimes } from '../../core/corosync/times.ts';
+import { applyTiming, copyDeviceTimes, type Timing } from '../../core/corosync/timing.ts';
 import {
   decideDevice,
   decideDeviceRemoval,
@@ -25,6 +29,7 @@ import { reportFailures } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../session/session.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
 import { runSetup, type Setup, surveyHosts } from './run-setup.ts';
+import { refuseMisfit } from './sbd/device-fit.ts';
 import { ensureAccess } from './ssh-access.ts';
 
 const formatDevice = (document: Section): string =>
@@ -33,7 +38,11 @@ const formatDevice = (document: Section): string =>
     .join();
 
 /** The host of `device` can have the form `USER@HOST`. A repetition repairs the nodes that lack the vote. */
-export async function addQuorumDevice(session: Session, device: QuorumDevice): Promise<boolean> {
+export async function addQuorumDevice(
+  session: Session,
+  device: QuorumDevice,
+  timing: Timing,
+): Promise<boolean> {
   const before = session.accept(await readCorosyncConfiguration(session));
   if (before === undefined) return false;
   const nodes = readNodes(before);
@@ -49,9 +58,12 @@ export async function addQuorumDevice(session: Session, device: QuorumDevice): P
     return session.error('the cluster does not run; "crm cluster start --all" starts it');
   const checks = await runOnEach(session, first.hosts, { kind: 'check-device-client' });
   if (!reportFailures(session, first.hosts, checks, 'use a quorum device')) return false;
-  const after = setQuorumDevice(before, { ...device, host });
+  const after = session.accept(chooseTimes(before, setQuorumDevice(before, { ...device, host }), timing));
+  if (after === undefined) return false;
   const isSame = formatDevice(after) === formatDevice(before);
   const isNew = !hasQuorumDevice(before);
+  const misfit = isNew ? await refuseMisfit(session, first, after) : undefined;
+  if (misfit !== undefined) return session.error(misfit.message);
   const clients = first.hosts.filter(state => !isSame || !state.votes?.device);
   const server = { ...device, clusterName: findValue(before, 'totem.cluster_name') ?? '' };
   if (clients.length > 0 && !(await ensureAccess(session, device.host))) return false;
@@ -65,6 +77,17 @@ export async function addQuorumDevice(session: Session, device: QuorumDevice): P
   });
   if (isDone) session.writeLine(`${host} is the quorum device. "corosync-quorumtool" shows the votes.`);
   return isDone;
+}
+
+/** A cluster that has a device keeps its times: they change only together with those of the watchdogs. */
+function chooseTimes(before: Section, after: Section, timing: Timing): Section | Failure {
+  if (!hasQuorumDevice(before)) return timing === 'fast' ? applyTiming(after, timing) : after;
+
+  const kept = copyDeviceTimes(after, { from: before });
+  const isFast = isDeepStrictEqual(readCorosyncTimes(kept), readCorosyncTimes(applyTiming(kept, 'fast')));
+  return timing === 'fast' && !isFast
+    ? failWith('the cluster has a quorum device with other times; "crm cluster timing fast" changes them')
+    : kept;
 }
 
 const runChange = async (session: Session, { hosts, document }: Change, setup: Setup): Promise<boolean> =>

@@ -156,6 +156,24 @@ export class ModelCluster extends FakeHosts<ModelHost> {
     host.loaded ??= parseDocument(this.readConfiguration(host.name)).document;
     host.active.add('corosync').add(unit);
     host.starts += 1;
+    this.#checkTimes(host);
+  }
+
+  /** The accidents of the real programs with the times that a node has loaded. */
+  #checkTimes({ name, loaded, active }: ModelHost): void {
+    if (loaded === undefined) return;
+    const read = (path: string, defaultMs: number) => Number(findValue(loaded, path) ?? defaultMs);
+
+    const { disks, watchdogTimeout } = readSbdSettings(
+      parseEnvironmentFile(this.readFile(name, SBD_FILE) ?? ''),
+    );
+    const isDistrusted =
+      hasQuorumDevice(loaded) && read('quorum.device.sync_timeout', 30_000) > watchdogTimeout;
+    if (active.has('sbd') && disks.length === 0 && isDistrusted)
+      this.unsafeActions.push(`sbd resets ${name}, because sync_timeout outlasts its watchdog`);
+
+    if (this.members.length > 2 && read('totem.consensus', 3600) < 3000)
+      this.unsafeActions.push(`${name} has a short consensus with more than two members`);
   }
 
   override stop(host: ModelHost, unit: string): void {
@@ -188,6 +206,7 @@ export class ModelCluster extends FakeHosts<ModelHost> {
     for (const host of this.members)
       if (this.members.some(({ loaded }) => this.identify(host, loaded) === undefined))
         this.unsafeActions.push(`the member ${host.name} was cut off`);
+    for (const host of this.members) this.#checkTimes(host);
   }
 
   override erase(host: ModelHost, { isFounding = false } = {}): void {

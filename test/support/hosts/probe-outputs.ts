@@ -39,6 +39,8 @@ export const NEW_HOST: ProbeOutputs = {
   isInstalling: '',
   refusal: '',
   loadedValues: '',
+  loadedConsensus: '',
+  deviceStatus: '',
   folders: '',
   domains: '',
   runsReplacedProgram: '',

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Failure, failWith, isExpectedFailure } from '../../../core/base/failure.ts';
 import { lookUp } from '../../../core/base/table.ts';
 import { PROCEDURE_PROPERTY } from '../../../core/cib/procedure-records.ts';
+import type { Timing } from '../../../core/corosync/timing.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
 import { attribute } from '../../../core/xml/element.ts';
 import { getWatchdog, setVariables } from '../../../observation/settings-file.ts';
@@ -29,6 +30,7 @@ import {
   listCibEdits,
   listDeletionEdits,
   readCrashdumpTimeout,
+  WATCHDOG_TIMEOUTS,
 } from './setup.ts';
 import { checkDevices, checkUnusedDisks, writeSettings, writeStartTimeout } from './tasks.ts';
 
@@ -38,11 +40,12 @@ export interface SbdOptions {
   readonly watchdog: string | undefined;
   /** Sets sbd up again even if it runs with these devices. */
   readonly isForced: boolean;
+  readonly timing: Timing;
 }
 
 export async function initializeSbd(
   session: Session,
-  { disks, watchdog, isForced }: SbdOptions,
+  { disks, watchdog, isForced, timing }: SbdOptions,
 ): Promise<boolean> {
   const cluster = session.accept(await readSbdCluster(session));
   if (cluster === undefined) return false;
@@ -52,21 +55,29 @@ export async function initializeSbd(
     session.info('sbd runs with these devices already; "crm sbd configure" changes its timeouts');
     return true;
   }
+  const timeouts = getDefaultTimeouts(cluster, disks, timing);
+  if (timing === 'fast' && timeouts.watchdog > WATCHDOG_TIMEOUTS.fast)
+    return session.error(
+      'the times of the quorum device allow no short watchdog; first run "crm cluster timing fast"',
+    );
   if (disks.length === 0 && cluster.hosts.length === 1)
     session.warn('without a disk, sbd needs three nodes, or two and a quorum device');
   return applySetup(session, cluster, {
     watchdog: device,
     disks,
-    timeouts: getDefaultTimeouts(cluster, disks),
+    timeouts,
     crashdumpTimeout: 0,
     startDelay: parseStartDelay(cluster.hosts[0].variables.SBD_DELAY_START),
   });
 }
 
-const isUnfinished = ({ properties }: SbdCluster): boolean => properties.has(PROCEDURE_PROPERTY);
+export const isUnfinished = ({ properties }: SbdCluster): boolean => properties.has(PROCEDURE_PROPERTY);
 
 /** Whether all nodes run sbd with these devices, and the cluster fences with it. */
-function isSetUp(cluster: SbdCluster, { watchdog, disks }: Pick<SbdSetup, 'watchdog' | 'disks'>): boolean {
+export function isSetUp(
+  cluster: SbdCluster,
+  { watchdog, disks }: Pick<SbdSetup, 'watchdog' | 'disks'>,
+): boolean {
   const { hosts, properties } = cluster;
   const isUsed =
     disks.length > 0
@@ -112,6 +123,7 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
   if (watchdog === '/dev/null')
     session.warn('without a watchdog, a node that hangs is not reset: use /dev/null only for tests');
   const isDone = await restartCluster(session, cluster, {
+    command: 'crm sbd',
     warnings: newDisks.map(disk => `all data on ${disk} will be lost`),
     preparation: { kind: 'create-disks', hosts, disks: newDisks, timeouts },
     task: { kind: 'write-sbd', hosts, setup, usedDisks: disks.filter(isInUse) },
@@ -120,6 +132,31 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
   const means = disks.length === 0 ? 'the watchdogs' : `the disks ${disks.join(', ')}`;
   if (isDone) session.writeLine(`sbd fences with ${means}. The watchdog timeout is ${timeouts.watchdog} s.`);
   return isDone;
+}
+
+/** That of this host. */
+export async function readPresentSetup(session: Session, cluster: SbdCluster): Promise<SbdSetup | Failure> {
+  const [host] = cluster.hosts;
+  if (!host.isActive) return failWith('sbd does not run on this host; "crm cluster init sbd" configures it');
+  const { disks, watchdogTimeout } = host.settings;
+  // A disk that has failed can still be removed.
+  const header = (await Promise.all(disks.map(disk => readDiskHeader(session, host, disk)))).find(Boolean);
+  if (header === undefined && disks.length > 0)
+    return failWith(
+      `cannot read the timeouts from ${disks.join(', ')}; "crm --force cluster init sbd -s DISK" initializes a disk`,
+    );
+  return {
+    watchdog: getWatchdog(host),
+    disks,
+    timeouts: header?.timeouts ?? {
+      watchdog: watchdogTimeout / 1000,
+      allocate: 2,
+      loop: 1,
+      msgwait: watchdogTimeout / 500,
+    },
+    crashdumpTimeout: readCrashdumpTimeout(host.variables),
+    startDelay: parseStartDelay(host.variables.SBD_DELAY_START),
+  };
 }
 
 /** The delay `auto` follows from the other values. */
@@ -132,28 +169,8 @@ export async function changeSbd(
 ): Promise<boolean> {
   const cluster = session.accept(await readSbdCluster(session));
   if (cluster === undefined) return false;
-  const [host] = cluster.hosts;
-  if (!host.isActive)
-    return session.error('sbd does not run on this host; "crm cluster init sbd" configures it');
-  const { disks, watchdogTimeout } = host.settings;
-  // A disk that has failed can still be removed.
-  const header = (await Promise.all(disks.map(disk => readDiskHeader(session, host, disk)))).find(Boolean);
-  if (header === undefined && disks.length > 0)
-    return session.error(
-      `cannot read the timeouts from ${disks.join(', ')}; "crm --force cluster init sbd -s DISK" initializes a disk`,
-    );
-  const present: SbdSetup = {
-    watchdog: getWatchdog(host),
-    disks,
-    timeouts: header?.timeouts ?? {
-      watchdog: watchdogTimeout / 1000,
-      allocate: 2,
-      loop: 1,
-      msgwait: watchdogTimeout / 500,
-    },
-    crashdumpTimeout: readCrashdumpTimeout(host.variables),
-    startDelay: parseStartDelay(host.variables.SBD_DELAY_START),
-  };
+  const present = session.accept(await readPresentSetup(session, cluster));
+  if (present === undefined) return false;
   const request = change(present, { isRepetition: isUnfinished(cluster) });
   if (isExpectedFailure(request)) return session.error(request.message);
   const setup = resolveDelay(cluster, present, request);
@@ -161,7 +178,7 @@ export async function changeSbd(
   const isRepetition =
     isUnfinished(cluster) || (isTrue(cluster.properties.get('maintenance-mode')) && !isSetUp(cluster, setup));
   if (!isRepetition && isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present)) {
-    const mark = { command: 'crm sbd configure delay-start', listHosts: () => [host] };
+    const mark = { command: 'crm sbd configure delay-start', listHosts: () => [cluster.hosts[0]] };
     return withRunContext(session, context =>
       withMarkOnHosts(session, context, mark, () => applyDelay(session, cluster, setup)),
     );
@@ -171,7 +188,7 @@ export async function changeSbd(
 }
 
 /** A delay that has outlasted a fencing grows with the timeouts. */
-function resolveDelay(cluster: SbdCluster, present: SbdSetup, request: SbdRequest): SbdSetup {
+export function resolveDelay(cluster: SbdCluster, present: SbdSetup, request: SbdRequest): SbdSetup {
   const fullDelay = getFullDelay(cluster, { ...request, startDelay: 0 });
   const { startDelay } = request;
   if (startDelay === 'auto') return { ...request, startDelay: fullDelay };
@@ -286,6 +303,7 @@ export async function purgeSbd(session: Session): Promise<boolean> {
   const warning =
     'the cluster has no other fence device, so fencing will be disabled: after a failure, a service can run twice';
   return restartCluster(session, cluster, {
+    command: 'crm sbd purge',
     warnings: hasDevice ? [] : [warning],
     task: { kind: 'purge-sbd', hosts },
     edits: [

@@ -3,6 +3,7 @@
 import { type Failure, failWith, isExpectedFailure } from '../../../core/base/failure.ts';
 import { sectionOf } from '../../../core/cib/sections.ts';
 import { readNodes } from '../../../core/corosync/configuration.ts';
+import type { Section } from '../../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../../core/corosync/times.ts';
 import { attribute, walk, type XmlElement } from '../../../core/xml/element.ts';
 import { parseXml } from '../../../core/xml/parse.ts';
@@ -45,11 +46,9 @@ export async function readSbdCluster(session: Session): Promise<SbdCluster | Fai
       .flat()
       .flatMap(root => [...walk(root)])
       .filter(element => element.name === name);
-  const times = readCorosyncTimes(document);
   return {
     hosts: [first, ...others],
-    quorumDeviceTimeout: Math.ceil(times.quorumDeviceMs / 1000),
-    detectionTime: Math.ceil((times.tokenMs + times.consensusMs) / 1000),
+    ...readClusterTimes(document),
     properties: new Map(
       findAll('crm_config', 'nvpair').map(pair => [
         attribute(pair, 'name') ?? '',
@@ -57,6 +56,16 @@ export async function readSbdCluster(session: Session): Promise<SbdCluster | Fai
       ]),
     ),
     primitives: findAll('resources', 'primitive'),
+  };
+}
+
+export function readClusterTimes(
+  document: Section,
+): Pick<SbdCluster, 'quorumDeviceTimeout' | 'detectionTime'> {
+  const { quorumDeviceMs, tokenMs, consensusMs } = readCorosyncTimes(document);
+  return {
+    quorumDeviceTimeout: Math.ceil(quorumDeviceMs / 1000),
+    detectionTime: Math.ceil((tokenMs + consensusMs) / 1000),
   };
 }
 

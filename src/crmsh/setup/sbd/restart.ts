@@ -15,6 +15,8 @@ import { prepareRestart, runRestart } from '../maintenance-restart.ts';
 import type { SbdCluster } from './cluster.ts';
 
 interface Changes extends Omit<SbdChange, 'kind' | 'timeouts'> {
+  /** For the health. */
+  readonly command: string;
   /** The user must confirm them. */
   readonly warnings: readonly string[];
 }
@@ -22,7 +24,7 @@ interface Changes extends Omit<SbdChange, 'kind' | 'timeouts'> {
 export async function restartCluster(
   session: Session,
   cluster: SbdCluster,
-  { warnings, ...change }: Changes,
+  { command, warnings, ...change }: Changes,
 ): Promise<boolean> {
   const begin = session.accept(
     await prepareRestart(session, cluster.hosts, '/var/lib/pacemaker/sbd-change.json'),
@@ -31,14 +33,14 @@ export async function restartCluster(
   const obstacle = findSbdObstacle(begin.first);
   if (obstacle !== undefined) return session.error(obstacle);
   if (!(await confirmRestart(session, cluster, warnings))) return false;
-  const timeouts = [...cluster.properties].filter(([name]) =>
-    /^(?:stonith|fencing)-watchdog-timeout$/.test(name),
+  const timeouts = [...cluster.properties].filter(
+    ([name]) => change.task !== undefined && /^(?:stonith|fencing)-watchdog-timeout$/.test(name),
   );
   session.info('restarting the cluster on all nodes');
   const restart: Restart = {
     ...begin,
     record: isUnfinished(begin.first) ? begin.record : undefined,
-    command: change.task.kind === 'write-sbd' ? 'crm sbd' : 'crm sbd purge',
+    command,
     change: { kind: 'sbd', ...change, timeouts },
   };
   return runRestart(session, restart, {

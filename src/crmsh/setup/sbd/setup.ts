@@ -1,5 +1,7 @@
 /** A complete setup of `sbd`, and everything that follows from it: variables, timeouts of the cluster, the fence device. */
 
+import type { Timing } from '../../../core/corosync/timing.ts';
+import { getResetTime } from '../../../core/health/unsafe-times.ts';
 import { parseInterval } from '../../../core/model/interval.ts';
 import { attribute, walk } from '../../../core/xml/element.ts';
 import type { DiskTimeouts, SbdSetup, StartDelay } from '../../../planning/procedures/setup/actions.ts';
@@ -9,21 +11,22 @@ import { parseStartDelay } from '../../hosts/start-delay.ts';
 import { getOptionName, listDiskDevices, type SbdCluster } from './cluster.ts';
 
 const MAX_DISKS = 3;
-const DEFAULT_WATCHDOG_TIMEOUT = 15;
-const QUORUM_DEVICE_MARGIN = 5;
+export const WATCHDOG_TIMEOUTS: Readonly<Record<Timing, number>> = { default: 15, fast: 10 };
 const DEFAULT_FENCING_TIMEOUT = 60;
 const TWO_NODE_DELAY = 30;
 const CRASHDUMP_OPTIONS = /(?<!\S)-C\s*(\d+)(?:\s+-Z)?/;
 
-/** Without disks, a node must not reset itself while it waits for the vote of the quorum device. */
+/** Without disks, the shortest timeout with which a lost node is off after twice that time. Both are seconds. */
+export const getShortestWatchdog = (quorumDeviceTimeout: number): number =>
+  getResetTime(0, quorumDeviceTimeout * 1000) / 1000 + 1;
+
 export function getDefaultTimeouts(
   { quorumDeviceTimeout }: SbdCluster,
   disks: readonly string[],
+  timing: Timing,
 ): DiskTimeouts {
-  const watchdog = Math.max(
-    DEFAULT_WATCHDOG_TIMEOUT,
-    disks.length === 0 ? quorumDeviceTimeout + QUORUM_DEVICE_MARGIN : 0,
-  );
+  const shortest = disks.length === 0 ? getShortestWatchdog(quorumDeviceTimeout) : 0;
+  const watchdog = Math.max(WATCHDOG_TIMEOUTS[timing], shortest);
   return { watchdog, allocate: 2, loop: 1, msgwait: 2 * watchdog };
 }
 
@@ -59,8 +62,10 @@ export function findProblem(
   }
   if (hasTwoVotes(cluster))
     return 'without a disk, sbd resets each of two nodes when the other one is lost. Use a disk (-s), or a third vote: "crm cluster init qdevice"';
-  if (timeouts.watchdog <= cluster.quorumDeviceTimeout)
-    return `watchdog-timeout must be longer than the sync_timeout of the quorum device (${cluster.quorumDeviceTimeout} s)`;
+  const { quorumDeviceTimeout } = cluster;
+  const shortest = getShortestWatchdog(quorumDeviceTimeout);
+  if (quorumDeviceTimeout > 0 && timeouts.watchdog < shortest)
+    return `watchdog-timeout must be longer than the sync_timeout of the quorum device (${quorumDeviceTimeout} s), and at least ${shortest} s: otherwise a lost node can count as fenced while it runs. "crm cluster timing fast" shortens both`;
   return undefined;
 }
 
@@ -94,8 +99,13 @@ export const createDelayVariable = (startDelay: StartDelay, present: Variables):
     : { SBD_DELAY_START: String(startDelay || 'no') };
 
 /** The time for which the other nodes wait until a node counts as fenced. */
-const getFencingDuration = ({ disks, timeouts, crashdumpTimeout }: SbdSetup): number =>
-  disks.length > 0 ? timeouts.msgwait : 2 * timeouts.watchdog + crashdumpTimeout;
+function getFencingDuration({ disks, timeouts, crashdumpTimeout }: SbdSetup): number {
+  if (disks.length > 0) return timeouts.msgwait;
+
+  // Twice a very short timeout would end while sbd still feeds the watchdog of the lost node.
+  const margin = Math.max(timeouts.watchdog, getShortestWatchdog(0));
+  return timeouts.watchdog + margin + crashdumpTimeout;
+}
 
 /** At least as long as the delay that `sbd` chooses. */
 export const getDelaySeconds = (setup: SbdSetup): number =>

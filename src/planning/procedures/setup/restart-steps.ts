@@ -1,9 +1,11 @@
 /**
- * Restarts the cluster on all nodes while their services continue: for `adopt`, and for the settings of `sbd`. The stop deletes the
- * tickets and the temporary node attributes. So a file on this host has a record of them, with which a second run continues.
+ * Restarts the cluster on all nodes while their services continue: for `adopt`, for the settings of `sbd`, and for the timing. The stop
+ * deletes the tickets and the temporary node attributes. So a file on this host has a record of them, with which a second run continues.
  */
 
 import { PROCEDURE_PROPERTY } from '../../../core/cib/procedure-records.ts';
+import { formatDocument, parseDocument } from '../../../core/corosync/document.ts';
+import { applyTiming, type Timing } from '../../../core/corosync/timing.ts';
 import { findNodeByName } from '../../../core/model/names.ts';
 import type { NodeStatus } from '../../../core/status/cluster-status.ts';
 import { act, type Past } from '../decision.ts';
@@ -32,8 +34,10 @@ export interface SbdChange {
   readonly kind: 'sbd';
   /** Runs before the maintenance mode. */
   readonly preparation?: Task<'create-disks'>;
-  /** Runs while the cluster is stopped. */
-  readonly task: Task<'write-sbd' | 'purge-sbd'>;
+  /** Runs while the cluster is stopped. A cluster without `sbd` has none. */
+  readonly task: Task<'write-sbd' | 'purge-sbd'> | undefined;
+  /** corosync.conf gets these times meanwhile. */
+  readonly timing?: Timing;
   /** They follow the start. */
   readonly edits: readonly CibEdit[];
   /** The properties with the present timeout of the watchdogs. A node whose new watchdog does not fit it would leave the cluster. */
@@ -59,9 +63,10 @@ const listRunning = ({ hosts }: Facts) => hosts.filter(host => !isStopped(host, 
 
 const STOP = { kind: 'stop-manager' } as const;
 
+const CHANGES = ['install-packages', 'write-sbd', 'purge-sbd', 'write-corosync'] as const;
+
 /** From then on, only a repetition can end the maintenance mode. */
-const hasBegunChange = (past: Past<Action>, { change }: Restart): boolean =>
-  hasTried(past, { kind: change.kind === 'sbd' ? change.task.kind : 'install-packages' });
+const hasBegunChange = (past: Past<Action>): boolean => CHANGES.some(kind => hasTried(past, { kind }));
 
 export const decideRestart = (now: Situation, restart: Restart): Next =>
   checkBeforeChange(now, restart) ??
@@ -71,7 +76,7 @@ export const decideRestart = (now: Situation, restart: Restart): Next =>
 /** `now` has only the attempts of the give-back, which ends at its first failure. */
 export function giveRestartBack(now: Situation, taken: Past<Action>, restart: Restart): Next {
   const { change, recordFile } = restart;
-  if (restart.record !== undefined || hasBegunChange(taken, restart)) return undefined;
+  if (restart.record !== undefined || hasBegunChange(taken)) return undefined;
   if (
     !hasTried(taken, { kind: 'begin-maintenance' }) ||
     now.attempts.some(({ result }) => result.kind !== 'ok')
@@ -118,11 +123,23 @@ export function listRestartActions(
     { kind: 'change-cib', goal: 'delete-timeout', edits: change.timeouts.map(([name]) => setProperty(name)) },
     { ...STOP, ...everywhere },
     { kind: 'unit', verb: 'stop', unit: 'corosync', ...everywhere },
-    change.task,
+    ...listWrites(facts, change),
     ...listReturn(facts, restart, record),
     { kind: 'change-cib', goal: 'set-fencing', edits: change.edits },
     end,
   ];
+}
+
+/** After an interruption between the two writes, the cluster starts with mixed times. The watchdog must then be the long one. */
+function listWrites({ hosts }: Facts, { task, timing }: SbdChange): readonly Action[] {
+  const ofSbd = task === undefined ? [] : [task];
+  if (timing === undefined) return ofSbd;
+
+  // Each host keeps the rest of its present file: a colleague may have edited it since the start.
+  const change = (text: string): string => formatDocument(applyTiming(parseDocument(text).document, timing));
+  const texts = new Map(hosts.map(({ name, configuration }) => [name, change(configuration)]));
+  const ofCorosync = { kind: 'write-corosync', texts, isLocal: true, hosts } as const;
+  return timing === 'fast' ? [ofCorosync, ...ofSbd] : [...ofSbd, ofCorosync];
 }
 
 function listReturn({ hosts }: Facts, restart: Restart, record: TakeoverRecord): readonly Action[] {
@@ -176,6 +193,7 @@ function checkConditions(now: Situation, action: Action, { change }: Restart): N
           now.status?.options.maintenanceMode !== true &&
           'maintenance-mode has no effect: somebody has ended it, or a rule of its property set does not apply',
       );
+    case 'write-corosync':
     case 'write-sbd':
     case 'purge-sbd':
       return requireSbd(now, { isNeeded: false });
@@ -183,7 +201,7 @@ function checkConditions(now: Situation, action: Action, { change }: Restart): N
       return awaitOnline(now, [...now.hosts, ...now.silentHosts]) ?? awaitVotes(now, now.hosts);
     case 'change-cib':
       return action.goal === 'set-fencing' && change.kind === 'sbd'
-        ? requireSbd(now, { isNeeded: change.task.kind === 'write-sbd' })
+        ? requireSbd(now, { isNeeded: change.task?.kind === 'write-sbd' })
         : undefined;
     case 'end-maintenance':
       return requireNoLeftService(now);
@@ -222,7 +240,7 @@ function requireAllNodes(now: Situation): Next {
 }
 
 function checkBeforeChange(now: Situation, restart: Restart): Next {
-  if (hasBegunChange(now, restart)) return undefined;
+  if (hasBegunChange(now)) return undefined;
   const obstacle = refuseIf(restart.change.kind === 'sbd' && findSbdObstacle(now));
   if (!hasTried(now, STOP))
     return obstacle ?? (restart.record === undefined ? requireAllNodes(now) : undefined);

@@ -1,0 +1,121 @@
+/**
+ * `crm cluster timing`: sets the times of Corosync, the quorum device and `sbd` together. The cluster restarts for it, because a reload
+ * does not reach corosync-qdevice. Its old heartbeat would then outlast the new `sync_timeout`, and a survivor would lose its quorum.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
+import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
+import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
+import { applyTiming, type Timing } from '../../core/corosync/timing.ts';
+import { hasLoadedTimes, TIME_PROBES } from '../../node-check/times.ts';
+import { observeHosts } from '../../observation/observe.ts';
+import type { SbdSetup } from '../../planning/procedures/setup/actions.ts';
+import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
+import { findHostFailure } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../session/session.ts';
+import { configureSetup, isSetUp, isUnfinished, readPresentSetup, resolveDelay } from './sbd/changes.ts';
+import { readClusterTimes, readSbdCluster, type SbdCluster } from './sbd/cluster.ts';
+import { restartCluster } from './sbd/restart.ts';
+import { findProblem, getDefaultTimeouts, getFullDelay, listCibEdits } from './sbd/setup.ts';
+
+const COMMAND = 'crm cluster timing';
+
+export async function changeTiming(session: Session, timing: Timing): Promise<boolean> {
+  const cluster = session.accept(await readSbdCluster(session));
+  if (cluster === undefined) return false;
+
+  // The end of this restart would also end the maintenance mode of that command, whose changes are still missing.
+  const unfinished = cluster.properties.get(PROCEDURE_PROPERTY);
+  if (unfinished !== undefined && !unfinished.startsWith(COMMAND))
+    return session.error(`"${unfinished}" has not finished; repeat it first`);
+
+  const corosync = session.accept(await planCorosync(session, cluster, timing));
+  if (corosync === undefined) return false;
+
+  const usesSbd = cluster.hosts.some(({ isActive }) => isActive);
+  const sbd = usesSbd ? await planSbd(session, cluster, corosync.document, timing) : undefined;
+  if (isExpectedFailure(sbd)) return session.error(sbd.message);
+
+  if (corosync.isInEffect && (sbd?.isInEffect ?? true) && !isUnfinished(cluster)) {
+    session.info(`the cluster has the ${timing} times already`);
+    return true;
+  }
+
+  const { hosts } = cluster;
+  if (!(await checkCorosyncConfiguration(session, hosts, formatDocument(corosync.document)))) return false;
+
+  const isDone = await restartCluster(session, cluster, {
+    command: `${COMMAND} ${timing}`,
+    timing,
+    warnings: [],
+    task: sbd && { kind: 'write-sbd', hosts, setup: sbd.setup, usedDisks: sbd.setup.disks },
+    edits: sbd === undefined ? [] : listCibEdits(cluster, sbd.setup),
+  });
+  if (isDone)
+    session.writeLine(`The cluster has the ${timing} times. "crm cluster health" predicts its failovers.`);
+  return isDone;
+}
+
+/** `isInEffect`: each host has the new file already, and runs with its times. */
+async function planCorosync(
+  session: Session,
+  { hosts }: SbdCluster,
+  timing: Timing,
+): Promise<{ readonly document: Section; readonly isInEffect: boolean } | Failure> {
+  const observations = await observeHosts(session, hosts, TIME_PROBES, { required: ['configuration'] });
+  const results = observations.map(({ result }) => result);
+  const failure = findHostFailure(hosts, results, 'read corosync.conf');
+  if (failure !== undefined) return failure;
+
+  const change = (text = ''): Section => applyTiming(parseDocument(text).document, timing);
+  const document = change(observations[0]?.facts.configuration);
+  const text = formatDocument(document);
+
+  // The restart loads the whole file, and nodes with different files may not find each other again.
+  const other = observations.find(({ facts }) => formatDocument(change(facts.configuration)) !== text);
+  if (other !== undefined)
+    return failWith(`${other.host.name} has another corosync.conf; see "crm corosync diff"`);
+
+  const isInEffect = observations.every(({ facts }) => facts.configuration === text && hasLoadedTimes(facts));
+  return { document, isInEffect };
+}
+
+/** `document`: the new corosync.conf. */
+async function planSbd(
+  session: Session,
+  cluster: SbdCluster,
+  document: Section,
+  timing: Timing,
+): Promise<{ readonly setup: SbdSetup; readonly isInEffect: boolean } | Failure> {
+  const present = await readPresentSetup(session, cluster);
+  if (isExpectedFailure(present)) return present;
+
+  // The new settings would turn on a fencing that the administrator has not chosen. An interrupted run has deleted its timeout.
+  const isInUse = isUnfinished(cluster)
+    ? cluster.hosts.every(({ isActive }) => isActive)
+    : isSetUp(cluster, present);
+  if (!isInUse)
+    return failWith(
+      'sbd runs, but the cluster does not fence all nodes with it; "crm cluster init sbd" completes its set-up',
+    );
+
+  const changed = { ...cluster, ...readClusterTimes(document) };
+  const { watchdog } = getDefaultTimeouts(changed, present.disks, timing);
+  const request = configureSetup(present, [`watchdog-timeout=${watchdog}`]);
+  if (isExpectedFailure(request)) return request;
+
+  const hasAutomaticDelay = present.startDelay === getFullDelay(cluster, present);
+  const setup = resolveDelay(
+    changed,
+    present,
+    hasAutomaticDelay ? { ...request, startDelay: 'auto' } : request,
+  );
+  const problem = findProblem(changed, setup);
+  if (problem !== undefined) return failWith(problem);
+
+  const hasSameWatchdogs =
+    present.disks.length > 0 ||
+    cluster.hosts.every(({ settings }) => settings.watchdogTimeout === watchdog * 1000);
+  return { setup, isInEffect: hasSameWatchdogs && isDeepStrictEqual(setup, present) };
+}
