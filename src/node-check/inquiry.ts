@@ -3,6 +3,7 @@ import { type HostAccess, runOnHost } from '../observation/host-access.ts';
 import type { ClusterHost } from '../planning/procedures/setup/operations.ts';
 import { describeFailure, quoteForShell } from '../system/ssh/host-command.ts';
 import { formatShellCall, readShellFile } from '../system/ssh/shell-files.ts';
+import { limitTime } from '../system/time-limit.ts';
 
 export type Question =
   | (
@@ -134,7 +135,7 @@ export class Inquiry {
     });
     const preparation = ['prepare', ...storage.map(quoteForShell)].join(' ');
     const result = await runOnHost(this.#access, this.#host, {
-      script: formatShellCall('node-check/scripts/ask.sh', QUESTION_SECONDS),
+      script: formatShellCall('node-check/scripts/ask.sh', ...limitTime(QUESTION_SECONDS, ['sh'])),
       operation: { kind: 'inquire' },
       input: [
         '{',

@@ -7,5 +7,6 @@ replace_file() (
   # shellcheck disable=SC2174 # the mode is meant for the last folder
   mkdir -p -m 755 "$(dirname "$1")" && rm -f "$new" && set -C && exec 3>"$new" && cat >&3 || exit
   [ "$(wc -c <"$new")" = "$3" ] || { echo "$1 has not arrived whole" >&2; exit 1; }
-  { [ -z "$4" ] || chown "$4" /dev/fd/3; } && chmod "$2" /dev/fd/3 && sync "$new" && mv -T "$new" "$1" && sync "$(dirname "$1")"
+  # Without -d, the sync of uutils flushes all file systems, and waits for one that hangs.
+  { [ -z "$4" ] || chown "$4" /dev/fd/3; } && chmod "$2" /dev/fd/3 && sync -d "$new" && mv -T "$new" "$1" && sync -d "$(dirname "$1")"
 )

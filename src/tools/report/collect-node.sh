@@ -3,7 +3,8 @@ node=$1 from=$2 to=$3 is_history=$4 omits_inputs=$5 analysis=$6
 shift 6
 cib_folder=$1 event_folder=$2 input_folder=$3 log_folder=$4 secret_folder=$5 stored_secrets=$6
 shift 6
-date --version 2>/dev/null | grep -q coreutils || { echo "collecting the files of a node needs Linux with GNU's coreutils" >&2; exit 1; }
+# The programs of macOS and BusyBox have no such option, and lack others that this script needs.
+date --version >/dev/null 2>&1 || { echo "collecting the files of a node needs Linux with GNU's coreutils or uutils" >&2; exit 1; }
 umask 077
 folder=$(mktemp -d) || exit 1
 trap 'rm -rf "$folder"' EXIT
