@@ -136,6 +136,36 @@ for (const [title, situation, isOk, message] of [
     assert.match(errors, message);
   });
 
+/** The `monitor` of `a` fails on n2, and `b` works there. */
+const failsBeside = (power: string, covers = 'covers n1 a', n3?: readonly string[]): Situation => ({
+  power: { a: 'on', b: power },
+  hosts: { n2: [covers, 'covers n1 b', 'fails a login failed', 'works b', 'tested'], ...(n3 && { n3 }) },
+});
+const UNTESTED = 'untested: the agent has no status';
+
+for (const [title, situation, isOk] of [
+  ['in the level after an untested one', { ...failsBeside(UNTESTED), cluster: withLevels('b', 'a') }, false],
+  ['beside an untested one', failsBeside(UNTESTED), false],
+  ['that cannot list its targets', failsBeside(UNTESTED, ''), false],
+  ['beside one that reports the node as on', failsBeside('on'), true],
+  ['for another node', failsBeside(UNTESTED, 'covers n3 a'), true],
+  ['outside the levels', { ...failsBeside(UNTESTED), cluster: withLevels('b') }, true],
+  [
+    'that works on a third node',
+    {
+      ...failsBeside(UNTESTED, 'covers n1 a', ['covers n1 a', 'works a', 'tested']),
+      power: { a: UNTESTED, b: UNTESTED },
+    },
+    true,
+  ],
+] as const)
+  test(`a failed device ${title} is ${isOk ? 'a warning' : 'an error'}`, async () => {
+    const { ok, errors } = await run(situation);
+    assert.match(errors, /WARNING: n2: the fence device a does not work: login failed/);
+    assert.equal(ok, isOk);
+    assert.equal(errors.includes('ERROR: n1: the fence device a works on no other node'), !isOk);
+  });
+
 for (const [reason, situation, queries] of [
   ['the agent has no status', { power: { a: 'untested: the agent has no status' } }, ['n2 a']],
   ['no other node has "stonith_admin --power-status"', { oldHosts: ['n2', 'n3'] }, ['n2 a', 'n3 a']],

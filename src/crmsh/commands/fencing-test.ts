@@ -135,6 +135,27 @@ function listWorkingMeans(
   return means.filter(ids => ids.every(id => working.includes(id)));
 }
 
+/** The devices for this node whose `monitor` has failed on another host, and has succeeded on none of the others. */
+function listFailedDevices(
+  node: string,
+  { outputs }: FencingTest,
+  status: ClusterStatus | undefined,
+): readonly string[] {
+  const levels = findNodeLevels(status, node);
+  const isForNode = (id: string): boolean => {
+    if (levels !== undefined) return levels.flat().includes(id);
+    const targets = outputs
+      .flatMap(({ lines }) => lines.map(line => line.split(' ')))
+      .flatMap(([word, target, device]) => (word === 'covers' && device === id ? target : []));
+    // A device that refuses the login cannot list its targets either.
+    return targets.length === 0 || targets.includes(node);
+  };
+
+  const others = outputs.filter(({ host }) => host.name !== node);
+  const works = (id: string): boolean => others.some(({ lines }) => lines.includes(`works ${id}`));
+  return listDevices(others).filter(id => !works(id) && isForNode(id));
+}
+
 /** Returns whether there is no error. `isProven`: another device knows the node's machine. */
 function reportFaults(
   session: Session,
@@ -171,10 +192,15 @@ async function testNode(
   const devices = await testDevices(session, node, test, status);
   const usable = listWorkingMeans(node, devices, status).flat();
   const working = devices.filter(({ id }) => usable.includes(id));
-  const ok = reportFaults(session, node, devices, {
-    isProven: working.some(({ power }) => power.state === 'on'),
-  });
+  const isProven = working.some(({ power }) => power.state === 'on');
+  let ok = reportFaults(session, node, devices, { isProven });
+
   if (usable.length > 0) {
+    // fence_kdump always passes its test, but switches nothing off. It must not hide the dead power switch of the next level.
+    for (const id of isProven ? [] : listFailedDevices(node, test, status))
+      ok = session.error(
+        `${node}: the fence device ${id} works on no other node, and no other device has reported this node as on`,
+      );
     session.writeLine(
       `  ${node}: ${working.map(describeDevice).join(', ') || 'its watchdog [target not tested]'}`,
     );
