@@ -122,7 +122,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
   const settleUnchanged = () => scheduleUnchanged(input).status;
   const outlook =
     settled && effort && !assumptions ? { settleUnchanged, changed: settled.status, effort } : undefined;
-  const { risks, unwatched } = judgeChange(input, changed, {
+  const judgement = judgeChange(input, changed, {
     steps,
     interruptions: plan.interruptions,
     outlook,
@@ -132,8 +132,8 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
   });
   return {
     ...plan,
-    risks,
-    warnings: [...warnings, ...unwatched],
+    risks: judgement.risks,
+    warnings: [...warnings, ...judgement.warnings],
     token: createToken(plan, options),
   };
 }

@@ -11,7 +11,6 @@ import type { Plan } from './plan.ts';
 import { createPlan } from './plan.ts';
 import { judgeChange } from './risks/check.ts';
 import { hasHistory } from './risks/comparison.ts';
-import { UNNOTICED } from './risks/new-findings.ts';
 import type { Step } from './steps.ts';
 
 interface PlannedChange {
@@ -24,19 +23,16 @@ export function findSideEffects(
   input: ScheduleInput,
   after: XmlElement,
   steps: readonly Step[],
-): Pick<Plan, 'risks' | 'interruptions' | 'warnings'> {
+): Pick<Plan, 'risks' | 'interruptions'> {
   const plan = hasHistory(input.cib) ? createPlan(input, after, { steps, effort: 'brief' }) : undefined;
   // A change with errors has no plan, but the shell can commit it by force.
   if (plan === undefined || plan.problems.length > 0)
     return {
       risks: judgeChange(input, after, { steps, interruptions: [] }).risks,
-      warnings: [],
       interruptions: [],
     };
   return {
     risks: plan.risks,
-    // The commit has printed the others.
-    warnings: plan.warnings.filter(({ message }) => message.endsWith(UNNOTICED)),
     interruptions: listUnnamedInterruptions(plan.interruptions, { before: input.cib, after, steps }),
   };
 }

@@ -71,7 +71,7 @@ const findAction = (actions, resource: string, operation: string) =>
   actions.find(action => action.resource.startsWith(resource) && action.operation === operation);
 
 test('a restart of the program keeps the address up', () => {
-  const actions = listActions(inject(startProxy(), { operations: ['proxy-unit_monitor_1000@node2=7'] }, now));
+  const actions = listActions(inject(startProxy(), { operations: ['proxy-unit_monitor_500@node2=7'] }, now));
   assert.ok(findAction(actions, 'proxy-unit', 'start'));
   assert.equal(findAction(actions, 'proxy-ip', 'stop'), undefined);
 });

@@ -2,7 +2,7 @@
 
 import { formatList } from '../../core/base/text.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
+import { child, type XmlElement } from '../../core/xml/element.ts';
 import type { Risk } from '../../planning/risks/risk.ts';
 import type { Step } from '../../planning/steps.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -30,6 +30,18 @@ export function warnOfRisks(session: Session, risks: readonly Risk[], { isFromTe
   return shown.length > 0;
 }
 
+/** The commit prints the mistakes of a text itself. */
+export async function printWarnings(session: Session, { before, after }: Change): Promise<void> {
+  if (child(before, 'configuration') === child(after, 'configuration')) return;
+
+  const { compareConfigurations } = await import('../../planning/risks/comparison.ts');
+  const { listWarnings } = await import('../../planning/risks/warnings.ts');
+  for (const { object, message } of listWarnings(
+    compareConfigurations({ cib: before, ...hostTime() }, after),
+  ))
+    session.warn(`${object}: ${message}`);
+}
+
 /** Returns whether the change may be sent. Only a terminal gets a question: a script keeps its exit status. */
 export async function confirmChange(session: Session, change: Change, isForced = false): Promise<boolean> {
   const isSame = (name: 'resources' | 'alerts') =>
@@ -50,8 +62,8 @@ async function warnOfSideEffects(
   { before, after, steps = [], isFromText = false }: Change,
 ): Promise<boolean> {
   const { findSideEffects } = await import('../../planning/side-effects.ts');
-  const { risks, interruptions, warnings } = findSideEffects({ cib: before, ...hostTime() }, after, steps);
-  for (const { object, message } of warnings) session.warn(`${object}: ${message}`);
+  const { risks, interruptions } = findSideEffects({ cib: before, ...hostTime() }, after, steps);
+  await printWarnings(session, { before, after });
   const hasWarned = warnOfRisks(session, risks, { isFromText });
   const { stopped, returning } = Object.groupBy(interruptions, ({ durationMs }) =>
     durationMs === null ? 'stopped' : 'returning',

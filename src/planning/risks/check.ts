@@ -17,11 +17,12 @@ import { getConfiguration } from '../change.ts';
 import type { Step, Verb } from '../steps.ts';
 import { compareConfigurations } from './comparison.ts';
 import { listEscapedStates } from './effective-state.ts';
-import { listUnwatched, type Outlook } from './new-findings.ts';
+import type { Outlook } from './new-findings.ts';
 import { listLostProtections } from './protections.ts';
 import { dropIntended, type Risk } from './risk.ts';
 import { listEndedStates, listRewoundNotes } from './state.ts';
 import { listUnwatchedPrimaries } from './unwatched-primary.ts';
+import { listWarnings } from './warnings.ts';
 
 interface Circumstances {
   readonly steps?: readonly Step[] | undefined;
@@ -36,8 +37,8 @@ export function judgeChange(
   input: ScheduleInput,
   changed: XmlElement,
   { steps = [], interruptions, fencedNodes = [], outlook }: Circumstances,
-): { readonly risks: readonly Risk[]; readonly unwatched: readonly Flaw[] } {
-  let unwatched: readonly Flaw[] = [];
+): { readonly risks: readonly Risk[]; readonly warnings: readonly Flaw[] } {
+  let warnings: readonly Flaw[] = [];
   const risks = [...listGrants(input, changed, steps), ...listDistantStops(input, steps)];
   for (const node of fencedNodes)
     if (!steps.some(({ verb, subject }) => (verb === 'fence' || verb === 'confirm') && subject === node))
@@ -49,10 +50,7 @@ export function judgeChange(
   if (getConfiguration(input.cib) !== getConfiguration(changed)) {
     const comparison = compareConfigurations(input, changed);
     const ended = listEndedStates(comparison);
-    unwatched = listUnwatched(comparison, 'new').map(({ object, message }) => ({
-      object,
-      message: message.replace(object, 'it'),
-    }));
+    warnings = listWarnings(comparison);
     risks.push(
       // On paper a fenced node never returns, so the outlook would have too few nodes.
       ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),
@@ -70,7 +68,7 @@ export function judgeChange(
       message: `this ${durationMs === null ? 'stops' : 'interrupts'} ${resource}`,
     });
   return {
-    unwatched,
+    warnings,
     risks: dropIntended([...new Map(risks.map(risk => [risk.message, risk])).values()], steps),
   };
 }

@@ -27,8 +27,6 @@ function listNewUnsafeSettings({ before, after }: Comparison): readonly Flaw[] {
   return flaws.flatMap(({ object, message }) => (old.has(message) ? [] : { object, message }));
 }
 
-export const UNNOTICED = 'so its failure is not noticed';
-
 /** Of the resources that had their monitors, or of new ones. */
 export function listUnwatched(comparison: Comparison, which: 'existing' | 'new'): readonly Flaw[] {
   const { before, after, isInUse } = comparison;
@@ -37,7 +35,7 @@ export function listUnwatched(comparison: Comparison, which: 'existing' | 'new')
   return listMissingMonitors(after)
     .filter(({ object }) => !old.has(object) && indexResources(before).has(object) === (which === 'existing'))
     .filter(({ object }) => findAcceptance(after, 'no-monitor', object) === undefined)
-    .map(({ object, message }) => ({ object, message: `${message}, ${UNNOTICED}` }));
+    .map(({ object, message }) => ({ object, message: `${message}, so its failure is not noticed` }));
 }
 
 function listLostFencing({ before, after }: Comparison): readonly Flaw[] {
