@@ -63,7 +63,7 @@ export const STATELESS: Template = {
     nic: optional(types.INTERFACE, 'network interface'),
     'check-url': required(
       types.CHECK_URL,
-      'URL that each node requests from itself once a second, such as http://127.0.0.1:8404/alive',
+      'URL that each node requests from itself twice a second, such as http://127.0.0.1:8404/alive',
     ),
     'check-address': optional(
       types.CHECK_ADDRESS,
@@ -79,7 +79,7 @@ export const STATELESS: Template = {
   // The carrier outweighs the check, and the check a stickiness of 1. A larger default of the cluster would keep the address with a broken program.
   text: `primitive {id}-unit systemd:{unit} meta verify-stop=true self-heal=true early-monitor=true \\
   check-url={check-url} check-address={check-address} check-timeout={check-timeout} check-attribute={id}-serves \\
-  op start timeout=100s op stop timeout=100s op monitor interval=1s timeout=30s
+  op start timeout=100s op stop timeout=100s op monitor interval=500ms timeout=30s
 clone {id} {id}-unit
 primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} arp_count_refresh={announcements} nodad={nodad} \\
   meta verify-stop=true self-heal=true reset-connections=true resource-stickiness=1 requires={requires} accept-unsafe-setting={reason} \\

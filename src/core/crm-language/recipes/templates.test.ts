@@ -143,3 +143,18 @@ test('the help, the output and the form of a recipe have its conditions', async 
   assert.match(form.text, condition);
   assert.deepEqual(fillForm(form.text).conditions, TEMPLATES.redis.conditions);
 });
+
+test('the shell warns once of self-heal with a disk, in a plan and in a change, and goes on', async context => {
+  const { crm, takeErrors } = createBench(context);
+  const disk = ['device=/dev/sdb', 'directory=/srv', 'fstype=xfs'];
+  const countWarnings = () => takeErrors().match(/^WARNING: shop-unit: with self-heal=true/gm)?.length ?? 0;
+  await crm('configure', 'property', 'stonith-enabled=false');
+  assert.ok(await crm('script', 'run', 'application', 'id=shop', 'unit=shop', 'ip=192.0.2.1', ...disk));
+  assert.equal(countWarnings(), 0);
+
+  const words = ['resource', 'meta', 'shop-unit', 'set', 'self-heal', 'true'];
+  assert.ok(await crm(...words, '--plan'));
+  assert.equal(countWarnings(), 1);
+  assert.ok(await crm(...words));
+  assert.equal(countWarnings(), 1);
+});

@@ -37,10 +37,22 @@ primitive {id}-unit systemd:{unit} meta verify-stop=true self-heal={self-heal} c
 group {id} ${members}
 ${formatCarrierWatch({ id: '{id}-carrier', resource: '{id}' })}`;
 
+const ONLY_THE_CLUSTER_MOUNTS =
+  'Keep the disk out of /etc/fstab. Mount it by hand only while the service is stopped, and unmount it before the start: the cluster does not see your mount on another host, and two mounts destroy the file system. Name it by /dev/disk/by-id, since /dev/sdb can be another disk after a boot.';
+
+const formatDisabledUnit = (unit: string): string =>
+  `Only the cluster may start it: run "systemctl disable --now ${unit}" on all nodes, before the recipe.`;
+
 export const TEMPLATES: Readonly<Record<string, Template>> = {
   application: {
     category: 'Basic',
     summary: 'your own systemd unit with an address, and optionally a file system',
+    conditions: [
+      `${formatDisabledUnit('UNIT')} A move would keep a copy that runs on a spare host, even without its disk.`,
+      'Leave self-heal out if the application has data of its own: the cluster could start it while you repair them.',
+      'Files on a local disk stay behind in a failover. To take them along, put them on a shared disk, and name it in device.',
+      ONLY_THE_CLUSTER_MOUNTS,
+    ],
     parameters: {
       unit: required(types.UNIT, 'name of the unit, such as shop'),
       ...ADDRESS,
@@ -55,9 +67,12 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
         needs: ['device', 'directory'],
       },
       'self-heal': {
-        ...optional(types.BOOLEAN, 'true: the cluster may start it again at any moment, on any node'),
+        ...optional(
+          types.BOOLEAN,
+          'true: the cluster may start it again at any moment, on any node; not for an application with data',
+        ),
         noteWithoutValue:
-          'after failed starts on all nodes, {id} stays stopped until "crm resource retry {id}". If it may start at any moment on any node, declare that: crm resource meta {id}-unit set self-heal true',
+          'after failed starts on all nodes, {id} stays stopped until "crm resource retry {id}". If it has no data, and may start at any moment on any node, declare that: crm resource meta {id}-unit set self-heal true',
       },
       'check-url': optional(
         types.CHECK_URL,
@@ -89,6 +104,9 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
   carrier: {
     category: 'Basic',
     summary: 'move a service off a host that has lost the cable for its address',
+    conditions: [
+      "Leave resource out for the address of a database's primary: the watch would outweigh the scores by which the agent chooses the replica with the newest data.",
+    ],
     parameters: {
       ip: required(types.ADDRESS, 'address of the service'),
       nic: optional(types.INTERFACE, 'network interface'),
@@ -99,6 +117,10 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
   gateway: {
     category: 'Basic',
     summary: 'keep a service on the nodes that reach their gateway',
+    conditions: [
+      'If the service runs already, first give each node a value: "attrd_updater --node NODE --name gateway --update 1", with the id of this recipe as the name. Otherwise the service stops for about 15 s.',
+      'If no address of host_list answers, the service stops on all nodes. So name a second address.',
+    ],
     parameters: {
       host_list: required(types.HOSTS, 'addresses to ping; one that answers is enough'),
       resource: required(types.ID, 'id of the service'),
@@ -120,6 +142,10 @@ location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} nu
   filesystem: {
     category: 'Storage',
     summary: 'a file system that is mounted on one node',
+    conditions: [
+      ONLY_THE_CLUSTER_MOUNTS,
+      'A container that has the folder as a volume keeps the disk mounted, and the cluster does not find that mount. Let the cluster run such a container, as a later member of a group with this file system.',
+    ],
     parameters: {
       device: required(types.DEVICE, 'device, such as /dev/sdb1'),
       directory: required(types.MOUNT_POINT, 'mount point'),
@@ -133,6 +159,9 @@ ${ON_STORAGE}`,
   lvm: {
     category: 'Storage',
     summary: 'a volume group that is active on one node',
+    conditions: [
+      'Before you create the volume group, set system_id_source = "uname" in /etc/lvm/lvmlocal.conf on all nodes, so that LVM refuses a group that another node has. Give an existing group to this host with "vgchange --systemid $(uname -n) GROUP".',
+    ],
     parameters: { vgname: required(types.VOLUME_GROUP, 'name of the volume group') },
     text: `primitive {id} ocf:heartbeat:LVM-activate params vgname={vgname} vg_access_mode=system_id \\
   op start timeout=90s op stop timeout=90s op monitor interval=30s timeout=90s`,
@@ -140,6 +169,9 @@ ${ON_STORAGE}`,
   drbd: {
     category: 'Storage',
     summary: 'a DRBD device, promoted on one of two nodes',
+    conditions: [
+      'Give the resource of DRBD "fencing resource-and-stonith" and the handlers crm-fence-peer.sh and crm-unfence-peer.sh. Never delete a constraint drbd-fence-by-handler-…: a failover would then lose the writes since the mirror broke.',
+    ],
     parameters: { drbd_resource: required(types.NAME, 'name of the resource in the configuration of DRBD') },
     text: `primitive {id} ocf:linbit:drbd params drbd_resource={drbd_resource} \\
   op start timeout=240s op stop timeout=100s op promote timeout=90s op demote timeout=90s op notify timeout=90s \\
@@ -149,6 +181,12 @@ clone {id}-clone {id} meta promotable=true promoted-max=1 clone-max=2 notify=tru
   nfsserver: {
     category: 'Server',
     summary: 'an NFS server with an exported folder and an address',
+    conditions: [
+      formatDisabledUnit('nfs-server'),
+      'On Debian, run "systemctl stop nfsdcld rpc-statd" and "chmod -x /etc/init.d/nfs-kernel-server" on all nodes. Otherwise nfsdcld keeps the disk busy: the stop fails, and the node is fenced.',
+      'Keep the folder out of /etc/exports. Never switch the export option sync off: a power cut would lose synced writes.',
+      'Clients must mount with NFS 4 and the option hard. A client that reaches the new server later than 90 s after its start loses its locks.',
+    ],
     parameters: {
       directory: required(types.PATH, 'folder to export'),
       clientspec: { type: types.NFS_CLIENTS, help: 'clients that can mount it', default: '*' },
@@ -177,6 +215,7 @@ ${ON_STORAGE}`,
   apache: {
     category: 'Server',
     summary: 'the Apache web server with an address',
+    conditions: [`${formatDisabledUnit('apache2')} On RHEL, that unit is httpd.`],
     parameters: { configfile: optional(types.PATH, 'path of httpd.conf'), ...ADDRESS },
     text: `${OWN_ADDRESS}
 primitive {id}-server ocf:heartbeat:apache params configfile={configfile} meta verify-stop=true self-heal=true \\
@@ -186,6 +225,7 @@ group {id} {id}-ip {id}-server`,
   nginx: {
     category: 'Server',
     summary: 'the web server nginx with an address',
+    conditions: [formatDisabledUnit('nginx')],
     parameters: { configfile: optional(types.PATH, 'path of nginx.conf'), ...ADDRESS },
     text: `${OWN_ADDRESS}
 primitive {id}-server ocf:heartbeat:nginx params configfile={configfile} meta self-heal=true \\
@@ -195,6 +235,7 @@ group {id} {id}-ip {id}-server`,
   haproxy: {
     category: 'Server',
     summary: 'the load balancer HAProxy with an address',
+    conditions: [formatDisabledUnit('haproxy')],
     parameters: ADDRESS,
     text: `${OWN_ADDRESS}
 primitive {id}-server systemd:haproxy meta verify-stop=true self-heal=true \\
@@ -204,6 +245,10 @@ group {id} {id}-ip {id}-server`,
   database: {
     category: 'Database',
     summary: 'a MySQL or MariaDB server with an address',
+    conditions: [
+      `${formatDisabledUnit('mariadb')} For MySQL, name its unit.`,
+      "The recipe replicates nothing. Put the data on a shared or mirrored disk, and add its file system to the group as the first member. Otherwise a failover starts the server with the other host's data.",
+    ],
     parameters: {
       datadir: optional(types.PATH, 'folder of the data'),
       config: optional(types.PATH, 'path of my.cnf'),
@@ -219,6 +264,11 @@ group {id} {id}-ip {id}-server`,
   galera: {
     category: 'Database',
     summary: 'MariaDB with Galera, writable on several nodes',
+    conditions: [
+      formatDisabledUnit('mariadb'),
+      'Never set self-heal=true on it: a joining server can block all writes.',
+      'The nodes must reach each other on the TCP ports 4444, 4567 and 4568. That traffic is not encrypted.',
+    ],
     parameters: {
       wsrep_cluster_address: required(
         types.GALERA_ADDRESS,
@@ -236,6 +286,10 @@ clone {id} {id}-server meta promotable=true clone-max={count} promoted-max={coun
     summary: 'Redis with one primary, and an address that follows it',
     conditions: [
       'Set "appendonly yes" in redis.conf on all nodes. Without it, a primary that crashes returns with its last dump, and the replicas copy that old state. If a server has data, first run "redis-cli config set appendonly yes" there, and wait until "redis-cli info persistence" shows aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0: a start with that setting ignores the dump.',
+      'If a server has data, make it the first primary before you run the recipe: "crm_attribute --set-name redis_replication --name ID-server_REPL_INFO --update NODE", with the id of the recipe and the name of that node. Otherwise an empty server can become the primary, and overwrite those data.',
+      `${formatDisabledUnit('redis-server')} The servers must reach each other: set bind, requirepass and masterauth in redis.conf.`,
+      'A failure can lose the latest writes, because Redis answers a client before its replicas have them.',
+      'Never set self-heal=true on it: a primary that starts without its files overwrites its replicas.',
     ],
     parameters: ADDRESS,
     text: `primitive {id}-server ocf:heartbeat:redis params wait_last_known_master=true meta verify-stop=true \\
@@ -249,6 +303,10 @@ order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   libvirt: {
     category: 'Server',
     summary: 'a virtual machine of libvirt, with live migration',
+    conditions: [
+      'Only the cluster may start the machine: do not set "virsh autostart", and run "systemctl disable libvirt-guests" on all nodes.',
+      'All nodes need its disk on shared storage, and root must reach each other node by ssh without a password.',
+    ],
     parameters: { config: required(types.PATH, 'path of the XML definition, the same on all nodes') },
     text: `primitive {id} ocf:heartbeat:VirtualDomain \\
   params config={config} hypervisor=qemu:///system migration_transport=ssh meta allow-migrate=true \\
