@@ -13,7 +13,7 @@ const TOOLS =
 const SERVERS = 'pacemaker{d,-login,-web}';
 const DAEMONS = 'pacemaker-{attrd,based,controld,execd,fenced,schedulerd}';
 const AGENTS =
-  '{ClusterMon,Dummy,Health{CPU,IOWait,SMART},PostgreSQL,Stateful,SysInfo,attribute,carrier,controld,ifspeed,ping,remote}';
+  '{ClusterMon,Dummy,Health{CPU,IOWait,SMART},PostgreSQL,Stateful,SysInfo,attribute,carrier,controld,gate,ifspeed,ping,remote}';
 const ALERTS = 'alert_{file,smtp,snmp,webhook}.sh.sample';
 
 /** The patterns are for the brace expansion of bash. */
