@@ -42,6 +42,7 @@ import { judgeNode, NODE_PROBES } from './node-findings.ts';
 import { examineReadiness, type Readiness } from './readiness.ts';
 import { listServices, listStorageFolders, type Service } from './services.ts';
 import { findStray } from './strays.ts';
+import { readNodeTimes } from './times.ts';
 import { readUnits } from './units.ts';
 
 const PAUSE_MS = 3000;
@@ -82,7 +83,7 @@ export interface CheckOutcome {
   readonly isFull: boolean;
 }
 
-type Look = Pick<NodeCheck, 'findings' | 'services' | 'keyId' | 'contentKeyId'>;
+type Look = Pick<NodeCheck, 'findings' | 'services' | 'keyId' | 'contentKeyId' | 'times'>;
 
 export const pause = ({ io }: CheckSession, milliseconds: number): Promise<void> =>
   (io.clock?.sleep ?? wait)(milliseconds);
@@ -114,6 +115,7 @@ export async function checkNode(session: CheckSession, target: CheckTarget): Pro
     hasTimer,
     keyId: look.keyId,
     contentKeyId: look.contentKeyId ?? '',
+    ...(look.times && { times: look.times }),
     findings: [...look.findings, ...(gap === undefined ? [] : [describeGap(gap)])].map(cleanFinding),
     services: [
       ...look.services.filter(({ id }) => !moving.has(id)),
@@ -199,13 +201,16 @@ async function lookAtHost(
     Promise.all(services.map(examine)),
   ]);
   const failure = [ofNode?.failure, ofServices.failure, ...inquiry.failures].find(Boolean);
+  const nodeFacts = ofNode?.failure === undefined ? ofNode?.facts : undefined;
   const findings = [
     ...(failure === undefined ? [] : [describeGap(failure)]),
-    ...(ofNode === undefined || ofNode.failure !== undefined ? [] : judgeNode(ofNode.facts, status)),
+    ...(nodeFacts === undefined ? [] : judgeNode(nodeFacts, status)),
     ...ofAlerts.flat(),
   ];
   const contentKeyId = identifyKey(comparison.key);
-  return { keyId: comparison.needsOldDigests ? contentKeyId : '', contentKeyId, findings, services: results };
+  const keyId = comparison.needsOldDigests ? contentKeyId : '';
+  const times = nodeFacts && readNodeTimes(nodeFacts);
+  return { keyId, contentKeyId, findings, services: results, ...(times && { times }) };
 }
 
 function prepareComparison(status: ClusterStatus, node: NodeStatus, key: string): Comparison {

@@ -15,10 +15,12 @@ import {
   SBD_PROBES,
 } from './node.ts';
 import { CHECK_DOMAINS } from './selinux.ts';
+import { findStaleDeviceTimes, TIME_PROBES } from './times.ts';
 
 export const NODE_PROBES = {
   ...SBD_PROBES,
   ...COROSYNC_PROBES,
+  ...TIME_PROBES,
   ...selectProbes('agentSettings', 'votes'),
   usedPercent: probeNumber('set -- $(df --output=pcent /var/lib/pacemaker); echo "$2"'),
   folders: CHECK_FOLDERS,
@@ -95,6 +97,12 @@ export const NODE_RULES: readonly NodeRule[] = [
     text: 'other nodes, timeouts, ciphers or rules of the quorum in that file than in the running Corosync',
     pausesDuringSetup: true,
     find: findUnloadedValues,
+  },
+  {
+    level: 'warning',
+    text: 'other times of the quorum device in that file than in the running `corosync-qdevice`',
+    pausesDuringSetup: true,
+    find: findStaleDeviceTimes,
   },
   {
     level: 'warning',

@@ -7,6 +7,7 @@ import { memoize } from '../base/memoize.ts';
 import { BOOLEAN, COUNT, list, oneOf, optional, record, TEXT, type TypeOf } from '../base/shape.ts';
 import { FORMAT_VERSIONS, findVersionProblem } from '../model/formats.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../xml/element.ts';
+import { NODE_TIMES } from './node-times.ts';
 import { sectionOf } from './sections.ts';
 
 const OPEN = { isOpen: true };
@@ -83,6 +84,8 @@ const NODE_CHECK = record(
     /** Only digests with the same key can be compared. This is the key of `value`, and the next one that of `content`. */
     keyId: TEXT,
     contentKeyId: optional(TEXT),
+    /** Only of a cluster node. */
+    times: optional(NODE_TIMES),
     findings: list(FINDING),
     services: list(SERVICE),
   },
