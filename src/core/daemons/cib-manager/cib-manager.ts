@@ -75,17 +75,22 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   const turn: Turn = { state, effects: [], env };
   handleEvent(turn, event);
   checkDiskHasCaughtUp(turn);
-  // The state that a report confirms is saved before the report is sent.
+
+  // The state that a report confirms is saved before the report is sent. A term that becomes final is such a state, too.
   do {
     saveStatus(turn);
     reportProgress(turn);
   } while (finalizeTerm(turn));
+
+  // These read the progress that was recorded above.
   replyToWrites(turn);
   refuseOverdueWrites(turn);
   scheduleConfirmation(turn);
+
   agreement.startRoundIfNeeded(turn);
   publishDroppedChanges(turn);
   sendUnsentWrites(turn);
+
   assertInvariants(state, event, turn.state);
   return [turn.state, turn.effects];
 }
@@ -97,6 +102,7 @@ function assertInvariants(before: State, { kind }: Event, after: State): void {
     'only a message changes the CIB',
   );
   assert(after.isDiskLate || after.storageProblem === undefined, 'a failing disk is late');
+
   if (agreement.kind !== 'agreed') return;
   assert(after.deferredWrites.length === 0, 'no write is deferred during an agreement');
   assert(
@@ -107,7 +113,9 @@ function assertInvariants(before: State, { kind }: Event, after: State): void {
     !after.isDiskLate || after.savedCib?.lineage.term === lineage.term,
     '/run has the term of a late disk',
   );
-  if (before.agreement.kind !== 'agreed' || before.agreement.round !== agreement.round) return;
+
+  const isSameAgreement = before.agreement.kind === 'agreed' && before.agreement.round === agreement.round;
+  if (!isSameAgreement) return;
   assert(
     agreement.hasOwnTerm || lineage.writes === before.lineage.writes,
     'only writes in a term raise the rank',
@@ -176,16 +184,21 @@ function handleEvent(turn: Turn, event: Event): void {
 
 function initializeCib(turn: Turn, { cib, lineage, status = [], problems }: EventOf<'started'>): void {
   for (const problem of problems) log(turn, 'err', problem);
+
   // Until the election, tools would show the DC and the quorum of the time at which the file was written.
   const loaded = withAttribute(ensureSection(cib ?? emptyCib(), 'status'), 'dc-uuid', undefined);
   const stored = { cib: loaded, lineage: (cib && lineage) ?? UNKNOWN_LINEAGE };
+
+  // The previous `pacemakerd` may have confirmed writes that only `/run` has: the status, or what a late disk lacks.
   const savedCib = findSavedCib(stored, status);
   const latest = savedCib ?? (cib && stored);
   const restored = latest === undefined ? stored : restoreStatus(latest, status);
-  // The other fields of the lineage are the same on all peers.
+
+  // `unshared` concerns only this node. The other fields of the lineage are the same on all peers.
   const { unshared: _, ...shared } = restored.lineage;
   updateState(turn, { cib: restored.cib, lineage: shared, unshared: stored.lineage.unshared });
   updateState(turn, { stored: cib && stored, savedCib, isDiskLate: savedCib !== undefined });
+
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', after: getCib(turn) } });
   agreement.sendPosition(turn);
 }
@@ -199,6 +212,7 @@ const createView = ({ members, peers, quorate, configuredNodes }: EventOf<'membe
 });
 
 function handleMessage(turn: Turn, from: NodeName, message: CibMessage): void {
+  // Each agreement counts its writes from zero. A late report of an earlier one would confirm writes that the peer lacks.
   const isOfAgreement = 'round' in message && message.round === getAgreed(turn)?.round;
   switch (message.kind) {
     case 'writes':

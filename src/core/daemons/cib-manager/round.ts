@@ -43,18 +43,23 @@ type Message<Kind> = Extract<CibMessage, { readonly kind: Kind }>;
 
 export function handleView(turn: Turn, view: View): void {
   const { view: previousView, agreement } = turn.state;
+  const { name } = turn.env.node;
   updateState(turn, { view });
+
   const isSame =
     view.quorate === previousView.quorate &&
     view.hasMajority === previousView.hasMajority &&
     view.peers.join(' ') === previousView.peers.join(' ');
   if (isSame && agreement.kind !== 'none') return;
-  // Peers that joined may have applied the deferred writes, or may never have received them.
-  if (agreement.kind !== 'collecting' || view.peers.some(peer => !previousView.peers.includes(peer)))
-    dropDeferredWrites(turn);
+
+  // All peers must apply the same deferred writes. A new peer may have applied them already, or never have received them.
+  // Outside of the collection of positions, some peers can have applied them, too.
+  const hasNewPeer = view.peers.some(peer => !previousView.peers.includes(peer));
+  if (agreement.kind !== 'collecting' || hasNewPeer) dropDeferredWrites(turn);
   endAgreement(turn);
-  if (!view.peers.includes(turn.env.node.name)) updateState(turn, { agreement: { kind: 'none' } });
-  else if (view.peers[0] === turn.env.node.name) startRound(turn);
+
+  if (!view.peers.includes(name)) updateState(turn, { agreement: { kind: 'none' } });
+  else if (view.peers[0] === name) startRound(turn);
 }
 
 function endAgreement(turn: Turn, round?: string): void {
@@ -76,7 +81,8 @@ function startRound(turn: Turn): void {
 
 export function handleRound(turn: Turn, from: NodeName, round: string): void {
   if (turn.state.agreement.kind === 'none' || !turn.state.view.peers.includes(from)) return;
-  // While this node waited for the CIB, the other peers applied the deferred writes.
+
+  // While this node waited for the CIB, the other peers applied the deferred writes. It would apply them a second time.
   if (turn.state.agreement.kind === 'awaiting-cib') dropDeferredWrites(turn);
   endAgreement(turn, round);
   sendPosition(turn);
@@ -86,6 +92,7 @@ export function handleRound(turn: Turn, from: NodeName, round: string): void {
 export function sendPosition(turn: Turn): void {
   const { cib, agreement, lineage, isChosen } = turn.state;
   if (cib === undefined || agreement.kind !== 'collecting' || agreement.round === undefined) return;
+
   const termRequest = findTermRequest(turn);
   multicast(turn, {
     kind: 'position',
@@ -106,10 +113,13 @@ const hasConfiguration = (cib: XmlElement, { term }: Lineage): boolean => term >
 export function handlePosition(turn: Turn, from: NodeName, position: Message<'position'>): void {
   const { agreement, view } = turn.state;
   const { round } = position;
+  // A position of an earlier round describes a CIB that may have changed since.
   if (agreement.kind !== 'collecting' || agreement.round !== round) return;
+
   const positions = new Map(agreement.positions).set(from, position);
   updateState(turn, { agreement: { ...agreement, positions } });
   if (from === turn.env.node.name) refuseLostWrites(turn, agreement.firstNewCall);
+
   if (view.peers.every(peer => positions.has(peer))) concludeRound(turn, round, positions);
 }
 
@@ -131,13 +141,18 @@ function refuseLostWrites(turn: Turn, firstNewCall: number): void {
   refusePendingWrites(turn, isLost, 'The write was lost in a change of the membership');
 }
 
+/** Each peer runs this with the same positions, so all select the same CIB and the same term. */
 function concludeRound(turn: Turn, round: string, positions: Positions): void {
   const { view } = turn.state;
+  const { name } = turn.env.node;
+
+  // The peers have the CIBs of different clusters. Any choice could replace the right configuration by a foreign one.
   const candidates = selectCandidates(positions, view);
   if (candidates === undefined) {
     refuseAgreement(turn, describeConflict(positions));
     return;
   }
+
   const winner = expectDefined(rankPeers(candidates)[0], 'a winner among the peers');
   const position = expectDefined(positions.get(winner), "the winner's position");
   const { fingerprint } = position;
@@ -148,15 +163,19 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
       [...positions.values()].every(({ lineage }) => lineage.term < result.lineage.term),
     'a new term is above all others',
   );
-  const holders = view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
-  if (holders.includes(turn.env.node.name)) {
-    if (holders[0] === turn.env.node.name) sendCibToOthers(turn, round, holders);
+
+  // A peer that has the winner's CIB continues at once. The first of them sends it to the others.
+  const peersWithCib = view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
+  if (peersWithCib.includes(name)) {
+    if (peersWithCib[0] === name) sendCibToOthers(turn, round, peersWithCib);
     startAgreement(turn, result);
     return;
   }
+
+  // The winner's CIB may lack the unanswered writes of this node. The new agreement would confirm them all the same.
   log(turn, 'info', `replacing the local CIB with that of ${winner}`, { round });
   refuseAppliedWrites(turn, 'The write was lost: the CIB of another partition replaced the local one');
-  const isForeign = !candidates.has(turn.env.node.name);
+  const isForeign = !candidates.has(name);
   updateState(turn, { agreement: { kind: 'awaiting-cib', ...result, fingerprint, isForeign } });
 }
 
@@ -193,6 +212,7 @@ function answerDuringRefusal(turn: Turn, message: string): void {
     body.operation === 'bump' &&
     hasConfiguration(getCib(turn), lineage) &&
     isPermitted(getCib(turn), identity, hostNow(turn.env), () => [body]);
+
   const refused = unsent.filter(request => isOfClient(request) && !isChoice(request));
   for (const { requester } of refused) sendReply(turn, requester, { ok: false, refusal: 'failed', message });
   updateState(turn, {
@@ -202,25 +222,30 @@ function answerDuringRefusal(turn: Turn, message: string): void {
 }
 
 /** Corosync carries each message to all nodes, so several peers share one. */
-function sendCibToOthers(turn: Turn, round: string, holders: readonly NodeName[]): void {
-  const receivers = turn.state.view.peers.filter(peer => !holders.includes(peer));
+function sendCibToOthers(turn: Turn, round: string, peersWithCib: readonly NodeName[]): void {
+  const receivers = turn.state.view.peers.filter(peer => !peersWithCib.includes(peer));
   const message = { kind: 'document', round, cib: getCib(turn) } as const;
   if (receivers.length > 1) multicast(turn, message);
   else for (const name of receivers) send(turn, name, message);
 }
 
+/** Replaces the local CIB by the winner's. */
 export function handlePeerCib(turn: Turn, message: Message<'document'>): void {
   const { agreement } = turn.state;
   if (agreement.kind !== 'awaiting-cib' || agreement.round !== message.round) return;
   const peerCib = message.cib;
-  const isWinner = (cib: XmlElement) => fingerprintOf(cib) === agreement.fingerprint;
+
+  // This is the last moment at which this node has what the winner lacks.
   if (losesConfiguration(turn, peerCib, agreement.isForeign)) keepBackup(turn);
   reportDroppedChanges(turn, peerCib);
+
   // Daemons find changes by reference, so equal branches keep their local objects, unless the order of their attributes
   // would change the fingerprint.
   const before = getCib(turn);
   const shared = reuseEqualBranches(before, peerCib);
-  updateState(turn, { cib: isWinner(shared) ? shared : peerCib });
+  const keepsFingerprint = fingerprintOf(shared) === agreement.fingerprint;
+  updateState(turn, { cib: keepsFingerprint ? shared : peerCib });
+
   announceChange(turn, before);
   startAgreement(turn, agreement);
 }
@@ -235,6 +260,8 @@ function losesConfiguration(turn: Turn, peerCib: XmlElement, isForeign: boolean)
 
 function startAgreement(turn: Turn, { round, lineage, hasOwnTerm }: RoundResult): void {
   const { stored, deferredWrites } = turn.state;
+
+  // Unless the disk has this configuration with this term and rank, the node must store it before it counts for a write.
   const isStored =
     stored !== undefined &&
     stored.lineage.cluster === lineage.cluster &&
@@ -249,7 +276,7 @@ function startAgreement(turn: Turn, { round, lineage, hasOwnTerm }: RoundResult)
     isTermTentative: hasOwnTerm && lineage.previous !== undefined,
     applied: 0,
     lastPersistentWrite: 0,
-    hasChange: false,
+    hasClientChange: false,
     storedUpTo: isStored ? 0 : -1,
     progress: new Map(),
     awaitedReports: [],
@@ -257,7 +284,9 @@ function startAgreement(turn: Turn, { round, lineage, hasOwnTerm }: RoundResult)
   };
   updateState(turn, { agreement, lineage, isChosen: false, deferredWrites: [] });
   resetWriteTargets(turn);
+
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: true, hasTerm: hasOwnTerm } });
+  // Also without a deferred write, this starts the store of the agreed CIB.
   applyWrites(turn, deferredWrites);
 }
 
@@ -274,16 +303,18 @@ export function sendCheckIfDue(turn: Turn): void {
   const { checkAt, view } = turn.state;
   if (checkAt === undefined || turn.env.now < checkAt) return;
   updateState(turn, { checkAt: undefined });
+
   const agreed = getAgreed(turn);
   if (agreed === undefined || view.peers[0] !== turn.env.node.name) return;
   const { round, applied } = agreed;
   multicast(turn, { kind: 'check', round, applied, fingerprint: fingerprintOf(getCib(turn)) });
 }
 
-/** A write that arrives before the check causes another check. */
+/** CIBs can be compared only after the same number of writes. A write that arrives before the check causes another check. */
 export function handleCheck(turn: Turn, from: NodeName, check: Message<'check'>): void {
   const { round, applied } = expectAgreed(turn);
   if (check.applied !== applied || check.fingerprint === fingerprintOf(getCib(turn))) return;
+
   const text = `the local CIB differs from that of ${from} after the same writes: starting a new agreement`;
   log(turn, 'err', text, { round, writes: applied });
   startRound(turn);

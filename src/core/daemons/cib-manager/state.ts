@@ -117,7 +117,7 @@ export interface Agreed extends Omit<RoundResult, 'lineage'> {
   /** Number of the last write that must be on disk. */
   readonly lastPersistentWrite: number;
   /** Whether a client has changed the configuration. */
-  readonly hasChange: boolean;
+  readonly hasClientChange: boolean;
   /** Number of the last write that the stored CIB includes; -1: the agreed CIB itself is not stored yet. */
   readonly storedUpTo: number;
   readonly progress: ReadonlyMap<NodeName, Progress>;
@@ -143,8 +143,8 @@ export interface PendingWrite {
   readonly requester: Requester;
   /** Progress that enough peers must report before the reply. Absent: not applied on this node yet. */
   readonly target?: Target;
-  /** A client has changed the configuration by this write, or the write may repeat such a change of this agreement. */
-  readonly isChange?: boolean;
+  /** The reply confirms a client's change of the configuration: this write is one, or may repeat one of this agreement. */
+  readonly confirmsChange?: boolean;
   /** The CIB before and after a client's write. */
   readonly change?: readonly [XmlElement, XmlElement];
   readonly output?: XmlElement;

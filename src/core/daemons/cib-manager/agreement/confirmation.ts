@@ -22,10 +22,17 @@ const CONFIRMATION_DELAY = milliseconds(250);
 export function scheduleConfirmation(turn: Turn): void {
   const agreed = getAgreed(turn);
   const { lineage, confirmation, view, isRingChanging } = turn.state;
+  // Without a term, or during a change of the ring, another partition can still replace the change.
   if (agreed === undefined || !agreed.hasOwnTerm || isRingChanging || lineage.changed === undefined) return;
-  if (compareMarks(lineage.changed, confirmation?.change ?? lineage.confirmed) <= 0) return;
-  if (!isSafe({ applied: 0, durable: agreed.lastPersistentWrite, needsDisk: true }, agreed, view)) return;
+
+  const isRecorded = compareMarks(lineage.changed, confirmation?.change ?? lineage.confirmed) <= 0;
+  if (isRecorded) return;
+
+  const target = { applied: 0, durable: agreed.lastPersistentWrite, needsDisk: true };
+  if (!isSafe(target, agreed, view)) return;
   assert(!agreed.isTermTentative, 'a change is recorded as confirmed in a final term');
+
+  // A further change keeps the time, or a long series of changes would never be recorded.
   const sendAt = confirmation?.sendAt ?? addDuration(turn.env.now, CONFIRMATION_DELAY);
   updateState(turn, { confirmation: { change: lineage.changed, sendAt } });
 }
@@ -34,6 +41,7 @@ export function sendConfirmationIfDue(turn: Turn): void {
   const { confirmation } = turn.state;
   if (confirmation === undefined || turn.env.now < confirmation.sendAt) return;
   updateState(turn, { confirmation: undefined });
+
   const agreed = expectAgreed(turn);
   const report = { round: agreed.round, ...readOwnProgress(turn, agreed), confirmed: confirmation.change };
   if (recordConfirmation(turn, report.confirmed)) multicast(turn, { kind: 'progress', ...report });

@@ -14,7 +14,7 @@ import { DAEMON_IDENTITIES } from '../daemon-identities.ts';
 import { isEqual, keepBackup } from '../storage/local-cib.ts';
 import { getAgreed, getCib, log, type Turn } from '../turn.ts';
 
-/** Of the newest changes. */
+/** Only the ids of the newest changes are kept. */
 const MAX_IDS = 50;
 const MAX_NOTE_LENGTH = 2000;
 
@@ -33,9 +33,12 @@ const indexChildren = (parent: XmlElement | undefined): ReadonlyMap<string, XmlE
 function listChangedIds(before: XmlElement | undefined, after: XmlElement | undefined): readonly string[] {
   const xml = after ?? before;
   if (xml === undefined || xml.name === 'node_state' || isEqual(before, after)) return [];
+
+  // The id of a new or deleted set of attributes would not tell an administrator which values it had.
   const id = idOf(xml);
   const isSet = xml.children.some(({ name }) => name === 'nvpair');
-  if (id !== undefined && !isSet && (before === undefined || after === undefined)) return [id];
+  const isNewOrDeleted = before === undefined || after === undefined;
+  if (id !== undefined && !isSet && isNewOrDeleted) return [id];
   const [old, current] = [indexChildren(before), indexChildren(after)];
   const keys = new Set([...old.keys(), ...current.keys()]);
   const inner = [...keys].flatMap(key => listChangedIds(old.get(key), current.get(key)));
@@ -54,6 +57,7 @@ export function reportDroppedChanges(turn: Turn, peerCib: XmlElement): void {
   const cib = getCib(turn);
   const dropped = unshared.filter(id => !isEqual(findObject(cib, id), findObject(peerCib, id)));
   if (dropped.length === 0) return;
+
   const names = dropped.map(id => {
     const xml = findObject(cib, id) ?? findObject(peerCib, id);
     return (xml?.name === 'nvpair' && attribute(xml, 'name')) || id;
@@ -64,6 +68,8 @@ export function reportDroppedChanges(turn: Turn, peerCib: XmlElement): void {
   const reason = 'other nodes have continued without it';
   log(turn, 'err', `changes of this node are dropped, because ${reason}: ${formatNote(names)}`);
   updateState(turn, { unshared: unshared.filter(id => !dropped.includes(id)) });
+
+  // The health advises to repeat the changes in the note. A repeated record of a database would vouch for an outdated copy.
   const repeatable = names.filter(name => !isReplicationRecord(name));
   if (repeatable.length > 0)
     updateState(turn, { droppedChanges: { note: joinNotes(droppedChanges?.note, formatNote(repeatable)) } });
@@ -76,14 +82,22 @@ const joinNotes = (earlier: string | undefined, note: string): string =>
 export function publishDroppedChanges(turn: Turn): void {
   const { droppedChanges, unsent } = turn.state;
   const agreed = getAgreed(turn);
-  if (droppedChanges === undefined || !agreed?.hasOwnTerm || droppedChanges.round === agreed.round) return;
+  // Without a term, the note could be dropped like the changes.
+  if (droppedChanges === undefined || !agreed?.hasOwnTerm) return;
+  const isRequested = droppedChanges.round === agreed.round;
+  if (isRequested) return;
+
+  // The DC adds the entry of a new node later.
   const { id } = turn.env.node;
   const node = child(sectionOf(getCib(turn), 'nodes') ?? element('nodes'), 'node', id);
   if (node === undefined) return;
-  const setId = `${DROPPED_CHANGES}-${id}`;
+
+  // The write of an earlier round can have been applied without an answer. The note must not appear twice.
   const pair = [...walk(node)].find(xml => attribute(xml, 'name') === DROPPED_CHANGES);
   const earlier = pair && attribute(pair, 'value');
   const value = earlier?.endsWith(droppedChanges.note) ? earlier : joinNotes(earlier, droppedChanges.note);
+
+  const setId = `${DROPPED_CHANGES}-${id}`;
   const pairs = [element('nvpair', { id: `${setId}-note`, name: DROPPED_CHANGES, value })];
   const input = element('node', { id }, [element('instance_attributes', { id: setId }, pairs)]);
   const request = {

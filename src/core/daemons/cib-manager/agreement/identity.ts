@@ -32,10 +32,13 @@ export const listNodes = (cib: XmlElement): readonly NodeName[] =>
 /** Whether the CIB of the first peer is from another cluster than the second peer. */
 function isForeign([name, position]: Peer, [otherName, other]: Peer): boolean {
   if (!position.isConfigured || !other.isConfigured) return false;
+
   const [cluster, otherCluster] = [position.lineage.cluster, other.lineage.cluster];
   if (cluster !== undefined && otherCluster !== undefined) return cluster !== otherCluster;
-  // New nodes that were configured before they met.
+
+  // New nodes that were configured before they met must be able to form one cluster.
   if (position.lineage.term === 0 && other.lineage.term === 0) return false;
+
   // Without an identity, only the section `nodes` shows to which cluster a CIB belongs.
   return hasNode(position, name) && hasNode(other, otherName) && !hasNode(position, otherName);
 }
@@ -55,7 +58,11 @@ export function selectCandidates(positions: Positions, view: View): Positions | 
   const peers = rankPeers(positions).flatMap(name => [...positions].filter(peer => peer[0] === name));
   const [best] = peers;
   if (best === undefined) return positions;
-  if (!peers.some(peer => isForeign(best, peer))) return findSide(best, positions);
+
+  const isBestForeign = peers.some(peer => isForeign(best, peer));
+  if (!isBestForeign) return findSide(best, positions);
+
+  // A host from another cluster can have the highest term. So only an administrator or a majority decides (invariant 1).
   const configured = peers.filter(([, { isConfigured }]) => isConfigured);
   const chosen = configured.find(([, { isChosen }]) => isChosen === true);
   if (chosen !== undefined) return findSide(chosen, positions);
@@ -74,10 +81,18 @@ export function selectIdentity(
   // A placeholder can stand for any node.
   const placeholders = [...voters, ...names].filter(name => !isNamed({ name }));
   const remaining = Math.min(matches.length + placeholders.length, names.length);
+
+  // The node list has no majority of the former voters. These can go on with terms of their own (invariant 3).
   const isSplit = voters.length > 0 && 2 * remaining <= voters.length;
+  if (isSplit) return createIdentity(round);
+
   // Survivors start a first term only for a change, and an absent node can have any CIB.
-  if (isSplit || (term === 0 && !view.hasMajority)) return createIdentity(round);
-  return cluster ?? (names.every(name => view.peers.includes(name)) ? createIdentity(round) : undefined);
+  if (term === 0 && !view.hasMajority) return createIdentity(round);
+  if (cluster !== undefined) return cluster;
+
+  // Two partitions of a cluster without an identity must not each create one (invariant 2).
+  const areAllPresent = names.every(name => view.peers.includes(name));
+  return areAllPresent ? createIdentity(round) : undefined;
 }
 
 /** The message for the log and for clients while there is no agreement. */

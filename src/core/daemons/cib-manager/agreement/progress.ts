@@ -40,6 +40,7 @@ const listFailingPeers = ({ progress }: Agreed): readonly NodeName[] =>
 export function areEnough(peers: readonly NodeName[], view: View, failing: readonly NodeName[]): boolean {
   const isOneOfTwo = view.configuredNodes.length === 2 && failing.length > 0;
   if (view.hasMajority && !isOneOfTwo) return hasMajority(peers, view.configuredNodes);
+
   const requiredPeers = view.peers.filter(peer => !failing.includes(peer));
   return requiredPeers.length > 0 && requiredPeers.every(peer => peers.includes(peer));
 }
@@ -62,16 +63,20 @@ export function scheduleReport(turn: Turn, origin: NodeName, target: Target): vo
   const { view } = turn.state;
   const { name } = turn.env.node;
   const excluded = findExcluded(agreed, target);
+  if (name === origin || excluded.includes(name)) return;
+
   const start = view.peers.indexOf(origin);
   const inOrder = [...view.peers.slice(start), ...view.peers.slice(0, start)];
   const earlierPeers = inOrder.slice(0, inOrder.indexOf(name)).filter(peer => !excluded.includes(peer));
-  if (name === origin || excluded.includes(name) || areEnough(earlierPeers, view, excluded)) return;
+  if (areEnough(earlierPeers, view, excluded)) return;
+
   updateAgreed(turn, { awaitedReports: [...agreed.awaitedReports, { origin, target }] });
 }
 
 export function recordProgress(turn: Turn, from: NodeName, report: Progress): void {
-  const progress = withEntry(expectAgreed(turn).progress, from, report);
-  updateAgreed(turn, from === turn.env.node.name ? { isReportInFlight: false } : { progress });
+  // The node's own report is older than the progress that `reportProgress` has recorded.
+  if (from === turn.env.node.name) updateAgreed(turn, { isReportInFlight: false });
+  else updateAgreed(turn, { progress: withEntry(expectAgreed(turn).progress, from, report) });
 }
 
 /** Reports the present progress to all peers, and again when all writes applied so far are saved, and on disk. */
@@ -99,6 +104,8 @@ export function readOwnProgress(
   { isTermTentative, applied, lastPersistentWrite, storedUpTo }: Agreed,
 ): Progress {
   const problem = storageProblem && { problem: storageProblem.reason };
+
+  // A tentative term has no rank yet, so no write counts as durable in it. `/run` has the term of a late disk.
   if (isTermTentative) return { applied, durable: -1, hasTerm: storedUpTo >= 0 || isDiskLate, ...problem };
   const durable = lastPersistentWrite <= storedUpTo ? applied : storedUpTo;
   return { applied, durable, ...(isDiskLate && { isSaved: true }), ...problem };
@@ -108,23 +115,29 @@ export function readOwnProgress(
 export function reportProgress(turn: Turn): void {
   const agreed = getAgreed(turn);
   if (agreed === undefined) return;
+
   const progress = readOwnProgress(turn, agreed);
   const previous = agreed.progress.get(turn.env.node.name);
   if (PROGRESS_FIELDS.some(field => previous?.[field] !== progress[field]))
     updateAgreed(turn, { progress: withEntry(agreed.progress, turn.env.node.name, progress) });
+
   // Any peer can wait for a step of the term, for writes of the previous round, or for a disk that fails.
-  const isForAll =
-    (progress.hasTerm === true && previous?.hasTerm !== true) ||
-    (hasFinalTerm(progress) && !hasFinalTerm(previous)) ||
-    progress.problem !== previous?.problem;
+  const hasStoredTerm = progress.hasTerm === true && previous?.hasTerm !== true;
+  const hasStoredFinalTerm = hasFinalTerm(progress) && !hasFinalTerm(previous);
+  const isForAll = hasStoredTerm || hasStoredFinalTerm || progress.problem !== previous?.problem;
+
+  // Other reports wait until the last one has returned, so that they do not pile up in a slow Corosync.
   const due = agreed.awaitedReports.filter(({ target }) => hasReached(progress, target));
   if (!isForAll && (due.length === 0 || agreed.isReportInFlight)) return;
+
   const origins = new Set(due.map(({ origin }) => origin));
+  const answersRequest = origins.has(undefined);
   const report = { kind: 'progress', round: agreed.round, ...progress } as const;
-  if (isForAll || origins.has(undefined)) multicast(turn, report);
+  if (isForAll || answersRequest) multicast(turn, report);
   else for (const origin of origins) if (origin !== undefined) send(turn, origin, report);
+
   updateAgreed(turn, {
-    ...(origins.has(undefined) && { sharedProgress: progress, isReportInFlight: true }),
+    ...(answersRequest && { sharedProgress: progress, isReportInFlight: true }),
     awaitedReports: agreed.awaitedReports.filter(({ target }) => !hasReached(progress, target)),
   });
 }
@@ -145,11 +158,13 @@ export function isSafe(target: Target, agreed: Agreed, view: View): boolean {
   return areEnough(peers, view, findExcluded(agreed, target));
 }
 
+/** Keeps a timer while a write of this node lacks reports. A reply shows that reports arrive, so it restarts the timer. */
 export function scheduleProgressRequest(turn: Turn, hasReplied: boolean): void {
   const { progressRequest, pending, view } = turn.state;
   const agreed = getAgreed(turn);
   const isWaiting =
     agreed && [...pending.values()].some(({ target }) => target && !isSafe(target, agreed, view));
+
   if (isWaiting && (progressRequest === undefined || hasReplied)) setRequestTime(turn, 0);
   else if (!isWaiting && progressRequest !== undefined) updateState(turn, { progressRequest: undefined });
 }

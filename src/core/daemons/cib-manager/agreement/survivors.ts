@@ -49,34 +49,43 @@ interface AwaitedNodes {
 function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   const { view } = turn.state;
   if (!view.quorate || view.hasMajority || getAgreed(turn)?.hasOwnTerm) return undefined;
+
   const cib = getCib(turn);
   const options = readClusterOptions(cib, { now: hostNow(turn.env) });
   const hasWatchdog = Number.parseInt(options.text('fencing-watchdog-timeout') ?? '0', 10) !== 0;
   const resources = sectionOf(cib, 'resources');
   const isFenceable = options.flag('fencing-enabled') && (hasWatchdog || (resources && hasDevice(resources)));
+
   const stateOf = (name: NodeName) => findNodeState(cib, name);
-  const isUnknown = (name: NodeName) => read(stateOf(name), 'expected') === undefined;
+  const wasNeverSeen = (name: NodeName) => read(stateOf(name), 'expected') === undefined;
   const absent = view.configuredNodes.map(({ name }) => name).filter(name => !view.peers.includes(name));
   const uncertain = absent.filter(name => !isOff(stateOf(name)));
+
   const isActive = (name: NodeName) => {
     const isMember = view.members.includes(name);
-    if (isUnknown(name)) return !isMember && isFenceable && options.flag('startup-fencing');
-    return isFenceable || (isMember && read(stateOf(name), 'crmd') === 'online');
+    if (wasNeverSeen(name)) return !isMember && isFenceable && options.flag('startup-fencing');
+    const isRestarting = isMember && read(stateOf(name), 'crmd') === 'online';
+    return isFenceable || isRestarting;
   };
   const active = uncertain.filter(isActive);
-  if (view.members.length === view.peers.length || !hasMajority(absent, view.configuredNodes)) {
-    const isUnheard = (name: NodeName) => view.members.includes(name) && isUnknown(name);
-    return { active, unheard: uncertain.filter(isUnheard) };
+
+  // Hosts that run only Corosync can give quorum to a few outdated peers, while a majority with newer changes is absent.
+  const hasMemberWithoutDaemon = view.members.length !== view.peers.length;
+  if (hasMemberWithoutDaemon && hasMajority(absent, view.configuredNodes)) {
+    const withOwnDisk = absent.filter(name => !hasHandedOver(stateOf(name)));
+    return { active, unheard: hasMajority(withOwnDisk, view.configuredNodes) ? withOwnDisk : uncertain };
   }
-  const withOwnDisk = absent.filter(name => !hasHandedOver(stateOf(name)));
-  return { active, unheard: hasMajority(withOwnDisk, view.configuredNodes) ? withOwnDisk : uncertain };
+
+  const isUnheard = (name: NodeName) => view.members.includes(name) && wasNeverSeen(name);
+  return { active, unheard: uncertain.filter(isUnheard) };
 }
 
 /** The reason for which this node requests a term now, if any. A cluster gets its first term only by a change. */
 export function findTermRequest(turn: Turn): 'change' | 'fencing' | undefined {
   const awaited = findAwaitedNodes(turn);
   if (awaited === undefined || awaited.active.length + awaited.unheard.length > 0) return undefined;
-  if ([...turn.state.pending.values()].some(({ isChange }) => isChange)) return 'change';
+
+  if ([...turn.state.pending.values()].some(({ confirmsChange }) => confirmsChange)) return 'change';
   return turn.state.lineage.term > 0 ? 'fencing' : undefined;
 }
 
@@ -98,9 +107,13 @@ export function refuseOverdueWrites(turn: Turn): void {
   const { pending, termAwaitedUntil: until } = turn.state;
   const isWaiting = (write: PendingWrite) => isOfClient(write) && write.target !== undefined;
   const nodes = getAgreed(turn) && [...pending.values()].some(isWaiting) ? listBlockingNodes(turn) : [];
+
   if (nodes.length === 0) {
     if (until !== undefined) updateState(turn, { termAwaitedUntil: undefined });
-  } else if (until === undefined) {
+    return;
+  }
+
+  if (until === undefined) {
     log(turn, 'notice', `a change waits for ${nodes.join(', ')}. ${describeWayOut(nodes)}`);
     updateState(turn, { termAwaitedUntil: addDuration(turn.env.now, TERM_PATIENCE) });
   } else if (until <= turn.env.now) {

@@ -33,11 +33,14 @@ export function concludeLineage(
   winner: Position,
   { round, view, positions, candidates }: Round,
 ): RoundResult {
+  // A survivor has judged the absent nodes by its own CIB, so its request counts only if that CIB has won.
   const all = [...positions.values()];
   const requests = all.flatMap(({ fingerprint, termRequest }) =>
     fingerprint === winner.fingerprint && termRequest !== undefined ? [termRequest] : [],
   );
   const hasOwnTerm = view.hasMajority || (view.quorate && requests.length > 0);
+
+  // With `previous`, a term is tentative: the CIB keeps the winner's rank until `finalizeTerm`.
   const inherited = mergeLineages(winner, [...candidates.values()]);
   const highestTerm = Math.max(...all.map(({ lineage }) => lineage.term));
   const continued = {
@@ -46,11 +49,15 @@ export function concludeLineage(
     changed: lastChangeOf(inherited),
     previous: rankOf(inherited),
   };
-  if (view.hasMajority ? !winner.isConfigured : !hasOwnTerm) {
-    // A majority may rely on a tentative term of one of these peers.
+
+  // An empty CIB gets its first term by a client's change, see `countWrite`.
+  const startsTerm = view.hasMajority ? winner.isConfigured : hasOwnTerm;
+  if (!startsTerm) {
+    // A majority may rely on a tentative term of one of these peers, so the winner's lineage must not erase it.
     const lineage = highestTerm > inherited.term ? { ...continued, term: highestTerm } : inherited;
     return { round, hasOwnTerm, lineage };
   }
+
   // The clocks order two terms whose peers have no disk in common.
   const term = Math.max(highestTerm + 1, ...all.map(({ sentAt }) => sentAt));
   const cluster = selectIdentity(inherited, { round, view });
@@ -71,20 +78,29 @@ const listVoters = ({ configuredNodes }: View): Lineage['voters'] & {} =>
 function mergeLineages({ lineage }: Position, candidates: readonly Position[]): Lineage {
   const lineages = [lineage, ...candidates.map(candidate => candidate.lineage)];
   const cluster = lineages.find(candidate => candidate.cluster !== undefined)?.cluster;
+
+  // The confirmation of a change that the winner lacks is not taken over: the agreed CIB would lose against itself.
   const marks = lineages.map(({ confirmed }) => confirmed);
   const confirmed = latestMark(marks.filter(mark => compareMarks(mark, lastChangeOf(lineage)) <= 0));
   return { ...lineage, ...(cluster && { cluster }), ...(confirmed && { confirmed }) };
 }
 
 /** Only writes in the peers' own term count. A new cluster has no lineage until the first change of a client. */
-export function countWrite(turn: Turn, sentAt: Instant, { isChange }: { readonly isChange: boolean }): void {
+export function countWrite(
+  turn: Turn,
+  sentAt: Instant,
+  { isClientChange }: { readonly isClientChange: boolean },
+): void {
   const { round, hasOwnTerm } = expectAgreed(turn);
   const { lineage, view } = turn.state;
+  // Otherwise a busy minority would outrank the confirmed writes of the majority that has the same term.
   if (!hasOwnTerm) return;
+
   if (lineage.term > 0) {
     const mark = { term: lineage.term, writes: lineage.writes + 1 };
-    updateState(turn, { lineage: { ...lineage, ...mark, changed: isChange ? mark : lastChangeOf(lineage) } });
-  } else if (isChange) {
+    const changed = isClientChange ? mark : lastChangeOf(lineage);
+    updateState(turn, { lineage: { ...lineage, ...mark, changed } });
+  } else if (isClientChange) {
     const mark = { term: sentAt, writes: 1 };
     updateState(turn, {
       lineage: { ...mark, changed: mark, cluster: createIdentity(round), voters: listVoters(view) },
@@ -96,11 +112,14 @@ export function countWrite(turn: Turn, sentAt: Instant, { isChange }: { readonly
 export function finalizeTerm(turn: Turn): boolean {
   const agreed = getAgreed(turn);
   if (agreed?.isTermTentative !== true) return false;
+
+  // A peer that had to wait for the CIB has missed the first reports. Another peer's final term proves that they were enough.
   const { view, lineage } = turn.state;
-  const holders = view.peers.filter(peer => agreed.progress.get(peer)?.hasTerm);
-  // A peer that had to wait for the CIB has missed the first reports.
-  const isFinal = areEnough(holders, view, []) || [...agreed.progress.values()].some(hasFinalTerm);
+  const peersWithTerm = view.peers.filter(peer => agreed.progress.get(peer)?.hasTerm);
+  const isFinal = areEnough(peersWithTerm, view, []) || [...agreed.progress.values()].some(hasFinalTerm);
   if (!isFinal) return false;
+
+  // The disk still has the tentative term. No write counts as durable until the final one is stored.
   const { previous: _, ...final } = lineage;
   updateState(turn, { lineage: final, ...(view.hasMajority && { unshared: undefined }) });
   updateAgreed(turn, { isTermTentative: false, storedUpTo: -1 });

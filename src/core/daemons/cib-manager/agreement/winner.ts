@@ -25,6 +25,7 @@ export function rankPeers(positions: Positions): readonly NodeName[] {
     const confirmed = latestMark(witnesses.map(witness => witness.lineage.confirmed));
     return compareMarks(lastChangeOf(lineage), confirmed) >= 0;
   };
+
   const compare = (left: Position, right: Position): number =>
     Number(left.isConfigured) - Number(right.isConfigured) ||
     left.version.adminEpoch - right.version.adminEpoch ||

@@ -28,6 +28,7 @@ export function storeCibIfNeeded(turn: Turn): void {
   const agreed = getAgreed(turn);
   const { storing, storageProblem, stored, lineage, unshared } = turn.state;
   if (agreed === undefined || storing !== undefined || storageProblem !== undefined) return;
+
   const isOutdated =
     agreed.lastPersistentWrite > agreed.storedUpTo ||
     unshared !== stored?.lineage.unshared ||
@@ -37,7 +38,8 @@ export function storeCibIfNeeded(turn: Turn): void {
 
 function startStore(turn: Turn, { round, applied: count }: Agreed): void {
   const { nextEffect: effect, unshared, backup } = turn.state;
-  const [cib, lineage] = [getCib(turn), { ...turn.state.lineage, ...(unshared && { unshared }) }];
+  const cib = getCib(turn);
+  const lineage = { ...turn.state.lineage, ...(unshared && { unshared }) };
   assert(turn.state.storing === undefined, 'one store runs at a time');
   const storing = { effect, startedAt: turn.env.now, round, count, cib, lineage, backup };
   updateState(turn, { storing, nextEffect: effect + 1 });
@@ -47,16 +49,20 @@ function startStore(turn: Turn, { round, applied: count }: Agreed): void {
 export function finishStore(turn: Turn, effect: EffectId): void {
   const { storing, storageProblem } = turn.state;
   if (storing?.effect !== effect) return;
+
   if (storageProblem !== undefined) {
     log(turn, 'notice', 'the CIB is saved again');
     turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage' } });
   }
+
+  // A backup that was made during the store is not on the disk yet.
   const { cib, lineage, round, count } = storing;
   updateState(turn, { storing: undefined, storageProblem: undefined, stored: { cib, lineage } });
   if (storing.backup === turn.state.backup) updateState(turn, { backup: undefined });
-  // The term can have become final during the store.
-  const isCurrent = lineage.previous === turn.state.lineage.previous;
-  if (getAgreed(turn)?.round === round && isCurrent) updateAgreed(turn, { storedUpTo: count });
+
+  // A new agreement can have begun during the store, or the term can have become final. The disk has neither.
+  const hasSameStepOfTerm = lineage.previous === turn.state.lineage.previous;
+  if (getAgreed(turn)?.round === round && hasSameStepOfTerm) updateAgreed(turn, { storedUpTo: count });
   storeCibIfNeeded(turn);
 }
 
@@ -76,15 +82,18 @@ export function storageDeadline({ storing, storageProblem, isDiskLate }: State):
 export function checkStorage(turn: Turn): void {
   const { storing, storageProblem } = turn.state;
   const { now } = turn.env;
+
   if (storing !== undefined) {
     if (addDuration(storing.startedAt, STORE_PATIENCE) <= now) updateState(turn, { isDiskLate: true });
     const hasFailed = storageProblem === undefined && addDuration(storing.startedAt, STORE_TIMEOUT) <= now;
     if (hasFailed) setProblem(turn, `the disk has not answered for ${STORE_TIMEOUT / 1000} s`, now);
-  } else if (storageProblem !== undefined && storageProblem.retryAt <= now) {
-    updateState(turn, { storageProblem: { ...storageProblem, retryAt: addDuration(now, RETRY_INTERVAL) } });
-    const agreed = getAgreed(turn);
-    if (agreed !== undefined) startStore(turn, agreed);
+    return;
   }
+
+  if (storageProblem === undefined || now < storageProblem.retryAt) return;
+  updateState(turn, { storageProblem: { ...storageProblem, retryAt: addDuration(now, RETRY_INTERVAL) } });
+  const agreed = getAgreed(turn);
+  if (agreed !== undefined) startStore(turn, agreed);
 }
 
 function setProblem(turn: Turn, reason: string, retryAt: Instant): void {
@@ -98,6 +107,7 @@ function setProblem(turn: Turn, reason: string, retryAt: Instant): void {
 /** Ends each step. */
 export function checkDiskHasCaughtUp(turn: Turn): void {
   const { isDiskLate, storing, storageProblem } = turn.state;
-  if (isDiskLate && getAgreed(turn) !== undefined && (storing ?? storageProblem) === undefined)
-    updateState(turn, { isDiskLate: false });
+  // Without an agreement no store starts, so an idle disk proves nothing. The copy under `/run` must stay.
+  if (!isDiskLate || getAgreed(turn) === undefined) return;
+  if (storing === undefined && storageProblem === undefined) updateState(turn, { isDiskLate: false });
 }

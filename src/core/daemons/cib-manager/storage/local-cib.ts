@@ -19,6 +19,7 @@ import { getCib, log, type Turn } from '../turn.ts';
 export function keepBackup(turn: Turn): string {
   // An earlier backup is still to be stored, so the present CIB has never been on this disk.
   if (turn.state.backup !== undefined) return turn.state.backup.file;
+
   const file = `cib.replaced.${Math.floor(hostNow(turn.env) / 1000)}.xml`;
   updateState(turn, { backup: { file, cib: clearStatus(getCib(turn)), lineage: turn.state.lineage } });
   const text = `the local configuration is not the cluster's: it is replaced, and kept as ${file} beside cib.xml`;

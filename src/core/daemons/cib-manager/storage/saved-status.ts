@@ -40,13 +40,9 @@ const PENDING = { in_ccm: 'true', crmd: 'online', join: 'down', expected: 'membe
 function saveCib(turn: Turn): void {
   const { cib, lineage, isDiskLate, savedCib } = turn.state;
   const copy = isDiskLate && cib !== undefined ? { cib, lineage } : undefined;
-  const isSame =
-    copy === undefined || savedCib === undefined
-      ? copy === savedCib
-      : lineage.term === savedCib.lineage.term &&
-        lineage.previous === savedCib.lineage.previous &&
-        !mustPersist(savedCib.cib, copy.cib);
-  if (isSame) return;
+  if (isSameCopy(copy, savedCib)) return;
+
+  // Without content, the effect deletes the copy.
   updateState(turn, { savedCib: copy });
   const content =
     copy &&
@@ -54,16 +50,31 @@ function saveCib(turn: Turn): void {
   turn.effects.push({ kind: 'save-status', name: COPY, content });
 }
 
+function isSameCopy(copy: StoredCib | undefined, saved: StoredCib | undefined): boolean {
+  if (copy === undefined || saved === undefined) return copy === saved;
+  return (
+    copy.lineage.term === saved.lineage.term &&
+    copy.lineage.previous === saved.lineage.previous &&
+    !mustPersist(saved.cib, copy.cib)
+  );
+}
+
 export function saveStatus(turn: Turn): void {
   saveCib(turn);
+
   const { cib, view, lineage, savedStatus: saved } = turn.state;
-  if (cib === undefined || (saved?.cib === cib && saved.view === view && saved.lineage === lineage)) return;
+  const hasSameInputs = saved?.cib === cib && saved?.view === view && saved.lineage === lineage;
+  if (cib === undefined || hasSameInputs) return;
+
   const content = withAttribute(selectSavedStatus(cib, view.peers), 'base', formatBase(cib, lineage));
   const ranks = listRanks(turn, cib);
   updateState(turn, { savedStatus: { cib, view, lineage, content, ranks } });
+
   // A new process that has not changed its CIB yet must not replace the count of writes with that of the disk.
   if (saved === undefined) return;
   saveRemoteHistories(turn, saved.cib, cib);
+
+  // Most writes change only an operation history, which is no part of this content.
   if (isEqualTree(saved.content, content)) return;
   const fields = { ranks: [...ranks].map(rank => rank.join('=')).join(' ') };
   turn.effects.push({ kind: 'save-status', name: NAME, content: withAttributes(content, fields) });
@@ -78,11 +89,13 @@ function listRanks({ state }: Turn, cib: XmlElement): ReadonlyMap<string, number
     const writes = base && saved?.ranks.get(base);
     if (base && typeof writes === 'number') ranks.set(base, writes);
   }
+
   // One message can have a write to the status and then a change. A CIB with that change wins the tie by its `epoch`.
   if (saved?.lineage.term === lineage.term) {
     const base = formatBase(saved.cib, saved.lineage);
     if (ranks.has(base)) ranks.set(base, Math.min(saved.lineage.writes + 1, lineage.writes));
   }
+
   return ranks.set(formatBase(cib, lineage), lineage.writes);
 }
 
@@ -98,12 +111,19 @@ const formatBase = (cib: XmlElement, { term }: Lineage): string =>
 function selectPart(part: XmlElement, peers: readonly string[]): readonly XmlElement[] {
   if (part.name !== 'node_state') return [part];
   const [id, uname, expected] = [idOf(part), attribute(part, 'uname'), attribute(part, 'expected')];
+
+  // This node may run services. With an outdated history, the next DC would start them elsewhere without a fencing.
   if (expected === 'member') {
     return [element('node_state', { id, uname, ...PENDING, incarnation: attribute(part, 'incarnation') })];
   }
+
   if (isRemoteState(part)) {
-    if (readRemoteState(part).holder !== undefined) return [withChildren(part, [])];
-  } else if (expected !== 'down' || peers.includes(uname ?? '')) return [];
+    const isConnected = readRemoteState(part).holder !== undefined;
+    return [withChildren(part, isConnected ? [] : childrenNamed(part, 'lrm'))];
+  }
+
+  // A peer can join and start a service at any moment, so it must not be found as down after a restart.
+  if (expected !== 'down' || peers.includes(uname ?? '')) return [];
   return [withChildren(part, childrenNamed(part, 'lrm'))];
 }
 
@@ -112,6 +132,7 @@ export function findSavedCib(stored: StoredCib, parts: readonly XmlElement[]): S
   const part = parts.find(({ name }) => name === COPY);
   const cib = part && child(part, 'cib');
   if (part === undefined || cib === undefined) return undefined;
+
   const { lineage } = parseTrailer(attribute(part, 'lineage') ?? '');
   const isOutdated =
     lineage.term < stored.lineage.term || versionOf(cib).adminEpoch < versionOf(stored.cib).adminEpoch;
@@ -122,10 +143,12 @@ export function findSavedCib(stored: StoredCib, parts: readonly XmlElement[]): S
 export function restoreStatus({ cib, lineage }: StoredCib, parts: readonly XmlElement[]): StoredCib {
   const saved = parts.find(({ name }) => name === NAME);
   if (saved === undefined) return { cib, lineage };
+
+  // `num_updates` is 1, so that this CIB wins over the equal configuration of a rebooted node, which has no status.
   const states = saved.children.map(state => addSavedHistory(state, parts));
-  // Of two CIBs that are equal otherwise, the one with a status wins over that of a rebooted node, by its `num_updates`.
   const updated = withStatus(cib, element('status', {}, states), 1);
   const restored = withAttribute(updated, 'have-quorum', attribute(saved, 'have-quorum') ?? '0');
+
   // A file of 0.2.0 has only one rank.
   const ranks = attribute(saved, 'ranks') ?? `${attribute(saved, 'base')}=${attribute(saved, 'writes')}`;
   const rank = ranks.split(' ').find(text => text.startsWith(`${formatBase(cib, lineage)}=`));

@@ -29,6 +29,7 @@ export function takeBatch(turn: Turn): readonly Request[] {
   const sendAt = isDue ? undefined : dueAt;
   if (sendAt !== turn.state.sendAt) updateState(turn, { sendAt });
   if (!isDue) return [];
+
   const batch = selectBatch(turn.state.unsent);
   assert(batch.length > 0 && !isMessageInFlight(turn), 'one message of writes is in flight at a time');
   updateState(turn, { unsent: turn.state.unsent.slice(batch.length) });
@@ -51,36 +52,47 @@ export function expectWriters(turn: Turn, answered: number): void {
 function findDueTime(turn: Turn): Instant | undefined {
   const { unsent, pending, expectedWriters } = turn.state;
   if (getAgreed(turn) === undefined || unsent.length === 0 || isMessageInFlight(turn)) return undefined;
+
+  // A full message gains nothing by waiting.
   const { now } = turn.env;
   if (unsent.length >= MAX_BATCH.histories && !unsent.some(isOfClient)) return now;
-  const isComplete = expectedWriters === undefined || unsent.length >= expectedWriters.count;
+
+  // A daemon names the time for its write. Clients wait for the earlier replies, and then for each other (invariants 2 and 3).
+  const haveAllWritten = expectedWriters === undefined || unsent.length >= expectedWriters.count;
   const isClientWaiting = [...pending.values()].some(isOfClient);
   let dueAt: Instant | undefined;
   for (const request of unsent) {
     if (!isOfClient(request)) dueAt = earliest(dueAt, request.sendBy ?? now);
-    else if (!isClientWaiting) dueAt = earliest(dueAt, isComplete ? now : expectedWriters.until);
+    else if (!isClientWaiting) dueAt = earliest(dueAt, haveAllWritten ? now : expectedWriters.until);
   }
   return dueAt;
 }
 
+/** The first requests, as many as fit into one message. */
 function selectBatch(requests: readonly Request[]): readonly Request[] {
   let characters = 0;
-  let others = 0;
+  let costlyWrites = 0;
   const writtenResources = new Set<string>();
-  const end = requests.findIndex(({ body, identity }, index) => {
-    if (index >= MAX_BATCH.histories || others >= MAX_BATCH.writes || characters >= MAX_BATCH.characters)
-      return true;
+
+  for (const [index, { body, identity }] of requests.entries()) {
+    const isFull =
+      index >= MAX_BATCH.histories || costlyWrites >= MAX_BATCH.writes || characters >= MAX_BATCH.characters;
+    if (isFull) return requests.slice(0, index);
+
+    // The writes of one message are announced together. The DC would never see a result that a later one of them
+    // replaces or deletes, and would wait for it until the timeout of its action (invariant 4).
     const cheapWrite = readHistoryWrite(body, identity);
     const history = cheapWrite ?? readRemoteMerge(body, identity);
     const key = history && `${history.nodeId} ${history.resource}`;
-    if (key === undefined ? writtenResources.size > 0 && isDeletion(body) : writtenResources.has(key))
-      return true;
-    if (cheapWrite === undefined) others += 1;
+    const mayHideResult =
+      key === undefined ? writtenResources.size > 0 && isDeletion(body) : writtenResources.has(key);
+    if (mayHideResult) return requests.slice(0, index);
+
+    if (cheapWrite === undefined) costlyWrites += 1;
     if (key !== undefined) writtenResources.add(key);
     characters += body.input === undefined ? 0 : estimateLength(body.input);
-    return false;
-  });
-  return end < 0 ? requests : requests.slice(0, end);
+  }
+  return requests;
 }
 
 const isDeletion = ({ operation }: Request['body']): boolean =>

@@ -20,6 +20,7 @@ export function checkWrite(
   } catch (error) {
     return { ok: false, refusal: 'failed', message: `The change was not made: ${describeError(error)}` };
   }
+
   if (!hasLimits || !outcome.ok || outcome.cib === before) return { ok: true, outcome };
   const message = findExceededLimit(before, outcome.cib);
   return message === undefined ? { ok: true, outcome } : { ok: false, refusal: 'invalid', message };

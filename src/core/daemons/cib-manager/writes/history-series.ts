@@ -38,6 +38,7 @@ export function readHistoryWrite(request: CibRequest, identity: ClientIdentity):
   const { operation, section, xpath, input } = request;
   if (input === undefined || !isDaemon(identity)) return undefined;
   if (operation === 'modify' && section === 'status' && xpath === undefined) return readMerge(input);
+
   if (operation !== 'replace' || input.name !== 'lrm_resource') return undefined;
   const [, , nodeId, , resource] = HISTORY_PATH.exec(xpath ?? '') ?? [];
   if (nodeId === undefined || resource === undefined || resource !== idOf(input)) return undefined;
@@ -66,6 +67,7 @@ function readMerge(status: XmlElement, nodeAttributes = 2): HistoryWrite | undef
   const lrm = unwrap(nodeState, 'node_state', nodeAttributes);
   const history = unwrap(unwrap(lrm, 'lrm', 1), 'lrm_resources', 0);
   if (nodeState === undefined || lrm === undefined || history?.name !== 'lrm_resource') return undefined;
+
   const [nodeId, nodeName, resource] = [idOf(nodeState), attribute(nodeState, 'uname'), idOf(history)];
   if (nodeId === undefined || nodeName === undefined || resource === undefined) return undefined;
   return idOf(lrm) === nodeId ? { nodeId, resource, history, nodeName } : undefined;
@@ -80,7 +82,7 @@ export interface AppliedSeries {
   readonly cib: XmlElement;
   /** The number of writes in the series. */
   readonly length: number;
-  /** Those of them that have changed the CIB. */
+  /** The number of its writes that have changed the CIB. */
   readonly changes: number;
 }
 
@@ -98,8 +100,10 @@ export function applyHistorySeries(
   const first = writes[start];
   const nodeId = first && readHistoryWrite(first.request, first.identity)?.nodeId;
   if (first === undefined || nodeId === undefined) return undefined;
+
   const cached = findResults(first).get(cib);
   if (cached !== undefined && cached.last === writes[start + cached.length - 1]) return cached;
+
   const path = findHistoriesPath(cib, nodeId);
   const series = path && applyToNode(cib, path, writes.slice(start));
   if (series === undefined || series.length === 0) return undefined;
@@ -132,19 +136,24 @@ function applyToNode(cib: XmlElement, path: TreePath, writes: readonly Write[]):
   const histories = [...elementAt(cib, path).children];
   const series = takeSeries(nodeState, writes);
   const positions = findPositions(histories, new Set(series.map(({ resource }) => resource)));
+
   let length = 0;
   let changes = 0;
   for (const write of series) {
     const position = positions.get(write.resource) ?? histories.length;
     const history = updateHistory(histories[position], write);
+    // The replacement of a missing history fails. It ends the series, and `performCall` gives it its refusal.
     if (history === undefined) break;
+
     if (history !== histories[position]) changes += 1;
-    // Otherwise the next comparison of the peers' CIBs would block for all these histories.
+    // Caches the fingerprint. Otherwise the next comparison of the peers' CIBs would block for all these histories.
     if (writes.length >= MIN_HASHED_WRITES) fingerprintOf(history);
     histories[position] = history;
     positions.set(write.resource, position);
     length += 1;
   }
+
+  // As with `performCall`, each write that changes something raises `num_updates` by one, and no other write does.
   if (changes === 0) return { cib, length, changes };
   const changed = updateElementAt(cib, path, parent => withChildren(parent, histories));
   const numUpdates = String(versionOf(cib).numUpdates + changes);

@@ -1,6 +1,6 @@
 /**
  * In maintenance mode, the services of a node continue when its cluster software is stopped. After the end of the
- * maintenance the cluster would start them on other nodes, too, because a node that has left in order counts as stopped.
+ * maintenance the cluster would start them on other nodes, too, because a node that has left cleanly counts as stopped.
  */
 
 import type { Instant } from '../../../base/time.ts';
@@ -20,12 +20,18 @@ interface CibChange {
 /** Why the maintenance must not end with this change, if it does. */
 export function explainUnsafeMaintenanceEnd({ before, after, now }: CibChange): string | undefined {
   if (sectionOf(before, 'crm_config') === sectionOf(after, 'crm_config')) return undefined;
-  if (!isInMaintenance(before, now) || isInMaintenance(after, now)) return undefined;
+  const endsMaintenance = isInMaintenance(before, now) && !isInMaintenance(after, now);
+  if (!endsMaintenance) return undefined;
+
   for (const state of childrenNamed(sectionOf(after, 'status') ?? after, 'node_state')) {
-    const service = hasLeftCleanly(state) || isLeaving(state) ? findActiveService(state) : undefined;
+    if (!hasLeftCleanly(state) && !isLeaving(state)) continue;
+    const service = findActiveService(state);
     if (service === undefined) continue;
+
     const node = attribute(state, 'uname') ?? '';
-    return `${service} may still run on ${node}, which ${isLeaving(state) ? 'is being' : 'was'} stopped in maintenance mode: start Pacemaker there first, or, if the host is off, run: stonith_admin --confirm ${node}`;
+    const verb = isLeaving(state) ? 'is being' : 'was';
+    const wayOut = `start Pacemaker there first, or, if the host is off, run: stonith_admin --confirm ${node}`;
+    return `${service} may still run on ${node}, which ${verb} stopped in maintenance mode: ${wayOut}`;
   }
   return undefined;
 }

@@ -14,7 +14,7 @@ import { updateState } from '../../../base/turn.ts';
 import { formatAppliedWrite } from '../../../messages/applied-write.ts';
 import { describeUnsavableWrites, isSafe, scheduleProgressRequest } from '../agreement/progress.ts';
 import { findTermRequest, isStatusContested, listBlockingNodes } from '../agreement/survivors.ts';
-import type { Agreed, Target } from '../state.ts';
+import type { Agreed, Target, View } from '../state.ts';
 import { getAgreed, sendReply, type Turn } from '../turn.ts';
 import { expectWriters } from './batch.ts';
 
@@ -27,10 +27,14 @@ const WITHOUT_TERM =
 export function replyToWrites(turn: Turn): void {
   const agreed = getAgreed(turn);
   const { pending, isRingChanging } = turn.state;
-  // With a request, the term begins in a moment.
+
+  // During a change of the ring, a departed peer may apply other writes in the same term, and its CIB can win later.
+  // While this node requests a term, the reply would be provisional, and a moment later it is a confirmation.
   if (agreed !== undefined && pending.size > 0 && !isRingChanging && findTermRequest(turn) === undefined)
     sendReplies(turn, agreed);
-  scheduleProgressRequest(turn, turn.state.pending.size < pending.size);
+
+  const hasReplied = turn.state.pending.size < pending.size;
+  scheduleProgressRequest(turn, hasReplied);
 }
 
 function sendReplies(turn: Turn, agreed: Agreed): void {
@@ -38,14 +42,19 @@ function sendReplies(turn: Turn, agreed: Agreed): void {
   const isSafeTarget = memoize((target: Target) => isSafe(target, agreed, view));
   const mustClientsWait = listBlockingNodes(turn).length > 0;
   const warnings = {
-    client: agreed.hasOwnTerm ? undefined : view.quorate ? WITHOUT_TERM : WITHOUT_QUORUM,
+    client: findClientWarning(agreed, view),
     daemon: isStatusContested(turn) ? 'An absent node may be active' : undefined,
   };
-  const problems = describeUnsavableWrites(agreed, view);
+  const diskProblems = describeUnsavableWrites(agreed, view);
+
   const remaining = new Map(pending);
-  let clients = 0;
+  let answeredClients = 0;
   for (const [call, { requester, target, output }] of pending) {
-    if (target === undefined || (requester.kind === 'client' && mustClientsWait)) continue;
+    // The write has not returned from Corosync yet.
+    if (target === undefined) continue;
+    // An absent node may still replace this CIB, so a success would be no confirmation.
+    if (requester.kind === 'client' && mustClientsWait) continue;
+
     if (isSafeTarget(target)) {
       const provisional = warnings[requester.kind];
       assert(!agreed.isTermTentative && !turn.state.isRingChanging, 'a write is confirmed in a final term');
@@ -54,13 +63,21 @@ function sendReplies(turn: Turn, agreed: Agreed): void {
         ...(output && { output }),
         ...(provisional && { provisional }),
       });
-    } else if (target.needsDisk && problems !== undefined) {
-      const message = formatAppliedWrite(`cannot be saved: it is lost if all nodes stop (${problems})`);
+    } else if (target.needsDisk && diskProblems !== undefined) {
+      // Too few disks work, so the reports would never be enough.
+      const message = formatAppliedWrite(`cannot be saved: it is lost if all nodes stop (${diskProblems})`);
       sendReply(turn, requester, { ok: false, refusal: 'failed', message });
     } else continue;
+
     remaining.delete(call);
-    if (requester.kind === 'client') clients += 1;
+    if (requester.kind === 'client') answeredClients += 1;
   }
+
   updateState(turn, { pending: remaining });
-  if (clients > 0) expectWriters(turn, clients);
+  if (answeredClients > 0) expectWriters(turn, answeredClients);
+}
+
+function findClientWarning({ hasOwnTerm }: Agreed, { quorate }: View): string | undefined {
+  if (hasOwnTerm) return undefined;
+  return quorate ? WITHOUT_TERM : WITHOUT_QUORUM;
 }

@@ -66,11 +66,12 @@ export function handleRequest(turn: Turn, request: Request): void {
 function answerQuery(turn: Turn, request: Request): ClientReply {
   const { cib } = turn.state;
   const { body, identity } = request;
-  const now = hostNow(turn.env);
   if (cib === undefined)
     return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
   if (body.input?.name === TRIAL) return answerTrial(turn, request);
-  const outcome = performCall(cib, body, { validate: () => [] }, { user: userOf(identity), now });
+
+  const caller = { user: userOf(identity), now: hostNow(turn.env) };
+  const outcome = performCall(cib, body, { validate: () => [] }, caller);
   return outcome.ok ? { ok: true, ...(outcome.output && { output: outcome.output }) } : outcome;
 }
 
@@ -85,6 +86,7 @@ function answerTrial(turn: Turn, { body, identity }: Request): ClientReply {
     if (!outcome.ok) return outcome;
     cib = outcome.cib;
   }
+
   const canShield = turn.state.view.peers.every(peer => peerCan(turn.env, peer, 'shields-resources'));
   return { ok: true, output: element(TRIAL, { shields: String(canShield) }) };
 }
@@ -93,21 +95,25 @@ function answerTrial(turn: Turn, { body, identity }: Request): ClientReply {
 export function sendUnsentWrites(turn: Turn): void {
   const batch = takeBatch(turn);
   if (batch.length === 0) return;
+
+  // Each write is checked on the result of those before it. `expectedCib` includes the first `expectedWrites` of them.
   const writes: CibWriteMessage[] = [];
   let expectedCib = getCib(turn);
   let expectedWrites = 0;
   for (const request of batch) {
-    // Nothing refuses such a write before it is sent, so only a later write needs its result.
+    // Nothing refuses the write of an operation history before it is sent, so only a later write needs its result.
     if (readHistoryWrite(request.body, request.identity) !== undefined) {
       writes.push(createWrite(turn, request));
       addPendingWrite(turn, { requester: request.requester });
       continue;
     }
+
     expectedCib = predictCib(turn, expectedCib, writes.slice(expectedWrites));
     expectedCib = addCheckedWrite(turn, writes, request, expectedCib);
     expectedWrites = writes.length;
   }
-  // All were refused: the next ones need not wait.
+
+  // If all were refused, no message will arrive and start another step. So the next batch follows now.
   if (writes.length === 0) sendUnsentWrites(turn);
   else multicast(turn, { kind: 'writes', writes });
 }
@@ -151,17 +157,22 @@ function addCheckedWrite(
   before: XmlElement,
 ): XmlElement {
   const { requester } = request;
+  const isByClient = requester.kind === 'client';
   const unchecked = createWrite(turn, request);
   const write = { ...unchecked, validAt: formatPlace(turn, writes.length) };
   const perform = () => computeOutcome(turn, before, { from: turn.env.node.name, write });
   const check =
-    refuseUnsavableChange(turn, request) ??
-    checkWrite(before, perform, { hasLimits: requester.kind === 'client' });
-  if (!check.ok && requester.kind === 'client') {
+    refuseUnsavableChange(turn, request) ?? checkWrite(before, perform, { hasLimits: isByClient });
+
+  // A client's write that exceeds a limit, causes an exception or cannot be saved must reach no other node.
+  if (!check.ok && isByClient) {
     sendReply(turn, requester, check);
     return before;
   }
+
   addPendingWrite(turn, { requester, ...(check.ok && { expected: { before, outcome: check.outcome } }) });
+
+  // The peers skip the validation of a write with `validAt`. So a write that has failed here is sent without it.
   const after = check.ok && check.outcome.ok ? check.outcome.cib : undefined;
   writes.push(after === undefined ? unchecked : write);
   return after ?? before;
@@ -171,6 +182,7 @@ function addCheckedWrite(
 function refuseUnsavableChange(turn: Turn, { requester, body }: Request): CibFailure | undefined {
   const problems = describeUnsavableWrites(expectAgreed(turn), turn.state.view);
   if (requester.kind !== 'client' || problems === undefined) return undefined;
+
   const outcome = performCall(getCib(turn), body, { validate: () => [] });
   if (!outcome.ok || !mustPersist(getCib(turn), outcome.cib)) return undefined;
   const message = `The configuration cannot be changed because it cannot be saved (${problems})`;
@@ -188,6 +200,8 @@ export function receiveWrites(turn: Turn, from: NodeName, writes: readonly CibWr
 export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
   const before = getCib(turn);
   const messages = writes.map(({ write }) => write);
+
+  // A series is reported to one sender, so the deferred writes of several nodes are applied one by one.
   const isOfOneNode = writes.every(({ from }) => from === writes[0]?.from);
   for (let i = 0; i < writes.length; ) {
     const { from, write } = writes[i] as State['deferredWrites'][number];
@@ -196,6 +210,7 @@ export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
     else recordSeries(turn, from, messages.slice(i, i + series.length), series);
     i += series?.length ?? 1;
   }
+
   if (writes.length > 0 && turn.state.checkAt === undefined)
     updateState(turn, { checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   announceChange(turn, before);
@@ -210,39 +225,53 @@ function recordSeries(turn: Turn, from: NodeName, writes: CibWriteMessage[], ser
   const target = { applied: applied + writes.length, durable, needsDisk: false };
   updateAgreed(turn, { applied: target.applied });
   scheduleReport(turn, from, target);
+
   updateState(turn, { cib });
-  for (const { sentAt } of writes.slice(0, changes)) countWrite(turn, sentAt, { isChange: false });
+  for (const { sentAt } of writes.slice(0, changes)) countWrite(turn, sentAt, { isClientChange: false });
+
   if (from !== turn.env.node.name) return;
   for (const { call } of writes) recordOutcome(turn, call, { ok: true, cib }, { target });
 }
 
+/** Applies one write at its place in the total order, and determines the progress that its reply must wait for. */
 function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   const { request, identity } = write;
   const agreed = expectAgreed(turn);
+
+  // A refused write leaves the CIB as it is, but has its place in the count, as on all peers.
   const before = getCib(turn);
   const outcome = applyToCib(turn, from, write);
   const after = outcome.ok ? outcome.cib : before;
-  const [isByClient, isPersistent] = [!isDaemon(identity), mustPersist(before, after)];
-  const isChange = isByClient && isPersistent;
+  const isByClient = !isDaemon(identity);
+  const isPersistent = mustPersist(before, after);
+  const isClientChange = isByClient && isPersistent;
+
+  // Suppose that a client repeats a change whose reply it has lost, while no disk has that change yet. The repetition changes
+  // nothing, but its reply confirms the change. So a client's no-op write, too, waits until the last persistent write is on disk.
+  const isClientNoOp = isByClient && after === before;
   const applied = agreed.applied + 1;
   const durable = isPersistent ? applied : agreed.lastPersistentWrite;
-  // A no-op write, too, is answered only when the last persisted write is durable: it may repeat that write.
-  const target = { applied, durable, needsDisk: isChange || (isByClient && after === before) };
-  const hasChange = agreed.hasChange || isChange;
-  updateAgreed(turn, { applied, lastPersistentWrite: durable, hasChange });
+  const target = { applied, durable, needsDisk: isClientChange || isClientNoOp };
+  const hasClientChange = agreed.hasClientChange || isClientChange;
+  updateAgreed(turn, { applied, lastPersistentWrite: durable, hasClientChange });
   if (outcome.ok) scheduleReport(turn, from, target);
-  if (after !== before) countWrite(turn, write.sentAt, { isChange });
+  if (after !== before) countWrite(turn, write.sentAt, { isClientChange });
   updateState(turn, { cib: after });
+
+  // The attribute manager has its own copy of the transient attributes, which a client can have changed in the status.
   if (isByClient && sectionOf(before, 'status') !== sectionOf(after, 'status')) {
     const body = { kind: 'client-status-write', origin: from, request, before, after } as const;
     turn.effects.push({ kind: 'send-to-attributes', body });
   }
   if (isPersistent) {
-    const body = { identity, origin: from, isByCluster: !isChange, before, after };
+    const body = { identity, origin: from, isByCluster: !isClientChange, before, after };
     turn.effects.push({ kind: 'send-to-recorder', body });
   }
+
+  // Only the sender answers the write. A no-op can confirm a change only if this agreement has one.
   if (from !== turn.env.node.name) return;
-  const change = isByClient && { change: [before, after] as const, isChange: target.needsDisk && hasChange };
+  const confirmsChange = target.needsDisk && hasClientChange;
+  const change = isByClient && { change: [before, after] as const, confirmsChange };
   recordOutcome(turn, write.call, outcome, { target, ...change });
 }
 
@@ -250,6 +279,8 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
 function applyToCib(turn: Turn, from: NodeName, write: CibWriteMessage): CibOutcome {
   const expected = from === turn.env.node.name ? turn.state.pending.get(write.call)?.expected : undefined;
   if (expected?.before === getCib(turn)) return expected.outcome;
+
+  // All peers apply this write, so an exception would end their daemons together.
   try {
     return computeOutcome(turn, getCib(turn), { from, write, isValid: write.validAt === formatPlace(turn) });
   } catch (error) {
@@ -274,6 +305,7 @@ function computeOutcome(turn: Turn, before: XmlElement, { from, write, isValid }
   const outcomes = findOutcomes(turn.env.validate)(write);
   const cached = outcomes.get(before);
   if (cached !== undefined) return cached;
+
   // Time and origin come from the message, so that every node writes the same.
   const { request, identity, sentAt: now, zoneOffset = 0 } = write;
   const origin = {
@@ -283,6 +315,7 @@ function computeOutcome(turn: Turn, before: XmlElement, { from, write, isValid }
     client: identity.name ?? 'unknown',
     user: identity.user,
   };
+
   const validate = isValid ? () => [] : turn.env.validate;
   const outcome = performWrite(before, request, { validate, origin }, { user: userOf(identity), now });
   outcomes.set(before, outcome);
@@ -301,8 +334,16 @@ function performWrite(before: XmlElement, call: CibCall, context: WriteContext, 
 function recordOutcome(turn: Turn, call: number, outcome: CibOutcome, applied: Partial<PendingWrite>): void {
   const { pending } = turn.state;
   const requester = pending.get(call)?.requester;
+  // A change of the membership can have answered the write already.
   if (requester === undefined) return;
+
+  // A refusal promises nothing about the disks, so it need not wait for the peers.
+  if (!outcome.ok) {
+    updateState(turn, { pending: withoutEntry(pending, call) });
+    sendReply(turn, requester, outcome);
+    return;
+  }
+
   const write = { requester, ...applied, ...(outcome.output && { output: outcome.output }) };
-  updateState(turn, { pending: outcome.ok ? withEntry(pending, call, write) : withoutEntry(pending, call) });
-  if (!outcome.ok) sendReply(turn, requester, outcome);
+  updateState(turn, { pending: withEntry(pending, call, write) });
 }
