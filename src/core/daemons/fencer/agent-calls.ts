@@ -30,7 +30,7 @@ export interface EndedCall {
   readonly outcome: Outcome;
   /** The output of the agent. */
   readonly output: string;
-  /** Of the last attempt. Absent without a result of the agent. */
+  /** The exit status of the last attempt. Absent without a result of the agent. */
   readonly exitStatus?: number;
 }
 
@@ -54,33 +54,45 @@ export function addAgentCall(turn: Turn, call: NewCall, startAt: Instant = turn.
 export function advanceAgentCalls(turn: Turn): readonly EndedCall[] {
   const { agentCalls } = turn.state;
   if (agentCalls.length === 0) return [];
+
   const ended = agentCalls.flatMap(call => {
     const failure = findFailure(turn, call);
     return failure === undefined ? [] : [endCall(turn, call, failure)];
   });
+
+  // A fencing must not wait behind the tests of its device.
   const isRun = ({ purpose }: AgentCall) => Number(purpose.kind === 'run');
   for (const call of turn.state.agentCalls.toSorted((left, right) => isRun(right) - isRun(left)))
     startIfReady(turn, call);
   return ended;
 }
 
+/** Returns the failure with which the call ends now, without a result of its agent. */
 function findFailure(
   { state, env }: Turn,
   { device, phase, purpose, startBy, isAbandoned }: AgentCall,
 ): Outcome | undefined {
   const fail = (message: string) => ({ ok: false, refusal: 'failed', message }) as const;
+
+  // A running agent occupies its device, and may still succeed. Its call ends only when no result can be expected.
   if (phase.kind === 'running') {
     if (!state.executorConnected) return fail('the connection to the executor was lost');
     return hasTimedOut(env, phase.until)
       ? { ...fail('no result from the executor in time'), refusal: 'timeout' }
       : undefined;
   }
+
   if (isAbandoned) return fail('the result is no longer needed');
+
+  // The device or the executor can be back at the end of a delay.
   if (phase.kind !== 'waiting' && phase.until > env.now) return undefined;
   if (findDevice(state, device) === undefined) return fail('the device was removed');
   if (!state.executorConnected) return fail('no connection to the executor');
-  if (purpose.kind === 'run' && purpose.order.action !== 'on' && !state.operations.has(purpose.order.id))
-    return fail('the fencing has already ended');
+
+  // After its fencing has ended, a delayed `off` or `reboot` could hit a node that has rejoined.
+  const switchesOff = purpose.kind === 'run' && purpose.order.action !== 'on';
+  if (switchesOff && !state.operations.has(purpose.order.id)) return fail('the fencing has already ended');
+
   const isLate = phase.kind === 'waiting' && startBy !== undefined && startBy <= env.now;
   return isLate ? fail('the device was busy with other actions until the timeout') : undefined;
 }
@@ -90,6 +102,8 @@ function startIfReady(turn: Turn, call: AgentCall): void {
   if (phase.kind === 'running' || (phase.kind !== 'waiting' && phase.until > turn.env.now)) return;
   const device = findDevice(turn.state, call.device);
   if (device === undefined) return;
+
+  // A call keeps its place at the device during the pauses between its attempts.
   const started = turn.state.agentCalls.filter(other => other.device === call.device && other.tries > 0);
   if (call.tries > 0 || started.length < getActionLimit(device)) startAgent(turn, call, device);
   else if (phase.kind === 'delayed') replaceCall(turn, { ...call, phase: { kind: 'waiting' } });
@@ -98,10 +112,12 @@ function startIfReady(turn: Turn, call: AgentCall): void {
 function startAgent(turn: Turn, call: AgentCall, device: Device): void {
   const { action, target, purpose, endBy } = call;
   assert(call.phase.kind !== 'running', 'a call runs one attempt at a time');
+
   const { now } = turn.env;
   const timeLeft = Math.min(call.timeout - call.elapsed, (endBy ?? Number.POSITIVE_INFINITY) - now);
   // For the executor, 0 would mean its default.
   const timeout = milliseconds(Math.max(timeLeft, 1));
+
   const number = createNumber(turn);
   const until = addDuration(now, addTimeoutMargin(timeout));
   replaceCall(turn, {
@@ -109,6 +125,7 @@ function startAgent(turn: Turn, call: AgentCall, device: Device): void {
     tries: call.tries + 1,
     phase: { kind: 'running', number, since: now, until },
   });
+
   if (purpose.kind === 'run') log(turn, 'notice', `starting ${action} of ${target} with device ${device.id}`);
   turn.effects.push({
     kind: 'send-to-executor',
@@ -134,18 +151,20 @@ export const findRunningCall = ({ state }: Turn, number: number): AgentCall | un
 /** Returns the call if the result has ended it. */
 export function recordAgentResult(turn: Turn, result: ExecutorResult): EndedCall | undefined {
   const call = findRunningCall(turn, result.action.call);
+  // The call has already ended, at its timeout or with the connection to the executor.
   if (call?.phase.kind !== 'running') return undefined;
+
   const { now } = turn.env;
   const outcome = interpretResult(call, result);
   const device = findDevice(turn.state, call.device);
   const elapsed = call.elapsed + durationBetween(call.phase.since, now);
   const attempts = { ...call, status: result.status, elapsed };
-  if (
-    outcome.ok ||
-    device === undefined ||
-    !shouldRetry(device.parameters, remapAction(device, call.action), attempts)
-  )
-    return { ...endCall(turn, call, outcome, result.output), exitStatus: result.exitStatus };
+  const isRetried =
+    !outcome.ok &&
+    device !== undefined &&
+    shouldRetry(device.parameters, remapAction(device, call.action), attempts);
+  if (!isRetried) return { ...endCall(turn, call, outcome, result.output), exitStatus: result.exitStatus };
+
   replaceCall(turn, { ...call, elapsed, phase: { kind: 'delayed', until: addDuration(now, RETRY_PAUSE) } });
   return undefined;
 }
@@ -153,6 +172,7 @@ export function recordAgentResult(turn: Turn, result: ExecutorResult): EndedCall
 function interpretResult({ action }: AgentCall, { status, exitStatus, exitReason }: ExecutorResult): Outcome {
   const isSuccess = exitStatus === 0 || (action === 'status' && exitStatus === NODE_IS_OFF);
   if (status === EXECUTION.done && isSuccess) return { ok: true };
+
   const message = exitReason ?? `the agent failed with exit status ${exitStatus}`;
   if (status === EXECUTION.notInstalled) return { ok: false, refusal: 'no-device', message };
   return { ok: false, refusal: status === EXECUTION.timeout ? 'timeout' : 'failed', message };

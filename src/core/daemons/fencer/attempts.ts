@@ -23,7 +23,7 @@ export interface Step {
 export interface Plan {
   readonly action: FencingAction;
   readonly levels: Levels | undefined;
-  /** Those of this round. The next attempt starts when one has failed. */
+  /** The attempts of this round. The next attempt starts when one has failed. */
   readonly attempts: readonly Attempt[];
   readonly attemptIndex: number;
   readonly stepIndex: number;
@@ -91,6 +91,7 @@ function planSingleDevices(action: FencingAction, offers: readonly OfferedDevice
     if (previous === undefined || (offered.verified && !previous.verified))
       devices.set(offered.device, offered);
   }
+
   return [...devices.values()]
     .toSorted(
       (left, right) =>
@@ -109,6 +110,8 @@ function planLevel(
 ): Attempt {
   if (action !== 'reboot' || devices.length < 2)
     return devices.map(device => ({ device, action, mayFail: false }));
+
+  // With a reboot by each device in turn, a node with two power supplies would never lose its power.
   const staysOff = (id: string) => offered.some(offer => offer.device === id && offer.staysOff === true);
   return [
     ...devices.map(device => ({ device, action: 'off', mayFail: false }) as const),
@@ -154,6 +157,7 @@ export interface Candidate {
 export function selectPeer(plan: Plan, participants: Participants): Candidate | undefined {
   const step = getCurrentStep(plan);
   if (step === undefined) return undefined;
+
   const { offers, target } = participants;
   const count = (peer: NodeName) => offers.get(peer)?.length ?? 0;
   const ranked = findCandidates(plan, step, participants).toSorted(
@@ -176,10 +180,12 @@ function findCandidates(
     return offered === undefined ? [] : [{ peer, offered }];
   });
   const others = users.filter(({ peer }) => !isSameNodeName(peer, target));
-  // A level keeps its place in the order even if only the target has its device.
+
+  // A target that switches itself off cannot report that. But a level keeps its place even if only the target has its device.
   const needsTarget = plan.isLastResort || (plan.levels !== undefined && others.length === 0);
   // The target is off when a reboot switches it on again.
   const mayUseTarget = !step.mayFail && (step.action === 'on' || needsTarget);
+
   const hasFailed = (peer: NodeName) =>
     plan.failures.some(
       failure => failure.peer === peer && failure.device === step.device && failure.action === step.action,

@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { addDuration, hasTimedOut, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { findLevels } from '../../cib/fencing-levels.ts';
@@ -16,7 +17,7 @@ import * as planning from './attempts.ts';
 import { OFFER_INTERVAL } from './device-queries.ts';
 import { isPresent, startSelfFencing } from './self-fencing.ts';
 import type { CoordinatedFencing, Failure, FencingOperation, SelfFencing } from './state.ts';
-import { getDefaultTimeout, multicast, multicastEntry, type Turn, withoutKey } from './turn.ts';
+import { getDefaultTimeout, multicast, multicastEntry, type Turn } from './turn.ts';
 
 /** Time for the first offer of a peer. */
 const OFFER_TIMEOUT = seconds(10);
@@ -30,36 +31,40 @@ export function startFencing(turn: Turn, { id }: FencingOperation): void {
 export function recordOffer(turn: Turn, from: NodeName, { id, devices, isPartial }: FenceOffer): void {
   const fencing = turn.state.coordinated.get(id);
   if (fencing === undefined) return;
+
+  // After a partial offer, an agent of the peer is still listing its targets. The peer gets the time for its next offer.
+  const nextOfferBy = addDuration(turn.env.now, milliseconds(OFFER_INTERVAL + OFFER_TIMEOUT));
   const awaitedOffers = isPartial
-    ? new Map(fencing.awaitedOffers).set(
-        from,
-        addDuration(turn.env.now, milliseconds(OFFER_INTERVAL + OFFER_TIMEOUT)),
-      )
-    : withoutKey(fencing.awaitedOffers, from);
-  setFencing(turn, { ...fencing, offers: new Map(fencing.offers).set(from, devices), awaitedOffers });
+    ? withEntry(fencing.awaitedOffers, from, nextOfferBy)
+    : withoutEntry(fencing.awaitedOffers, from);
+  setFencing(turn, { ...fencing, offers: withEntry(fencing.offers, from, devices), awaitedOffers });
 }
 
 /** Ignores results that arrive after the run has timed out. */
 export function recordRunResult(turn: Turn, { id, run, ok, refusal, reason }: FenceRunResult): void {
   const fencing = turn.state.coordinated.get(id);
+  // The result of an earlier run would count for the present step, whose device may not have acted.
   if (fencing?.plan === undefined || fencing.currentRun === undefined || fencing.runCount !== run) return;
+
   const { currentRun, plan, ...rest } = fencing;
   const delegate = currentRun.peer;
   if (ok) {
     setFencing(turn, { ...rest, delegate, plan: planning.completeStep(plan) });
     return;
   }
-  const failure = { refusal: refusal ?? 'failed', reason: reason ?? 'the agent failed' };
+
   // After `no-device` the DC does not try again, so it must not hide a failure that may pass.
+  const failure = { refusal: refusal ?? 'failed', reason: reason ?? 'the agent failed' };
   const lastFailure = refusal === 'no-device' ? (fencing.lastFailure ?? failure) : { ...failure, delegate };
   setFencing(turn, { ...rest, lastFailure, plan: planning.failStep(planning.excludePeer(plan, delegate)) });
 }
 
+/** Ends each step. A fencing without its operation has ended otherwise, for example by a manual confirmation. */
 export function advanceFencings(turn: Turn): void {
   for (const [id, coordinated] of turn.state.coordinated) {
     const operation = turn.state.operations.get(id);
     const fencing = dropOverdueOffers(turn, coordinated);
-    if (operation === undefined) updateState(turn, { coordinated: withoutKey(turn.state.coordinated, id) });
+    if (operation === undefined) updateState(turn, { coordinated: withoutEntry(turn.state.coordinated, id) });
     else if (fencing.plan === undefined) planFencing(turn, fencing, operation);
     else continueFencing(turn, { ...fencing, plan: fencing.plan }, operation);
   }
@@ -71,16 +76,24 @@ function dropOverdueOffers(turn: Turn, fencing: CoordinatedFencing): Coordinated
     ([peer, until]) => !hasTimedOut(turn.env, until) && peers.includes(peer),
   );
   if (awaited.length === fencing.awaitedOffers.size) return fencing;
+
   const updated = { ...fencing, awaitedOffers: new Map(awaited) };
   setFencing(turn, updated);
   return updated;
 }
 
-/** An unfencing needs all offers: any of them can have a device that unfences automatically. */
+/** Creates the plan as soon as the necessary offers have arrived. */
 function planFencing(turn: Turn, fencing: CoordinatedFencing, operation: FencingOperation): void {
   const { target, action } = operation;
   const awaited = [...fencing.awaitedOffers.keys()];
-  if (awaited.some(peer => action === 'on' || (peer !== target && !fencing.offers.has(peer)))) return;
+
+  // An unfencing needs all offers: any of them can have a device that unfences automatically.
+  if (action === 'on' && awaited.length > 0) return;
+
+  // A fencing begins with partial offers, and without that of the target, which may hang.
+  const lacksFirstOffer = awaited.some(peer => peer !== target && !fencing.offers.has(peer));
+  if (lacksFirstOffer) return;
+
   const levels = findLevels(target, turn.state.cib, turn.state.registeredLevels);
   const plan = planning.createPlan(action, fencing.offers, levels);
   continueFencing(turn, { ...fencing, plan }, operation);
@@ -88,23 +101,43 @@ function planFencing(turn: Turn, fencing: CoordinatedFencing, operation: Fencing
 
 type PlannedFencing = CoordinatedFencing & { readonly plan: planning.Plan };
 
+/** A running step ends first: its result may yet prove the fencing. Success needs all steps of one attempt. */
 function continueFencing(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
   const { selfFencing, currentRun, plan } = fencing;
   const step = planning.getCurrentStep(plan);
-  // A running step ends first: its result may yet prove the fencing. Success needs all steps of one attempt.
+
   if (selfFencing !== undefined) continueSelfFencing(turn, { ...fencing, selfFencing }, operation);
   else if (currentRun !== undefined) checkRun(turn, { ...fencing, currentRun }, operation);
   else if (planning.isDone(plan)) multicastResult(turn, fencing, operation, undefined);
   else if (step === undefined) endRound(turn, fencing, operation);
-  else if (isOverruled(turn, operation))
-    multicastResult(turn, fencing, operation, {
-      refusal: 'failed',
-      reason: `${operation.target} is being fenced`,
-    });
-  else if (listOpposites(turn, operation).earlier.length > 0) setFencing(turn, fencing);
-  else if (step.device !== WATCHDOG_DEVICE) startStep(turn, fencing, operation, step);
-  else if (!tryWatchdog(turn, fencing, { ...operation, ...step }))
-    continueFencing(turn, { ...fencing, plan: planning.failStep(plan) }, operation);
+  else takeStep(turn, fencing, operation, step);
+}
+
+function takeStep(
+  turn: Turn,
+  fencing: PlannedFencing,
+  operation: FencingOperation,
+  step: planning.Step,
+): void {
+  // This unfencing would give the disks back to a node that is being fenced.
+  if (isOverruled(turn, operation)) {
+    const reason = `${operation.target} is being fenced`;
+    multicastResult(turn, fencing, operation, { refusal: 'failed', reason });
+    return;
+  }
+
+  const waitsForOpposite = listOpposites(turn, operation).earlier.length > 0;
+  if (waitsForOpposite) {
+    setFencing(turn, fencing);
+    return;
+  }
+
+  if (step.device !== WATCHDOG_DEVICE) startStep(turn, fencing, operation, step);
+  else if (!tryWatchdog(turn, fencing, { ...operation, ...step })) failStep(turn, fencing, operation);
+}
+
+function failStep(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
+  continueFencing(turn, { ...fencing, plan: planning.failStep(fencing.plan) }, operation);
 }
 
 /** A fencing and an unfencing of one node must not overlap: the late `on` of one device could undo the `off` of another. */
@@ -134,14 +167,12 @@ function checkRun(
 ): void {
   const isPeerLost = !turn.state.peers.includes(peer);
   if (!isPeerLost && !hasTimedOut(turn.env, until)) return;
+
   const lastFailure: Failure = isPeerLost
     ? { refusal: 'failed', reason: `${peer} left the cluster` }
     : { refusal: 'timeout', reason: `no result from ${peer} in time` };
-  continueFencing(
-    turn,
-    { ...fencing, lastFailure, plan: planning.excludePeer(fencing.plan, peer) },
-    operation,
-  );
+  const plan = planning.excludePeer(fencing.plan, peer);
+  continueFencing(turn, { ...fencing, lastFailure, plan }, operation);
 }
 
 function startStep(
@@ -153,27 +184,37 @@ function startStep(
   const { plan, offers, awaitedOffers } = fencing;
   const { target } = operation;
   const next = planning.selectPeer(plan, { offers, peers: turn.state.peers, target });
+
   // A level is not skipped, or left to the target, while a slow agent may still report the target.
   const isOffered = [...offers].some(
     ([peer, devices]) => peer !== target && devices.some(({ device }) => device === step.device),
   );
   const mayBeOffered = [...awaitedOffers.keys()].some(peer => peer !== next?.peer);
-  if (plan.levels !== undefined && !isOffered && mayBeOffered) setFencing(turn, fencing);
-  else if (next === undefined)
-    continueFencing(turn, { ...fencing, plan: planning.failStep(plan) }, operation);
+  const waitsForOffer = plan.levels !== undefined && !isOffered && mayBeOffered;
+
+  if (waitsForOffer) setFencing(turn, fencing);
+  else if (next === undefined) failStep(turn, fencing, operation);
   else orderRun(turn, fencing, operation, next);
 }
 
 /** Continues with other peers; when all offers are there, with the target itself; and finally with its watchdog. */
 function endRound(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
   const participants = { offers: fencing.offers, peers: turn.state.peers, target: operation.target };
-  const hasAllOffers = fencing.awaitedOffers.size === 0;
-  const plan =
-    planning.startNextRound(fencing.plan, participants, { isLastResort: false }) ??
-    (hasAllOffers ? planning.startNextRound(fencing.plan, participants, { isLastResort: true }) : undefined);
+  const byOtherPeers = planning.startNextRound(fencing.plan, participants, { isLastResort: false });
+  if (byOtherPeers !== undefined) {
+    continueFencing(turn, { ...fencing, plan: byOtherPeers }, operation);
+    return;
+  }
+
   // An awaited offer may have a working device. That gives a proof, where the watchdog only gives a time limit.
-  if (plan !== undefined) continueFencing(turn, { ...fencing, plan }, operation);
-  else if (!hasAllOffers) setFencing(turn, fencing);
+  if (fencing.awaitedOffers.size > 0) {
+    setFencing(turn, fencing);
+    return;
+  }
+
+  // The target is last, because a node that switches itself off cannot report its success.
+  const byTarget = planning.startNextRound(fencing.plan, participants, { isLastResort: true });
+  if (byTarget !== undefined) continueFencing(turn, { ...fencing, plan: byTarget }, operation);
   else if (!tryWatchdog(turn, fencing, operation)) reportFailure(turn, fencing, operation);
 }
 
@@ -185,6 +226,7 @@ function tryWatchdog(turn: Turn, fencing: PlannedFencing, operation: FencingOper
   return selfFencing !== undefined;
 }
 
+/** Waits until the watchdog must have reset the target; see the invariants in `self-fencing.ts`. */
 function continueSelfFencing(
   turn: Turn,
   { selfFencing, ...fencing }: PlannedFencing & { readonly selfFencing: SelfFencing },
@@ -193,24 +235,34 @@ function continueSelfFencing(
   const { target } = operation;
   const isTargetPeer = isPresent(turn, target);
   const isOver = selfFencing.until <= turn.env.now;
-  if (isTargetPeer && (isOver || !selfFencing.isTargetPeer)) {
-    // A target that is still or again present may have fed its watchdog all the time.
+
+  // A target that is still or again present may have fed its watchdog all the time.
+  const hasReturned = isTargetPeer && !selfFencing.isTargetPeer;
+  if (hasReturned || (isTargetPeer && isOver)) {
     const reason = `${target} has rejoined the cluster or was not reset by its watchdog`;
     multicastResult(turn, fencing, operation, { refusal: 'failed', reason });
-  } else if (!turn.state.quorate) {
+    return;
+  }
+
+  // `sbd` resets only a node without quorum. Without its own quorum, this partition cannot exclude that of the target.
+  if (!turn.state.quorate) {
     const reason = `this partition has lost its quorum, so ${target} may have quorum and continue`;
     multicastResult(turn, fencing, operation, { refusal: 'failed', reason });
-  } else if (!isOver) {
-    // An absent target may only be cut off, and runs until its watchdog expires.
+    return;
+  }
+
+  // An absent target may only be cut off, and runs until its watchdog expires. Its absence is recorded, to notice a return.
+  if (!isOver) {
     if (isTargetPeer !== selfFencing.isTargetPeer)
       setFencing(turn, { ...fencing, selfFencing: { ...selfFencing, isTargetPeer } });
-  } else {
-    assert(!isTargetPeer, 'a watchdog has reset only an absent node');
-    const reset = { ...fencing, delegate: target };
-    if (planning.getCurrentStep(fencing.plan) === undefined)
-      multicastResult(turn, reset, operation, undefined);
-    else continueFencing(turn, { ...reset, plan: planning.completeStep(fencing.plan) }, operation);
+    return;
   }
+
+  // As the last resort, the watchdog ends the fencing. As a device of a level, it completes only its step.
+  assert(!isTargetPeer, 'a watchdog has reset only an absent node');
+  const reset = { ...fencing, delegate: target };
+  if (planning.getCurrentStep(fencing.plan) === undefined) multicastResult(turn, reset, operation, undefined);
+  else continueFencing(turn, { ...reset, plan: planning.completeStep(fencing.plan) }, operation);
 }
 
 function reportFailure(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
@@ -237,16 +289,23 @@ function orderRun(
     fencing.currentRun === undefined && fencing.selfFencing === undefined,
     'a fencing has one run at a time',
   );
+
+  // The run may wait for a busy device as long as its agent may take.
   const timeout = offered.timeouts[step.action] || request?.timeout || getDefaultTimeout(turn);
   const maxWait = timeout;
+
+  // A requested delay decides a fencing race, so only the first run has it. A negative one disables the delays of all devices.
   const requestedDelay = request?.delay ?? 0;
   const delay = runCount === 0 || requestedDelay < 0 ? requestedDelay : 0;
+
+  // With an earlier deadline, a second peer would use the device while the agent of the first still runs.
   const maxDuration = Math.max(delay, 0) + offered.delay + maxWait + addTimeoutMargin(timeout);
   setFencing(turn, {
     ...fencing,
     runCount: runCount + 1,
     currentRun: { peer, until: addDuration(turn.env.now, milliseconds(maxDuration)) },
   });
+
   multicast(turn, {
     kind: 'run',
     id,
@@ -277,7 +336,8 @@ function multicastResult(
     failure !== undefined || delegate !== undefined,
     'a fencing succeeds only by an agent or a watchdog',
   );
-  updateState(turn, { coordinated: withoutKey(turn.state.coordinated, operation.id) });
+  updateState(turn, { coordinated: withoutEntry(turn.state.coordinated, operation.id) });
+
   const { id, target, action, origin, client } = operation;
   const entry = {
     ...{ id, target, action, origin, client, ok: failure === undefined, completedAt: hostNow(turn.env) },

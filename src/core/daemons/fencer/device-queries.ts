@@ -73,11 +73,15 @@ export function advanceDeviceQueries(turn: Turn): void {
 
 /** Returns `undefined` when the query is answered. */
 function advanceQuery(turn: Turn, query: DeviceQuery): DeviceQuery | undefined {
+  // Right after its start, this fencer has no devices or metadata yet, and would offer too little.
   const isOfferDue = query.nextOfferAt <= turn.env.now;
   if (query.checks === undefined && !isOfferDue && !isPrepared(turn)) return query;
+
   const checks = query.checks ?? startChecks(turn, query);
   const isPartial = [...checks.values()].some(check => typeof check === 'object');
   if (isPartial && !isOfferDue) return { ...query, checks };
+
+  // Without its executor, this node could not run the device, and the coordinator would lose time with it.
   const devices = getDevices(turn.state).filter(
     ({ id }) => turn.state.executorConnected && checks.get(id) === true,
   );
@@ -141,6 +145,7 @@ function callAgent(turn: Turn, device: Device, action: TargetCheck, question: Qu
       call.timeout >= timeout,
   );
   if (pending !== undefined) return pending.id;
+
   const purpose = { kind: 'query', definition: device } as const;
   return addAgentCall(turn, {
     purpose,
@@ -151,17 +156,21 @@ function callAgent(turn: Turn, device: Device, action: TargetCheck, question: Qu
   });
 }
 
+/** Gives the result of `list` or `status` to each query that waits for this call. */
 export function finishCheck(turn: Turn, ended: EndedCall): void {
   const { call, outcome } = ended;
   if (!outcome.ok)
     log(turn, 'warning', `${call.action} of the fence device ${call.device} failed: ${outcome.message}`);
   if (call.action === 'list') recordTargetList(turn, ended);
+
+  // After a failed `list`, the last successful one counts. If that lacks the target, the next kind of check follows.
   const device = findDevice(turn.state, call.device);
   const conclude = (query: DeviceQuery, next: readonly TargetCheck[]): DeviceCheck => {
     if (device === undefined) return false;
     if (call.action === 'list' ? isInTargetList(device, query.target) : outcome.ok) return true;
     return outcome.ok ? false : startCheck(turn, device, next, query);
   };
+
   const deviceQueries = turn.state.deviceQueries.map(query => {
     const check = query.checks?.get(call.device);
     if (typeof check !== 'object' || check.call !== call.id) return query;
@@ -174,8 +183,11 @@ function recordTargetList(turn: Turn, { call: { purpose, device }, outcome, outp
   if (purpose.kind !== 'query') return;
   const { definition } = purpose;
   const { now } = turn.env;
+
+  // A failed or empty list is not cached: for a minute, the device would seem unable to fence anything.
   const targets = outcome.ok ? parseTargetList(output) : definition.targetList?.targets;
   const isValid = outcome.ok && targets?.names.length !== 0;
+
   const { id, agent, parameters } = definition;
   const targetList = {
     definition: { id, agent, parameters },
@@ -213,6 +225,7 @@ function createOffer({ state, env }: Turn, device: Device, { target }: DeviceQue
     const timeout = getTimeout(device, action);
     if (timeout !== undefined) timeouts[action] = timeout;
   }
+
   return {
     device: device.id,
     verified: isVerified(findNodeState(state.cib, env.node.name), device.id),

@@ -71,25 +71,26 @@ export function finishDeviceRequest(turn: Turn, { call, outcome, output }: Ended
   const { purpose } = call;
   if (purpose.kind !== 'query-device' && purpose.kind !== 'list-targets') return;
   const device = findDevice(turn.state, call.device);
-  if (purpose.kind === 'query-device' && call.action === 'monitor' && !outcome.ok && device !== undefined) {
-    // As in Pacemaker, because some agents have no action `monitor`.
-    const retry = { ...purpose, failure: outcome };
+  const hasTestFailed = purpose.kind === 'query-device' && !outcome.ok;
+
+  // As in Pacemaker, `list` is the second test, because some agents have no action `monitor`.
+  if (hasTestFailed && call.action === 'monitor' && device !== undefined) {
     addAgentCall(turn, {
-      purpose: retry,
+      purpose: { ...purpose, failure: outcome },
       device: device.id,
       action: 'list',
       timeout: getTimeout(device, 'list') ?? purpose.timeout,
     });
     return;
   }
-  const result = !outcome.ok && purpose.kind === 'query-device' ? (purpose.failure ?? outcome) : outcome;
+
+  // If both tests have failed, the client gets the error of `monitor`.
+  const result = hasTestFailed ? (purpose.failure ?? outcome) : outcome;
   recordDeviceResult(turn, call.device, result);
+
   const hasTargets = outcome.ok && purpose.kind === 'list-targets' && device !== undefined;
-  sendReply(
-    turn,
-    purpose.requester,
-    hasTargets ? createTargetsReply(convertToNodeNames(device, output)) : result,
-  );
+  const reply = hasTargets ? createTargetsReply(convertToNodeNames(device, output)) : result;
+  sendReply(turn, purpose.requester, reply);
 }
 
 function convertToNodeNames({ parameters }: Device, output: string): readonly string[] {
@@ -113,6 +114,7 @@ export function registerDevice(turn: Turn, device: XmlElement): ClientReply {
   if (id === undefined || agent === undefined) {
     return { ok: false, refusal: 'invalid', message: 'a fence device needs an id and an agent' };
   }
+
   const parameters: Record<string, string> = {};
   for (const child of device.children) {
     if (child.name === 'attributes')
@@ -121,6 +123,7 @@ export function registerDevice(turn: Turn, device: XmlElement): ClientReply {
       parameters[attribute(pair, 'name') ?? ''] = attribute(pair, 'value') ?? '';
     }
   }
+
   updateState(turn, {
     registeredDevices: new Map(turn.state.registeredDevices).set(id, { id, agent, parameters }),
   });

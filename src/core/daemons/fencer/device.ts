@@ -44,7 +44,7 @@ export interface AgentMetadata {
 export interface TargetList {
   /** The list is obsolete when the device has another definition. */
   readonly definition: DeviceDefinition;
-  /** From the last `list` that succeeded. */
+  /** The output of the last `list` that succeeded. */
   readonly targets: ListedTargets | undefined;
   /** After this time `list` runs again. */
   readonly validUntil: Instant;
@@ -148,9 +148,12 @@ export const staysOff = (device: Device): boolean =>
 export function createAgentParameters(device: Device, target: NodeName): Parameters {
   const name = getTargetParameter(device);
   const names = listSynonyms(device, name);
+
+  // The value `dynamic` stands for the target, so it counts as not configured.
   const isDynamic = ([key, value]: readonly [string, string]) =>
     names.includes(key) && equalsIgnoringCase(value, 'dynamic');
   const configured = Object.fromEntries(Object.entries(device.parameters).filter(pair => !isDynamic(pair)));
+
   if (equalsIgnoringCase(name, 'none') || names.some(key => lookUp(configured, key) !== undefined))
     return { nodename: target, ...configured };
   return { nodename: target, ...configured, [name]: readPort(device.parameters, target) };
@@ -192,6 +195,7 @@ export function getDelayRange(
   const targetDelay = [...text.matchAll(/([^\s;:=]+)[:=]([^\s;]+)/g)].find(([, node]) =>
     isSameNodeName(node, target),
   )?.[2];
+
   const base = parseInterval(targetDelay ?? (/[:=]/.test(text) ? '0' : text)) ?? 0;
   const max = parseInterval(parameters.pcmk_delay_max ?? '0') || base;
   return { base: Math.min(base, max), max };

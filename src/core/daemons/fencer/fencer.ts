@@ -98,9 +98,11 @@ export const initial: State = INITIAL_STATE;
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   const turn: Turn = { state, effects: [], env };
   handleEvent(turn, event);
+
   runSelfTestIfDue(turn);
   testWatchedDevices(turn);
   interruptPowerTests(turn);
+
   // The end of a call can answer a query, or add another call.
   let ended: readonly EndedCall[] = [];
   do {
@@ -108,6 +110,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
     advanceDeviceQueries(turn);
     ended = advanceAgentCalls(turn);
   } while (ended.length > 0);
+
   advanceFencings(turn);
   return [turn.state, turn.effects];
 }
@@ -176,15 +179,20 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   const { peers: previousPeers } = turn.state;
   const peers = unsorted.toSorted();
   const names = members.map(({ name }) => name);
-  // Meanwhile a target can have joined a partition with quorum, and started services there.
-  if (quorate && !turn.state.quorate) outdateFencings(turn, () => true);
+
+  // While this partition had no quorum, a target can have joined another one, and started services there.
+  const hasRegainedQuorum = quorate && !turn.state.quorate;
+  if (hasRegainedQuorum) outdateFencings(turn, () => true);
   updateState(turn, { peers, members: names, quorate });
-  handleLostPeers(
-    turn,
-    previousPeers.filter(peer => !peers.includes(peer)),
-  );
+
+  const lostPeers = previousPeers.filter(peer => !peers.includes(peer));
+  handleLostPeers(turn, lostPeers);
+
+  // The fencing of a lost host follows soon. The devices can list their targets meanwhile.
   const lostNode = previousPeers.find(peer => !names.includes(peer));
   if (lostNode !== undefined && quorate) prepareTargetLists(turn, lostNode);
+
+  // A new peer gets the fencing history from the first of the remaining peers.
   const hasNewPeer = peers.some(peer => !previousPeers.includes(peer));
   const sender = previousPeers.find(peer => peers.includes(peer));
   if (hasNewPeer && sender === turn.env.node.name && turn.state.history.length > 0) {

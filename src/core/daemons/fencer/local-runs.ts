@@ -17,6 +17,7 @@ export function acceptRun(turn: Turn, order: FenceRun): void {
     resetHost(turn, order);
     return;
   }
+
   const device = findDevice(turn.state, id);
   if (device === undefined) {
     refuseRun(turn, order, `device ${id} is not available on ${peer}`);
@@ -29,10 +30,13 @@ export function acceptRun(turn: Turn, order: FenceRun): void {
 
 function scheduleRun(turn: Turn, order: FenceRun, device: Device): void {
   const { action, target, timeout, maxWait } = order;
+
+  // The delays decide a fencing race, which an unfencing cannot have. A negative delay in the request disables them.
   const deviceDelay = order.delay < 0 || action === 'on' ? 0 : chooseDelay(device, target, turn.env.random);
   const delay = milliseconds(deviceDelay + Math.max(order.delay, 0));
   if (delay > 0)
     log(turn, 'notice', `delaying ${action} of ${target} with device ${device.id} for ${delay / 1000} s`);
+
   const startAt = addDuration(turn.env.now, delay);
   const startBy = addDuration(startAt, timeout);
   // No agent may run after the coordinator has stopped waiting for it.

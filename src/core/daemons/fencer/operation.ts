@@ -1,5 +1,6 @@
 /** All pending fencings of the cluster and the fencing history. Every peer keeps the same records. */
 
+import { withoutEntry } from '../../base/map-edits.ts';
 import { updateState } from '../../base/turn.ts';
 import { isMarkedAsReplaced, markAsReplaced, readIncarnation } from '../../cib/incarnations.ts';
 import type { FencingAction } from '../../messages/client.ts';
@@ -19,17 +20,17 @@ import { startDeviceQuery } from './device-queries.ts';
 import { acceptRun, refuseRun } from './local-runs.ts';
 import { updateDeviceWatches } from './silent-devices.ts';
 import type { FencingOperation, Outcome } from './state.ts';
-import { log, multicast, multicastEntry, type Turn, withoutKey } from './turn.ts';
+import { log, multicast, multicastEntry, type Turn } from './turn.ts';
 
 /** Maximum number of entries in the history. */
 const MAX_HISTORY = 500;
 
+/** Each peer records the fencing, and offers its devices. The sender merges it into another one, or coordinates it. */
 export function handleFenceRequest(
   turn: Turn,
   from: NodeName,
   { id, target, action, client, timeout }: FenceRequest,
 ): void {
-  const localNode = turn.env.node.name;
   // For the DC a node that is off is as good as a rebooted one. An administrator may want it to stay off.
   const isSufficient = (other: FencingAction) =>
     other === action || (client === CONTROLLER_CLIENT && action === 'reboot' && other === 'off');
@@ -39,6 +40,7 @@ export function handleFenceRequest(
       isSufficient(operation.action) &&
       isForPresentTarget(turn, operation),
   );
+
   const operation: FencingOperation = {
     id,
     target,
@@ -50,28 +52,37 @@ export function handleFenceRequest(
   };
   setOperation(turn, operation);
   log(turn, 'info', `${action} of ${target} was requested by ${client} on ${from}`);
+
   const query = { target, action, timeout, requester: { kind: 'operation', id, coordinator: from } } as const;
-  const crossed = turn.state.pendingRequests.get(id)?.crossedResult;
-  if (from !== localNode) {
+  if (from !== turn.env.node.name) {
     startDeviceQuery(turn, query);
-  } else if (crossed?.incarnation === findIncarnation(turn, target) && isSufficient(crossed.action)) {
-    // This incarnation was fenced while the request was in flight. A second fencing would hit the rebooted host.
+    return;
+  }
+
+  // This incarnation was fenced while the request was in flight. A second fencing would hit the rebooted host.
+  const crossed = turn.state.pendingRequests.get(id)?.crossedResult;
+  if (crossed?.incarnation === findIncarnation(turn, target) && isSufficient(crossed.action)) {
     multicast(turn, { kind: 'merge', id, into: crossed.id });
     replyToRequester(turn, id, target, { ok: true });
-  } else if (duplicate !== undefined) {
-    // The pending fencing ends the same incarnation, so its result is a proof for both requests.
+    return;
+  }
+
+  // The pending fencing ends the same incarnation, so its result is a proof for both requests.
+  if (duplicate !== undefined) {
     setOperation(turn, { ...duplicate, mergedRequests: [...duplicate.mergedRequests, id] });
     multicast(turn, { kind: 'merge', id, into: duplicate.id });
-  } else {
-    startFencing(turn, operation);
-    startDeviceQuery(turn, query);
+    return;
   }
+
+  startFencing(turn, operation);
+  startDeviceQuery(turn, query);
 }
 
 /** The target has its own incarnation even if no DC has recorded it. */
 const findIncarnation = ({ state, env }: Turn, target: NodeName): string =>
   isSameNodeName(target, env.node.name) ? env.host.incarnation : readIncarnation(state.cib, target);
 
+/** A fencing whose agent ran before the target's last join proves nothing about the services that it runs now. */
 const isForPresentTarget = (turn: Turn, { run, target, targetIncarnation }: FencingOperation): boolean =>
   run === undefined || targetIncarnation === findIncarnation(turn, target);
 
@@ -96,10 +107,12 @@ export function noteJoinedTargets(turn: Turn, cib: XmlElement): void {
 /** Requests of this node that were merged into `id` meanwhile get the result of `into`, too. */
 export function handleMerge(turn: Turn, id: string, into: string): void {
   const { operations, history } = turn.state;
-  const [merged, remaining] = [operations.get(id), operations.get(into)];
-  updateState(turn, { operations: withoutKey(operations, id) });
+  const merged = operations.get(id);
+  updateState(turn, { operations: withoutEntry(operations, id) });
   log(turn, 'info', `merged fencing request ${id} into ${into}`);
   if (merged === undefined) return;
+
+  const remaining = operations.get(into);
   if (remaining !== undefined) {
     setOperation(turn, {
       ...remaining,
@@ -107,6 +120,8 @@ export function handleMerge(turn: Turn, id: string, into: string): void {
     });
     return;
   }
+
+  // The other fencing has ended before this message, so no further result will answer these requests.
   const outcome = toOutcome(history.find(entry => entry.id === into) ?? { ok: false });
   for (const request of merged.mergedRequests) replyToRequester(turn, request, merged.target, outcome);
 }
@@ -125,11 +140,14 @@ function recordCrossedResult(turn: Turn, { id, target, action }: FencingEntry, i
 
 export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRun): void {
   const { id, target, requestedAction: action, client } = order;
+
   // An order can arrive after the result of its fencing. No second result would end the operation.
-  if (!turn.state.operations.has(id) && turn.state.history.some(entry => entry.id === id)) {
+  const hasEnded = !turn.state.operations.has(id) && turn.state.history.some(entry => entry.id === id);
+  if (hasEnded) {
     if (order.peer === turn.env.node.name) refuseRun(turn, order, 'the fencing has already ended');
     return;
   }
+
   // This node may have joined after the request. It still has to send the result if the coordinator leaves.
   const { runResult: _, ...operation }: FencingOperation = turn.state.operations.get(id) ?? {
     id,
@@ -140,11 +158,14 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
     origin: coordinator,
     mergedRequests: [],
   };
+
+  // Later runs keep the incarnation of the first. Otherwise a target that has rebooted and rejoined would count as fenced.
   const targetIncarnation =
     order.run === 1
       ? findIncarnation(turn, target)
       : (operation.targetIncarnation ?? order.targetIncarnation);
   const incarnation = targetIncarnation === undefined ? {} : { targetIncarnation };
+
   // A coordinator that was in another partition continues, although a peer has taken over meanwhile.
   setOperation(turn, { ...operation, ...incarnation, coordinator, run: order });
   if (order.peer === turn.env.node.name) acceptRun(turn, order);
@@ -153,44 +174,54 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
 export function handleRunResult(turn: Turn, { id, run, ok, reason }: FenceRunResult): void {
   const operation = turn.state.operations.get(id);
   if (operation?.run?.run !== run) return;
+
   const runResult = { ok, ...(reason === undefined ? {} : { reason }) };
   const updated = { ...operation, runResult };
   setOperation(turn, updated);
-  if (operation.coordinator !== operation.origin) finishTransferredFencing(turn, updated);
+
+  const isTransferred = operation.coordinator !== operation.origin;
+  if (isTransferred) finishTransferredFencing(turn, updated);
 }
 
-/**
- * Ends the fencings whose coordinator left the cluster. Exception: if another peer runs the last step, or has finished
- * it, that peer becomes the coordinator and sends the result.
- */
+/** Updates the pending fencings whose coordinator, or whose peer with the agent, has left the cluster. */
 export function handleLostPeers(turn: Turn, lostPeers: readonly NodeName[]): void {
   for (const operation of turn.state.operations.values()) {
-    const { run, runResult, id, mergedRequests, target, coordinator } = operation;
-    if (!lostPeers.includes(coordinator)) {
-      // If the peer returns, it does not know the fencing any more, so it cannot become the coordinator.
-      if (run !== undefined && lostPeers.includes(run.peer) && runResult === undefined)
-        setOperation(turn, {
-          ...operation,
-          runResult: { ok: false, reason: `${run.peer} left the cluster` },
-        });
-      continue;
+    const { run, runResult, coordinator } = operation;
+    const isAgentPeerLost = run !== undefined && lostPeers.includes(run.peer);
+
+    if (lostPeers.includes(coordinator)) {
+      handleLostCoordinator(turn, operation, { isAgentPeerLost });
+    } else if (isAgentPeerLost && runResult === undefined) {
+      // If the peer returns, it has no record of the fencing, so it must not become the coordinator later.
+      setOperation(turn, { ...operation, runResult: { ok: false, reason: `${run.peer} left the cluster` } });
     }
-    // The agent may succeed without its coordinator. Only after the last step is that a proof.
-    if (run?.last === true && !lostPeers.includes(run.peer) && runResult?.ok !== false) {
-      const transferred = { ...operation, coordinator: run.peer };
-      setOperation(turn, transferred);
-      finishTransferredFencing(turn, transferred);
-      continue;
-    }
-    log(turn, 'warning', `fencing of ${target} ended: its coordinator ${coordinator} left the cluster`);
-    updateState(turn, { operations: withoutKey(turn.state.operations, id) });
-    const outcome = {
-      ok: false,
-      refusal: 'failed',
-      message: `the coordinator ${coordinator} left the cluster`,
-    } as const;
-    for (const requestId of [id, ...mergedRequests]) replyToRequester(turn, requestId, target, outcome);
   }
+}
+
+/** The fencing fails, unless another peer runs the last step or has finished it. That peer then sends the result. */
+function handleLostCoordinator(
+  turn: Turn,
+  operation: FencingOperation,
+  { isAgentPeerLost }: { readonly isAgentPeerLost: boolean },
+): void {
+  const { run, runResult, id, mergedRequests, target, coordinator } = operation;
+
+  // The agent may succeed without its coordinator. Only after the last step is that a proof: one of two power supplies is none.
+  if (run?.last === true && !isAgentPeerLost && runResult?.ok !== false) {
+    const transferred = { ...operation, coordinator: run.peer };
+    setOperation(turn, transferred);
+    finishTransferredFencing(turn, transferred);
+    return;
+  }
+
+  log(turn, 'warning', `fencing of ${target} ended: its coordinator ${coordinator} left the cluster`);
+  updateState(turn, { operations: withoutEntry(turn.state.operations, id) });
+  const outcome = {
+    ok: false,
+    refusal: 'failed',
+    message: `the coordinator ${coordinator} left the cluster`,
+  } as const;
+  for (const requestId of [id, ...mergedRequests]) replyToRequester(turn, requestId, target, outcome);
 }
 
 /** Sends the result of a fencing that this node has taken over, as soon as there is one. */
@@ -199,17 +230,16 @@ function finishTransferredFencing(
   { id, target, action, origin, client, coordinator, runResult }: FencingOperation,
 ): void {
   if (runResult === undefined || coordinator !== turn.env.node.name) return;
+
   const entry: FencingEntry = {
-    ...{
-      id,
-      target,
-      action,
-      origin,
-      client,
-      ok: runResult.ok,
-      delegate: coordinator,
-      completedAt: hostNow(turn.env),
-    },
+    id,
+    target,
+    action,
+    origin,
+    client,
+    ok: runResult.ok,
+    delegate: coordinator,
+    completedAt: hostNow(turn.env),
     ...(runResult.ok ? {} : { refusal: 'failed', reason: runResult.reason ?? 'the agent failed' }),
   };
   multicastEntry(turn, entry);
@@ -221,31 +251,44 @@ function finishTransferredFencing(
  */
 export function handleResult(turn: Turn, result: FenceResult): void {
   const { entry } = result;
-  const operation = turn.state.operations.get(entry.id);
+  const { id, target, action, ok } = entry;
+  const operation = turn.state.operations.get(id);
   const history = addToHistory(turn.state.history, [entry]);
-  if (operation === undefined && history === turn.state.history) return;
-  updateState(turn, { operations: withoutKey(turn.state.operations, entry.id), history });
-  const { id, target, action, ok, origin, client, delegate, completedAt } = entry;
-  const refusal = entry.refusal ?? 'failed';
+
+  // Each result is announced once. A failure after a success of the same fencing is not announced at all.
+  const isRepeated = operation === undefined && history === turn.state.history;
+  if (isRepeated) return;
+  updateState(turn, { operations: withoutEntry(turn.state.operations, id), history });
   log(turn, 'info', formatResult(entry));
-  const isManual = delegate === MANUAL_CONFIRMATION;
+
+  const isManual = entry.delegate === MANUAL_CONFIRMATION;
   const targetIncarnation = isManual
     ? findConfirmedIncarnation(turn, target)
     : findFencedIncarnation(operation, result);
+  announceResult(turn, entry, targetIncarnation);
+  for (const requestId of [id, ...(operation?.mergedRequests ?? [])])
+    replyToRequester(turn, requestId, target, toOutcome(entry));
+
+  const hasEndedIncarnation = ok && action !== 'on' && targetIncarnation !== undefined;
+  if (hasEndedIncarnation) recordCrossedResult(turn, entry, targetIncarnation);
+  updateDeviceWatches(turn, entry);
+  if (ok && isManual) completeFencingsOf(turn, target);
+}
+
+/** Reports a result to the other daemons of this node, and to the clients that have subscribed. */
+function announceResult(turn: Turn, entry: FencingEntry, targetIncarnation: string | undefined): void {
+  const { id, target, action, ok, origin, client, delegate, completedAt, reason } = entry;
+  const isManual = delegate === MANUAL_CONFIRMATION;
+  const failure = { refusal: entry.refusal ?? 'failed', ...(reason === undefined ? {} : { reason }) };
   const body = {
     ...({ kind: 'fencing-ended', id, target, action, ok, origin, client, completedAt, isManual } as const),
     ...(targetIncarnation === undefined ? {} : { targetIncarnation }),
     ...(delegate === undefined ? {} : { delegate }),
-    ...(ok ? {} : { failure: { refusal, ...(entry.reason === undefined ? {} : { reason: entry.reason }) } }),
+    ...(ok ? {} : { failure }),
   };
+
   turn.effects.push({ kind: 'announce', body });
   turn.effects.push({ kind: 'publish', topic: 'fencing', body: createEventElement(entry) });
-  for (const requestId of [id, ...(operation?.mergedRequests ?? [])])
-    replyToRequester(turn, requestId, target, toOutcome(entry));
-  if (ok && action !== 'on' && targetIncarnation !== undefined)
-    recordCrossedResult(turn, entry, targetIncarnation);
-  updateDeviceWatches(turn, entry);
-  if (ok && isManual) completeFencingsOf(turn, target);
 }
 
 function findFencedIncarnation(
@@ -271,7 +314,7 @@ function findConfirmedIncarnation(turn: Turn, target: NodeName): string | undefi
 function completeFencingsOf(turn: Turn, target: NodeName): void {
   for (const { id, mergedRequests, ...operation } of turn.state.operations.values()) {
     if (operation.target !== target || operation.action === 'on') continue;
-    updateState(turn, { operations: withoutKey(turn.state.operations, id) });
+    updateState(turn, { operations: withoutEntry(turn.state.operations, id) });
     for (const requestId of [id, ...mergedRequests]) replyToRequester(turn, requestId, target, { ok: true });
   }
 }
@@ -282,7 +325,8 @@ export const MANUAL_CONFIRMATION = nodeName('a human');
 function replyToRequester(turn: Turn, id: string, target: NodeName, outcome: Outcome): void {
   const request = turn.state.pendingRequests.get(id);
   if (request === undefined) return;
-  updateState(turn, { pendingRequests: withoutKey(turn.state.pendingRequests, id) });
+  updateState(turn, { pendingRequests: withoutEntry(turn.state.pendingRequests, id) });
+
   const { requester } = request;
   if (requester.kind === 'client') {
     turn.effects.push({
@@ -293,6 +337,7 @@ function replyToRequester(turn: Turn, id: string, target: NodeName, outcome: Out
     });
     return;
   }
+
   const body = { kind: 'fence-outcome', request: requester.request, target, ...outcome } as const;
   turn.effects.push({ kind: 'send-to-controller', body });
 }
@@ -312,6 +357,7 @@ function addToHistory(
     ({ id, ok }) => (ok && knownResults.get(id) !== true) || !knownResults.has(id),
   );
   if (newEntries.length === 0) return history;
+
   const newIds = new Set(newEntries.map(({ id }) => id));
   return [...history.filter(({ id }) => !newIds.has(id)), ...newEntries]
     .toSorted((left, right) => left.completedAt - right.completedAt)

@@ -1,5 +1,6 @@
 /** The devices that this node may use according to the CIB, and the metadata of their agents. */
 
+import { withoutEntry } from '../../base/map-edits.ts';
 import { updateState } from '../../base/turn.ts';
 import { findNodeState } from '../../cib/node-state.ts';
 import { sectionOf } from '../../cib/sections.ts';
@@ -10,20 +11,19 @@ import type { DevicePlacement } from '../contract.ts';
 import { hostNow } from '../host-clock.ts';
 import { type Device, readMetadata } from './device.ts';
 import type { FencerState } from './state.ts';
-import { createNumber, getDevices, log, type Turn, withoutKey } from './turn.ts';
+import { createNumber, getDevices, log, type Turn } from './turn.ts';
 
 /** Requests a new placement of devices if the configuration has changed. One computation runs at a time. */
 export function updatePlacement(turn: Turn, cib: XmlElement): void {
   updateState(turn, { cib });
   selectDevices(turn);
+
+  // `setPlacement` calls this again, for a change during the pending computation.
   const { placement } = turn.state;
   const configuration = sectionOf(cib, 'configuration');
-  if (
-    placement.pendingEffect !== undefined ||
-    configuration === undefined ||
-    configuration === placement.configuration
-  )
-    return;
+  const hasChanged = configuration !== undefined && configuration !== placement.configuration;
+  if (!hasChanged || placement.pendingEffect !== undefined) return;
+
   const effect = createNumber(turn);
   updateState(turn, { placement: { ...placement, pendingEffect: effect, configuration } });
   turn.effects.push({ kind: 'compute-device-placement', effect, cib, now: hostNow(turn.env) });
@@ -48,10 +48,13 @@ export function setPlacement(turn: Turn, effect: number, configured: DevicePlace
   if (pendingEffect !== effect) return;
   updateState(turn, { placement: { ...placement, configured, isComputed: true } });
   selectDevices(turn);
+
+  // Drops the lists of devices that are deleted or changed.
   const targetLists = getDevices(turn.state).flatMap(({ id, targetList }) =>
     targetList === undefined ? [] : [[id, targetList] as const],
   );
   updateState(turn, { targetLists: new Map(targetLists) });
+
   requestMetadata(turn, 'all');
   if (turn.state.cib !== undefined) updatePlacement(turn, turn.state.cib);
 }
@@ -61,6 +64,7 @@ export function requestMetadata(turn: Turn, selection: 'missing' | 'all'): void 
   if (!turn.state.executorConnected) return;
   for (const { agent: type, metadata } of getDevices(turn.state)) {
     if (isRequested(turn.state, type) || (selection === 'missing' && metadata !== undefined)) continue;
+
     const number = createNumber(turn);
     updateState(turn, { metadataRequests: new Map(turn.state.metadataRequests).set(number, type) });
     const agent = { standard: 'stonith', type };
@@ -79,7 +83,8 @@ export const isMetadataPending = (state: FencerState, { agent, metadata }: Devic
 export function recordMetadata(turn: Turn, request: number, xml: string | undefined): void {
   const type = turn.state.metadataRequests.get(request);
   if (type === undefined) return;
-  updateState(turn, { metadataRequests: withoutKey(turn.state.metadataRequests, request) });
+  updateState(turn, { metadataRequests: withoutEntry(turn.state.metadataRequests, request) });
+
   const parsed = parseXml(xml ?? '');
   if (parsed.ok)
     updateState(turn, { agents: new Map(turn.state.agents).set(type, readMetadata(parsed.root)) });

@@ -35,6 +35,7 @@ function findObstacle(device: Device): string | undefined {
     name => readAgentAction(parameters, name) === action,
   );
   if (switchesNode || OTHER_ACTIONS.test(action.trim())) return `pcmk_status_action is ${action}`;
+
   if (isGluePlugin(device)) return 'a plugin of cluster-glue has no status of a node';
   if (action !== 'status') return undefined;
   if (metadata === undefined) return 'the agent has no metadata';
@@ -54,11 +55,13 @@ export function startPowerTest(turn: Turn, requester: ClientRequester, request: 
     sendState(turn, requester, 'untested', `${node.name} cannot fence ${target} with the device ${id}`);
     return;
   }
+
   const obstacle = turn.state.operations.size > 0 ? PENDING_FENCING : findObstacle(device);
   if (obstacle !== undefined) {
     sendState(turn, requester, 'untested', obstacle);
     return;
   }
+
   const timeout = getTimeout(device, 'status') ?? TIMEOUT;
   const purpose = { kind: 'power-test', requester } as const;
   addAgentCall(turn, {

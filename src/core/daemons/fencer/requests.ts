@@ -1,5 +1,6 @@
 /** Requests of clients and of the controller. */
 
+import { withoutEntry } from '../../base/map-edits.ts';
 import { durationBetween } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
@@ -19,7 +20,7 @@ import { createEventElement, createPendingElement, MANUAL_CONFIRMATION } from '.
 import { startPowerTest } from './power-status.ts';
 import { createDevicesElement } from './self-test.ts';
 import type { PendingRequest } from './state.ts';
-import { createNumber, getDefaultTimeout, multicast, type Turn, withoutKey } from './turn.ts';
+import { createNumber, getDefaultTimeout, multicast, type Turn } from './turn.ts';
 
 export function handleFenceOrder(turn: Turn, { request, target, action, timeout, delay }: FenceOrder): void {
   requestFencing(
@@ -71,6 +72,7 @@ export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): vo
   const body = { ...event.body, ...(target === undefined ? {} : { target: resolveTarget(turn, target) }) };
   const requester = { kind: 'client', client, request } as const;
   const reply = (answer: ClientReply) => turn.effects.push({ kind: 'reply', client, request, reply: answer });
+
   if (!isPermitted(turn, event)) {
     reply(DENIED);
     return;
@@ -99,7 +101,7 @@ export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): vo
       reply(registerDevice(turn, body.device));
       return;
     case 'remove-device':
-      updateState(turn, { registeredDevices: withoutKey(turn.state.registeredDevices, body.device) });
+      updateState(turn, { registeredDevices: withoutEntry(turn.state.registeredDevices, body.device) });
       reply({ ok: true });
       return;
     case 'register-level':
@@ -164,6 +166,7 @@ function hasRecentSuccess({ state, env }: Turn, { target, action, tolerance }: C
   if (tolerance === undefined || tolerance === 0) return false;
   // After a step of the clock, an old fencing can look recent.
   if (state.clockSteppedAt !== undefined && env.now - state.clockSteppedAt <= tolerance) return false;
+
   return state.history.some(
     entry =>
       entry.ok &&
@@ -173,6 +176,7 @@ function hasRecentSuccess({ state, env }: Turn, { target, action, tolerance }: C
   );
 }
 
+/** An administrator states that the target is off. That is a successful result without any run. */
 function confirmFencing(turn: Turn, { identity }: ClientEvent<FencerRequest>, target: NodeName): void {
   const localNode = turn.env.node.name;
   const id = `${localNode}.${createNumber(turn)}`;

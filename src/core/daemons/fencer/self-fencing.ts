@@ -25,13 +25,18 @@ export function startSelfFencing(
 ): SelfFencing | undefined {
   const { cib } = turn.state;
   if (action === 'on' || cib === undefined) return undefined;
+
   const { now } = turn.env;
   const timeout = readWatchdogFencingTimeout(cib, turn.env);
   if (timeout === 0 || !hasWatchdog(turn, cib, target)) return undefined;
+
+  // The target may be in the partition with quorum. There `sbd` feeds the watchdog, and the services continue.
   if (!turn.state.quorate) {
     log(turn, 'warning', `the watchdog of ${target} cannot fence it for a partition without quorum`);
     return undefined;
   }
+
+  // If the target still receives this run, it resets its host at once. It is never a last step: no peer could report its result.
   log(turn, 'notice', `waiting ${timeout / 1000} s for ${target} to be reset by its watchdog`);
   const run = runCount + 1;
   const device = WATCHDOG_DEVICE;

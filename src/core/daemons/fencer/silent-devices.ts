@@ -31,6 +31,8 @@ export function updateDeviceWatches(turn: Turn, { ok, target, client, origin }: 
       setWatch(turn, id, { ...watch, targets: withoutEntry(watch.targets, target) });
     return;
   }
+
+  // Only the DC repeats a failed fencing, so no other client needs the tests.
   if (client !== CONTROLLER_CLIENT) return;
   for (const device of getDevices(turn.state)) {
     if (canFence(device, target, turn.env.now) === false) continue;
@@ -53,14 +55,16 @@ function chooseTestTime({ state, env }: Turn): Instant {
 export function testWatchedDevices(turn: Turn): void {
   for (const [id, watch] of turn.state.deviceWatches) {
     if (watch.testAt > turn.env.now) continue;
+
     const device = findDevice(turn.state, id);
     if (device === undefined || watch.until <= turn.env.now || listWaitingTargets(turn, watch).length === 0) {
       endWatch(turn, id);
       continue;
     }
     setWatch(turn, id, { ...watch, testAt: chooseTestTime(turn) });
-    const { operations, agentCalls, executorConnected } = turn.state;
+
     // A test must not keep a device busy that a fencing needs.
+    const { operations, agentCalls, executorConnected } = turn.state;
     if (operations.size > 0 || agentCalls.some(call => call.device === id) || !executorConnected) continue;
     const configured = getTimeout(device, 'monitor') ?? getDefaultTimeout(turn);
     const timeout = milliseconds(Math.min(configured, MAX_TEST_TIMEOUT));
@@ -75,14 +79,18 @@ const listWaitingTargets = ({ state }: Turn, { targets }: DeviceWatch): readonly
 export function finishWatchTest(turn: Turn, device: string, outcome: Outcome): void {
   const watch = turn.state.deviceWatches.get(device);
   if (watch === undefined) return;
+
   if (!outcome.ok) {
     if (!watch.isSilent)
       log(turn, 'warning', `the fence device ${device} does not answer: ${outcome.message}`);
     setWatch(turn, device, { ...watch, isSilent: true, testAt: chooseTestTime(turn) });
     return;
   }
+
   endWatch(turn, device);
   recordDeviceResult(turn, device, outcome);
+
+  // A device that has answered all the time was not the cause of the failure. Its answer is no reason to end the DC's pause.
   if (!watch.isSilent) return;
   log(turn, 'notice', `the fence device ${device} answers again`);
   if (!peerCan(turn.env, watch.dc, 'retries-fencing')) return;

@@ -37,7 +37,7 @@ export interface FencerState {
   readonly history: readonly FencingEntry[];
   /** Results of the runs on this node, by device. */
   readonly deviceResults: ReadonlyMap<string, DeviceResults>;
-  /** By device, see `silent-devices.ts`. */
+  /** The devices that are tested after a failed fencing, by id; see `silent-devices.ts`. */
   readonly deviceWatches: ReadonlyMap<string, DeviceWatch>;
   readonly selfTestAt: Instant | undefined;
   /** The last step of the host's clock. */
@@ -137,10 +137,10 @@ export interface DeviceQuery {
   readonly requester:
     | { readonly kind: 'operation'; readonly id: string; readonly coordinator: NodeName }
     | ClientRequester;
-  /** For agents whose device has no timeout for the action. */
+  /** The timeout of an agent whose device has none for the action. */
   readonly timeout: Duration;
   readonly nextOfferAt: Instant;
-  /** By device. Undefined while the query waits for the executor, the placement or metadata. */
+  /** The check of each device. Undefined while the query waits for the executor, the placement or metadata. */
   readonly checks: ReadonlyMap<string, DeviceCheck> | undefined;
 }
 
@@ -163,13 +163,13 @@ export interface AgentCall {
         readonly kind: 'query-device';
         readonly requester: ClientRequester;
         readonly timeout: Duration;
-        /** Of `monitor`, while `list` is tried. */
+        /** The failure of `monitor`, while `list` is tried. */
         readonly failure?: Outcome;
       };
   readonly device: string;
   readonly action: DeviceAction;
   readonly target?: NodeName;
-  /** For all attempts together. */
+  /** The timeout of all attempts together. */
   readonly timeout: Duration;
   /** The call fails if its device is busy until then. */
   readonly startBy?: Instant;

@@ -5,7 +5,7 @@ const COMPLAINT = /(?:^|\s)(?:invalid|variable)(?:[\s:]|$)/;
 const POWER_STATE = /^(?:on|off)$/i;
 
 export interface ListedTargets {
-  /** For administrators: the words of the output. */
+  /** The words of the output, as administrators see them. */
   readonly names: readonly string[];
   /** All forms in which a target is found, in lower case. */
   readonly keys: ReadonlySet<string>;
@@ -20,6 +20,7 @@ export function parseTargetList(output: string): ListedTargets {
     .split(/\n|\\n/)
     .filter(line => !COMPLAINT.test(line))
     .flatMap(line => line.split(/[,;]/).map(column => column.trim()));
+
   const isName = (word: string) => word !== '' && !POWER_STATE.test(word);
   const words = columns.flatMap(column => column.split(/\s+/)).filter(isName);
   const beginnings = words.map(word => /^[\w.-]*/.exec(word)?.[0] ?? '');

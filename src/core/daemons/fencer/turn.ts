@@ -69,9 +69,3 @@ export const findDevice = (state: FencerState, id: string): Device | undefined =
 
 /** `fencing-timeout`: for actions that have no timeout of their device or their request. */
 export const getDefaultTimeout = ({ state, env }: Turn): Duration => readFencingTimeout(state.cib, env);
-
-export const withoutKey = <K, V>(map: ReadonlyMap<K, V>, key: K): ReadonlyMap<K, V> => {
-  const copy = new Map(map);
-  copy.delete(key);
-  return copy;
-};
