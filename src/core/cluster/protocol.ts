@@ -12,6 +12,8 @@ const ABILITIES = {
   heals: 4,
   /** A DC obeys and supervises the shields of `cib/deletion-request.ts`. */
   'shields-resources': 4,
+  /** A host has the agent `ocf:pacemaker:gate`. */
+  'runs-gates': 5,
 } as const;
 
 export interface PeerProtocols {
