@@ -1,7 +1,9 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
 
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
+import { checkReportedSettings, listRunningDatabases, runTrial } from '../client/standby-trial.ts';
 import { writeAfterStops } from '../client/stop-before-deletion.ts';
+import { isExpectedFailure } from '../core/base/failure.ts';
 import type { DeletionRequest } from '../core/cib/deletion-request.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import { createRestartCall } from '../core/cib/restart-request.ts';
@@ -9,6 +11,7 @@ import type { ClientRequest } from '../core/messages/client.ts';
 import { HIDDEN_VALUE } from '../core/model/secrets.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';
 import { findBoothCommand } from '../core/status/booth.ts';
+import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { formatXml } from '../core/xml/format.ts';
 import type { AgentChanges } from '../planning/agents/changed-agents.ts';
@@ -170,6 +173,15 @@ export async function recordCommit(caller: Caller, { plan, steps, reason }: Comm
 
 const STOP_MARGIN_MS = 120_000;
 
+/** Throws if a setting would keep all copies of a database from starting again. Without a fit standby there is no trial. */
+async function tryStandbyFirst(caller: Caller, status: ClusterStatus, resource: string): Promise<void> {
+  const client = createWebClient(caller);
+  for (const database of listRunningDatabases(status, [resource])) {
+    const result = (await checkReportedSettings(client, database)) ?? (await runTrial(client, database));
+    if (isExpectedFailure(result)) throw new ApiError(409, 'trial-failed', result.message);
+  }
+}
+
 /** Ends when the resource has stopped. The cluster completes the restart without this server. */
 async function restart(
   caller: Caller,
@@ -178,6 +190,8 @@ async function restart(
 ): Promise<string | undefined> {
   const readStatus = async () => readClusterStatus({ cib: requireCib(caller), ...caller.cluster.clock() });
   const target = { resource, node };
+  if (node === undefined) await tryStandbyFirst(caller, await readStatus(), resource);
+
   const status = await readStatus();
   const call = createRestartCall(status.cib, target);
   const refusal = checkRestart(status, target);

@@ -58,6 +58,8 @@ export interface Report {
   readonly backlog?: BacklogReport | undefined;
   /** Of a primary. */
   readonly logicalSlots?: readonly string[];
+  /** Of a primary that cannot reload its settings: the place of the error. */
+  readonly settingsError?: string | undefined;
   /** Of a primary: where its standbys connect. */
   readonly address?: Address;
 }

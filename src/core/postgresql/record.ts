@@ -1,5 +1,6 @@
 /** The cluster property that names the nodes with all confirmed commits of a database. */
 import type { CibCall } from '../cib/call.ts';
+import { sectionOf } from '../cib/sections.ts';
 import { attribute, child, element, type XmlElement } from '../xml/element.ts';
 
 export interface DatabaseRecord {
@@ -36,6 +37,11 @@ export function readRecord(properties: XmlElement, resource: string): DatabaseRe
   if (system === undefined || primary === undefined) return undefined;
   return { system, generation: Number(generation), primary, standby };
 }
+
+export const findRecord = (
+  { cib }: { readonly cib: XmlElement },
+  resource: string,
+): DatabaseRecord | undefined => readRecord(sectionOf(cib, 'crm_config') ?? cib, resource);
 
 /** A compare-and-set: the CIB refuses this call unless the record is still as in `properties`. */
 export function createRecordWrite(properties: XmlElement, resource: string, record: DatabaseRecord): CibCall {

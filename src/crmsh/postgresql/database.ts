@@ -6,7 +6,7 @@ import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
 import { findNodeByName, nodeName } from '../../core/model/names.ts';
 import { AGENT, nameAttributes } from '../../core/postgresql/attributes.ts';
-import { createRecordWrite, type DatabaseRecord, readRecord } from '../../core/postgresql/record.ts';
+import { createRecordWrite, type DatabaseRecord, findRecord } from '../../core/postgresql/record.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, child, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
@@ -53,9 +53,6 @@ export const readPairs = (primitive: XmlElement): Values =>
   );
 
 const getProperties = ({ cib }: ClusterStatus): XmlElement => sectionOf(cib, 'crm_config') ?? cib;
-
-export const findRecord = (status: ClusterStatus, server: string): DatabaseRecord | undefined =>
-  readRecord(getProperties(status), server);
 
 export const listOnlineHosts = ({ hosts, status }: Database): readonly Host[] =>
   hosts.filter(({ name }) => status.nodeByName.get(name)?.online);

@@ -1,126 +1,11 @@
-/**
- * A restart of a database stops all copies, and with a wrong setting none would start again. So the synchronous standby is restarted first.
- * Only a real start is a test: `postgres -C` misses a wrong library.
- */
-import type { ProcedureClient } from '../../client/procedure.ts';
-import { checkRestart } from '../../client/restart.ts';
-import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
-import { createRestartCall, listRestartRequests } from '../../core/cib/restart-request.ts';
-import { listDatabases } from '../../core/health/postgresql.ts';
-import { nodeName, stripInstanceNumber } from '../../core/model/names.ts';
-import { formatAgentWords } from '../../core/model/operation-status-text.ts';
-import { findResourceHistory } from '../../core/operation-history/node-history.ts';
-import { isStreaming, nameAttributes } from '../../core/postgresql/attributes.ts';
-import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { attribute } from '../../core/xml/element.ts';
+/** The shell's part of the trial before a restart: it can also read the hosts, and ask the user. */
+import { checkReportedSettings, describeSettingErrors, runTrial } from '../../client/standby-trial.ts';
+import { isExpectedFailure } from '../../core/base/failure.ts';
 import type { HostFacts } from '../../postgresql/setup.ts';
 import { withClient } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
 import { type AuditedPrimary, confirmOnTerminal } from './audits.ts';
-import { findRecord } from './database.ts';
 import { type Audited, describeRefusedRules } from './settings-findings.ts';
-
-/** Longer than the timeouts of a stop and a start together. */
-const TRIAL_MS = 240_000;
-const POLL_MS = 250;
-
-interface Trial {
-  readonly id: string;
-  readonly server: string;
-  readonly primary: string;
-  readonly standby: string;
-  readonly before: ClusterStatus;
-}
-
-const readState = (status: ClusterStatus, server: string, node: string): string =>
-  status.nodeByName.get(node)?.attributes.get(nameAttributes(server).state) ?? 'stopped';
-
-const findInstance = (status: ClusterStatus, id: string, node: string) =>
-  listDatabases(status)
-    .find(database => database.id === id)
-    ?.instances.find(({ activeOn }) => activeOn.some(({ name, online }) => name === node && online));
-
-/** Identifies the last start or stop on the standby. */
-function findLastAction(status: ClusterStatus, { server, standby }: Trial): string | undefined {
-  const records = findResourceHistory(status.nodeHistories.get(standby), server)?.records ?? [];
-  return records.findLast(({ interval }) => interval === 0)?.transitionKey;
-}
-
-const listFailures = ({ failures }: ClusterStatus, { server, standby }: Trial) =>
-  failures.filter(({ resource, node }) => stripInstanceNumber(resource) === server && node.name === standby);
-
-/** Returns whether the standby has passed. A standby in the record can take over if the primary does not start again. */
-function judgeTrial(status: ClusterStatus, trial: Trial): boolean | Failure {
-  const { id, server, primary, standby, before } = trial;
-  const known = listFailures(before, trial).map(({ record }) => record.transitionKey);
-  const failure = listFailures(status, trial).find(({ record }) => !known.includes(record.transitionKey));
-  if (failure !== undefined)
-    return failWith(
-      `the ${failure.record.operation} of ${id} on ${standby} has failed: ${formatAgentWords(failure.record) || 'see the log of PostgreSQL'}
-correct that on each node, run "crm resource cleanup ${id}", and repeat the restart when ${standby} is a standby again`,
-    );
-  if (findInstance(status, id, primary)?.role !== 'Promoted')
-    return failWith(`${primary} is no longer the primary`);
-  if (!status.nodeByName.get(standby)?.online) return failWith(`${standby} has left the cluster`);
-  if (listRestartRequests(status.cib).some(({ resource, node }) => resource === id && node === standby))
-    return false;
-  if (findLastAction(status, trial) === findLastAction(before, trial))
-    return failWith(
-      `the cluster cannot stop ${id} on ${standby}; "crm_resource --why -r ${id}" has the reason`,
-    );
-  const streams = (node: string | undefined): boolean =>
-    node !== undefined &&
-    findInstance(status, id, node) !== undefined &&
-    isStreaming(readState(status, server, node));
-  return streams(standby) && streams(findRecord(status, server)?.standby);
-}
-
-async function awaitTrial(client: ProcedureClient, trial: Trial): Promise<true | Failure> {
-  const { id, server, primary, standby } = trial;
-  for (const end = client.elapsedMs() + TRIAL_MS; ; await client.sleep(POLL_MS)) {
-    const status = readClusterStatus(await client.readInput());
-    const describe = (node: string): string => `${node} (${readState(status, server, node)})`;
-    const refuse = (reason: string): Failure =>
-      failWith(`${reason}\n${id} was not restarted on ${describe(primary)}`);
-    const verdict = judgeTrial(status, trial);
-    if (isExpectedFailure(verdict)) return refuse(verdict.message);
-    if (client.isInterrupted()) return refuse(`interrupted; the cluster completes the restart on ${standby}`);
-    if (verdict) return true;
-    if (client.elapsedMs() > end)
-      return refuse(
-        `${describe(standby)} cannot take over after ${TRIAL_MS / 1000} s: see "crm cluster health"`,
-      );
-  }
-}
-
-/** Such a standby would stream again only after its delay. */
-async function isDelayed(client: ProcedureClient, server: string, node: string): Promise<boolean> {
-  const name = nameAttributes(server).report;
-  const reply = await client.request({ kind: 'attribute', operation: 'query', name, node: nodeName(node) });
-  const [entry] = (reply.ok && reply.output?.children) || [];
-  return JSON.parse((entry && attribute(entry, 'value')) || '{}').isDelayed === true;
-}
-
-/** Returns why there is no trial, or its result. */
-async function runTrial(
-  client: ProcedureClient,
-  { id, server, primary }: AuditedPrimary,
-): Promise<string | true | Failure> {
-  const before = readClusterStatus(await client.readInput());
-  // The restart itself refuses an unmanaged database.
-  if (checkRestart(before, { resource: id }) !== undefined) return true;
-  const standby = findRecord(before, server)?.standby;
-  const call = createRestartCall(before.cib, { resource: id, node: standby });
-  if (standby === undefined || call === undefined || findInstance(before, id, standby) === undefined)
-    return 'it has no synchronous standby';
-  if (await isDelayed(client, server, standby)) return `its synchronous standby ${standby} is delayed`;
-  const reply = await client.request({ kind: 'cib', ...call });
-  if (!reply.ok && reply.refusal === 'denied') return 'you may not restart a single copy';
-  if (!reply.ok) return failWith(`cannot restart ${id} on ${standby}: ${reply.message}`);
-  client.report(`Restarting ${id} on the standby ${standby} first`);
-  return awaitTrial(client, { id, server, primary, standby, before });
-}
 
 /** The trial on a standby would miss an error that only the primary has. */
 function findSettingErrors(facts: Audited & HostFacts): readonly string[] | undefined {
@@ -136,7 +21,7 @@ export async function tryStandbyFirst(
   database: AuditedPrimary,
   { isForced }: { readonly isForced: boolean },
 ): Promise<boolean> {
-  const { id, primary, facts } = database;
+  const { id, facts } = database;
   const warn = (reason: string): void =>
     session.warn(
       `no standby of ${id} is restarted first, because ${reason}; a wrong setting stops all copies`,
@@ -146,12 +31,10 @@ export async function tryStandbyFirst(
     return true;
   }
   const errors = isExpectedFailure(facts) ? undefined : findSettingErrors(facts);
-  if (errors !== undefined)
-    return session.error(
-      [`${id} was not restarted, because the settings on ${primary} have an error`, ...errors].join(': '),
-    );
+  if (errors !== undefined) return session.error(describeSettingErrors(database, errors));
   return withClient(session, async client => {
-    const result = await runTrial(client, database);
+    const refusal = isExpectedFailure(facts) ? await checkReportedSettings(client, database) : undefined;
+    const result = refusal ?? (await runTrial(client, database));
     if (typeof result !== 'string') return session.accept(result) ?? false;
     warn(result);
     return confirmOnTerminal(session, 'Restart all copies');

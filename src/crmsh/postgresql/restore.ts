@@ -1,8 +1,10 @@
 /** `crm script run postgresql-restore`: observes and acts for the decisions of `planning/procedures/database-restore.ts`. */
+
 import { type ProcedureClient, performWrite } from '../../client/procedure.ts';
 import { ObservationError, runSteps } from '../../client/procedure-runner.ts';
 import { assert } from '../../core/base/assert.ts';
 import { type Failure, failWith, isExpectedFailure } from '../../core/base/failure.ts';
+import { findRecord } from '../../core/postgresql/record.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import {
   describeOldData,
@@ -24,7 +26,6 @@ import {
   type Copy,
   type Database,
   describeReplacement,
-  findRecord,
   giveUpCopies,
   isCurrent,
   listOnlineHosts,
