@@ -12,7 +12,7 @@ import { writeSideFile } from './data-folder.ts';
 import { prependDurably, readText } from './files.ts';
 import { includeRoleFile } from './hand-start.ts';
 import type { Instance } from './instance.ts';
-import { readConfigured, runProgram } from './programs.ts';
+import { ProgramTimeout, readConfigured, runProgram } from './programs.ts';
 import { PSQL } from './queries.ts';
 import { reloadServer } from './server.ts';
 import { formatSource, REPLICATION_ROLE } from './settings.ts';
@@ -51,6 +51,7 @@ function formatPeer(peer: string): string {
 
 export function grantAccess(instance: Instance, { password, address, peers }: Access): void {
   writeSideFile(instance, 'pgpass', `*:*:*:${REPLICATION_ROLE}:${password}\n`);
+  // 0.7.0 announces this address.
   writeSideFile(instance, 'address', `${address}\n`);
   includeRoleFile(instance);
   const hasSettings = existsSync(join(instance.configuration, 'postgresql.conf'));
@@ -69,12 +70,13 @@ export function grantAccess(instance: Instance, { password, address, peers }: Ac
 }
 
 /** Connects as a standby does. Returns the server's refusal, or the error of the network. */
-export function findRefusal(instance: Instance, primary: Address): string | undefined {
+export function findRefusal(instance: Instance, primary: Address, timeoutMs = 20_000): string | undefined {
   const connection = `${formatSource(instance, primary, 'pacemaker check')} replication=true connect_timeout=10`;
   try {
-    runProgram(instance, [...PSQL, connection], { input: 'IDENTIFY_SYSTEM;' });
+    runProgram(instance, [...PSQL, connection], { input: 'IDENTIFY_SYSTEM;', timeoutMs });
     return undefined;
   } catch (error) {
+    if (error instanceof ProgramTimeout) return `no answer within ${timeoutMs / 1000} s`;
     return describeError(error).replace('psql: error: ', '');
   }
 }

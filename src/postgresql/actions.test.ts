@@ -335,18 +335,6 @@ test('a primary with a full disk stays if its standby has no room either, and it
   assert.equal(findPostmaster(db.context.instance), undefined);
 });
 
-test('a primary that hangs fails, and does not get its score back before its demotion', async context => {
-  const db = await startPrimary(context);
-  db.record += ' standby=b';
-  db.peers = [{ node: 'b', state: 'standby', hasRoom: true }];
-  assert.equal(await monitor(db.context), OCF.runningPromoted);
-  db.context.run.update({ silentSince: uptime() - 61 });
-  assert.equal(await monitor(db.context), OCF.failedPromoted);
-  db.meta = { notify_type: 'pre', notify_operation: 'demote', notify_promote_uname: 'b' };
-  await notify(db.context);
-  assert.equal(readScore(db), SCORES.never);
-});
-
 test('rewound data whose server ends in its recovery need a copy, which waits for the pause after the last repair', async context => {
   const db = createCopy(context);
   setPrimary(db);

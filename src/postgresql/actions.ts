@@ -22,11 +22,10 @@ import { moveDurably } from './files.ts';
 import { returnTimelines } from './free-timeline.ts';
 import { deleteRole } from './hand-start.ts';
 import { rememberWalFolder } from './layout.ts';
-import { attempt, logDecision } from './log.ts';
+import { attempt, log, logDecision } from './log.ts';
 import { addAccepted, findManualWork, noticeNewData } from './manual-work.ts';
 import { disownRestart, noticeOutsideRun } from './outside-run.ts';
 import { promoteServer, reportPrimary, tendPrimary } from './primary.ts';
-import { ProgramTimeout } from './programs.ts';
 import { readServerFacts } from './queries.ts';
 import { findNewTarget, rememberTargets } from './recovery-targets.ts';
 import { checkSameData, rememberData, rememberStop } from './replaced-data.ts';
@@ -36,17 +35,17 @@ import {
   findPostmaster,
   hasRecoverySignal,
   hasStandbySignal,
+  killServer,
   listServerProcesses,
   startServer,
   stopServer,
   usesAgentSettings,
   writeStandbySignal,
 } from './server.ts';
+import { HANG_REASON, isHung, recordSilence } from './silence.ts';
 import { observeStandby, setSource, tendStandby } from './standby.ts';
 import { describeLostTablespace, rememberTablespaces } from './tablespaces.ts';
 
-/** A server that neither answers nor refuses a connection for this time has failed. */
-const HANG_SECONDS = 60;
 /** An announced stop that has not happened by then was cancelled. */
 const LEAVING_SECONDS = 60;
 
@@ -54,6 +53,11 @@ const STARTED_OUTSIDE = 'PostgreSQL was started outside of the cluster';
 
 const hasSuccessor = ({ peers, record }: Reading): boolean =>
   peers.some(({ node, hasRoom }) => node === record?.standby && hasRoom);
+
+async function canFailOver({ cluster }: Context): Promise<boolean> {
+  const reading = await cluster.read().catch(() => undefined);
+  return reading !== undefined && hasSuccessor(reading);
+}
 
 function findDiskFault({ instance }: Context): string | undefined {
   const folder = findFullFolder(instance);
@@ -75,6 +79,7 @@ async function withdrawUnlessRecorded({ cluster, node }: Context): Promise<void>
  */
 async function tend(context: Context, occasion: Occasion = {}): Promise<boolean> {
   const { instance, run, cluster } = context;
+  const begin = uptime();
   await attempt(() => addAccepted(instance, []));
   await attempt(() => rememberTablespaces(instance));
   try {
@@ -91,15 +96,10 @@ async function tend(context: Context, occasion: Occasion = {}): Promise<boolean>
     run.update({ silentSince: undefined });
     return isSettled;
   } catch (error) {
-    await attempt(() =>
-      run.update({
-        silentSince: error instanceof ProgramTimeout ? (run.state?.silentSince ?? uptime()) : undefined,
-      }),
-    );
+    const isSilent = await recordSilence(context, error, begin).catch(() => false);
     const state = formatState('hindered', describeError(error));
     await attempt(() => cluster.publish({ state }));
-    if (error instanceof ProgramTimeout && !isPromoted(context))
-      await attempt(() => withdrawUnlessRecorded(context));
+    if (isSilent && !isPromoted(context)) await attempt(() => withdrawUnlessRecorded(context));
     await attempt(() => logDecision(context, 'state', state));
     return false;
   }
@@ -193,7 +193,19 @@ async function shutDown(context: Context): Promise<void> {
   run.clear();
 }
 
+/**
+ * Ends a hung server as a crash would, which loses no commit. A clean shutdown would wait for minutes, and if it succeeded, the same
+ * host would be promoted again. A primary without a successor is promoted again anyway, so it gets the time to write its buffers.
+ */
+async function killIfHung(context: Context): Promise<void> {
+  if (!isHung(context) || (isPromoted(context) && !(await canFailOver(context)))) return;
+
+  log(context.instance, `the server is killed: ${HANG_REASON}`);
+  await killServer(context.instance);
+}
+
 async function stop(context: Context): Promise<number> {
+  await attempt(() => killIfHung(context));
   await shutDown(context);
   await attempt(() => rememberStop(context));
   await attempt(() => publishStop(context));
@@ -213,6 +225,7 @@ async function promote(context: Context): Promise<number> {
 /** A primary becomes a standby only by a restart. After a failure, a stop follows in its place. */
 async function demote(context: Context): Promise<number> {
   const { instance } = context;
+  await killIfHung(context);
   if (findPostmaster(instance) === undefined || findDiskFault(context) !== undefined) return stop(context);
   if (isPromoted(context) || !hasStandbySignal(instance)) await shutDown(context);
   return start(context);
@@ -246,7 +259,16 @@ async function monitor(context: Context): Promise<number> {
       state && `PostgreSQL has ended: see ${instance.log}`,
     );
   }
+  return tendInMonitor(context, { isProbe });
+}
+
+async function tendInMonitor(context: Context, { isProbe }: { readonly isProbe: boolean }): Promise<number> {
   const isSettled = await tend(context, { mayRepair: !isProbe });
+
+  // The verdict follows the query, so that a server that answers again has not failed.
+  if (isHung(context))
+    return fail(context, isPromoted(context) ? OCF.failedPromoted : OCF.unknownError, HANG_REASON);
+
   if (isSettled && !isProbe) context.onSettled?.();
   return isPromoted(context) ? OCF.runningPromoted : OCF.ok;
 }
@@ -260,20 +282,16 @@ async function resume(context: Context): Promise<void> {
 }
 
 async function findFailure(context: Context, isPrimary: boolean): Promise<string | undefined> {
-  const { instance, run, cluster } = context;
-  const { state } = run;
-  if (state === undefined || !usesAgentSettings(context)) return STARTED_OUTSIDE;
+  const { instance, run } = context;
+  if (run.state === undefined || !usesAgentSettings(context)) return STARTED_OUTSIDE;
   if (isPrimary && !isPromoted(context))
     return 'PostgreSQL was promoted outside of the cluster, or its standby.signal was deleted';
-  if (uptime() > (state.silentSince ?? uptime()) + HANG_SECONDS)
-    return `PostgreSQL has not answered for ${HANG_SECONDS} s`;
   // A standby with a full disk can recover without a restart.
   if (!isPrimary) return isRepairing(context) ? undefined : describeLostTablespace(instance);
   const fault = findDiskFault(context);
   if (fault === undefined) return undefined;
   // Without a successor, a primary that can still read is better than none.
-  const reading = await cluster.read().catch(() => undefined);
-  return reading !== undefined && hasSuccessor(reading) ? fault : undefined;
+  return (await canFailOver(context)) ? fault : undefined;
 }
 
 async function notify(context: Context): Promise<number> {
@@ -290,7 +308,7 @@ async function notify(context: Context): Promise<number> {
   } else if (event === 'pre-demote') {
     const [successor] = listNodes('promote');
     // A primary that has failed must not get its score back.
-    if (successor !== undefined && (await findFailure(context, true)) === undefined)
+    if (successor !== undefined && !isHung(context) && (await findFailure(context, true)) === undefined)
       await tend(context, { successor });
   } else if (event.endsWith('stop') && !listNodes('stop').includes(context.node)) {
     run.update({

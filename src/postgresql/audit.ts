@@ -1,10 +1,10 @@
 /** What the set-up and the health check on a host, beyond the state of its copy. It changes nothing. */
 import { findRestoreCommand } from './archive-commands.ts';
-import { listCronJobs } from './cron-jobs.ts';
 import { hasUsableData } from './data-folder.ts';
 import { listMisreadLines, readServerEnvironment, selectUnsaved } from './environment.ts';
 import { lacksRoleInclude } from './hand-start.ts';
 import type { Instance } from './instance.ts';
+import { readOwnEntry } from './own-address.ts';
 import { auditSettings, type SettingsAudit } from './settings-audit.ts';
 import { unlessUnreadable } from './settings-file.ts';
 import { listMissingTablespaces } from './tablespaces.ts';
@@ -13,7 +13,8 @@ import { listUnloggedTables } from './unlogged-tables.ts';
 
 export interface Audit extends SettingsAudit {
   readonly starters: readonly Starter[];
-  readonly cronJobs: readonly string[];
+  /** The shell of 0.7.0 fails without this list. */
+  readonly cronJobs: readonly never[];
   /** The names of the variables that the set-up would save. */
   readonly unsavedVariables: readonly string[];
   readonly unloggedTables: readonly string[];
@@ -25,6 +26,8 @@ export interface Audit extends SettingsAudit {
   readonly variables: readonly string[];
   /** Such as `FILE, line 2`. A host of 0.6.0 sends none. */
   readonly misreadLines?: readonly string[];
+  /** That of the host's first link. A host of 0.7.0 sends none. */
+  readonly address?: string | undefined;
 }
 
 export function auditHost(instance: Instance): Audit {
@@ -33,7 +36,7 @@ export function auditHost(instance: Instance): Audit {
   return {
     ...settings,
     starters,
-    cronJobs: listCronJobs(instance),
+    cronJobs: [],
     unsavedVariables: Object.keys(selectUnsaved(instance, findVariables(instance, starters))),
     unloggedTables: listUnloggedTables(instance),
     missingTablespaces: hasUsableData(instance) ? listMissingTablespaces(instance) : [],
@@ -41,5 +44,6 @@ export function auditHost(instance: Instance): Audit {
     cannotReadArchive: settings.archives && !unlessUnreadable(() => findRestoreCommand(instance)),
     variables: settings.archives ? Object.keys(readServerEnvironment(instance)) : [],
     misreadLines: listMisreadLines(instance),
+    address: readOwnEntry()?.address,
   };
 }

@@ -30,6 +30,8 @@ interface ClusterOptions {
   readonly isFile: boolean;
 }
 
+export class ClusterSilence extends Error {}
+
 export class Cluster {
   readonly #options: ClusterOptions;
   /** The attributes of the local node, as last read. */
@@ -52,7 +54,7 @@ export class Cluster {
     const reply = await this.#options.request(request);
     if (reply.ok) return reply.output;
     if (reply.refusal === 'no-such-object' || (this.isFile && request.kind !== 'cib')) return undefined;
-    throw new Error(`the cluster does not answer: ${reply.message}`);
+    throw new ClusterSilence(`the cluster does not answer: ${reply.message}`);
   }
 
   async #select(xpath: string): Promise<readonly XmlElement[]> {

@@ -2,6 +2,7 @@
  * The start of psql costs more than all other work of a monitor. So the usual case, a local login without a password and statements
  * that succeed, uses the server's protocol directly: see "Frontend/Backend Protocol" in PostgreSQL's manual. psql handles every other case.
  */
+import { once } from 'node:events';
 import { readSync, writeSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -52,6 +53,12 @@ function formatRow(body: Buffer): string {
   return `${values.join('|')}\n`;
 }
 
+class RefusedLogin extends Error {}
+
+/** A request for a password, or an error of the class 28: "invalid authorization specification". */
+const refusesLogin = ({ type, body }: Message): boolean =>
+  (type === 'R' && body.readInt32BE() !== 0) || (type === 'E' && body.includes('\0C28'));
+
 /** Blocks the process like a run of psql. The socket of Node.js does not block, so each read is repeated after a pause. */
 class Exchange {
   readonly #descriptor: number;
@@ -69,7 +76,8 @@ class Exchange {
     if (writeSync(this.#descriptor, message) < message.length) throw new Error('the request is too long');
     let rows = '';
     for (let { type, body } = this.#readMessage(); type !== 'Z'; { type, body } = this.#readMessage()) {
-      if (type === 'E' || (type === 'R' && body.readInt32BE() !== 0)) throw new Error('the server refuses');
+      if (refusesLogin({ type, body })) throw new RefusedLogin();
+      if (type === 'E') throw new Error('the server refuses');
       if (type === 'D') rows += formatRow(body);
     }
     return rows;
@@ -108,19 +116,16 @@ class Exchange {
   }
 }
 
-/**
- * Returns the output of `psql -At`, or nothing if psql must run the statements: so they must change nothing. Throws only at the timeout.
- * The server takes the effective user of this process for the one who logs in.
- */
-export function queryDirectly(
-  login: Login,
-  statements: readonly string[],
-  timeoutMs: number,
-): string | undefined {
-  if (!login.host.startsWith('/')) return undefined;
-  const deadline = performance.now() + timeoutMs;
+type Place = Pick<Login, 'host' | 'port'>;
+
+const isSocket = ({ host }: Place): boolean => host.startsWith('/');
+
+const openSocket = ({ host, port }: Place) => connect(join(host, `.s.PGSQL.${port}`)).on('error', () => {});
+
+/** The server takes the effective user of this process for the one who logs in. */
+function runStatements(login: Login, statements: readonly string[], deadline: number): string {
   // Node.js connects a local socket before it returns, but has no public name for its descriptor.
-  const socket = connect(join(login.host, `.s.PGSQL.${login.port}`)).on('error', () => {});
+  const socket = openSocket(login);
   try {
     const { fd } = Reflect.get(socket, '_handle');
     const exchange = new Exchange(fd, deadline);
@@ -128,9 +133,48 @@ export function queryDirectly(
     const rows = statements.map(statement => exchange.request(encodeMessage('Q', `${statement}\0`)));
     writeSync(fd, encodeMessage('X', ''));
     return rows.join('');
+  } finally {
+    socket.destroy();
+  }
+}
+
+/** Returns the output of `psql -At`, or nothing if psql must run the statements: so they must change nothing. Throws only at the timeout. */
+export function queryDirectly(
+  login: Login,
+  statements: readonly string[],
+  timeoutMs: number,
+): string | undefined {
+  if (!isSocket(login)) return undefined;
+
+  const deadline = performance.now() + timeoutMs;
+  try {
+    return runStatements(login, statements, deadline);
   } catch {
     if (performance.now() < deadline) return undefined;
     throw new ProgramTimeout(`PostgreSQL has not answered within ${timeoutMs / 1000} s`);
+  }
+}
+
+/** Whether the login rules of the server reject this login, or demand a password for it. */
+export function isLoginRefused(login: Login, timeoutMs: number): boolean {
+  try {
+    if (isSocket(login)) runStatements(login, [], performance.now() + timeoutMs);
+    return false;
+  } catch (error) {
+    return error instanceof RefusedLogin;
+  }
+}
+
+/** Whether the kernel refuses a connection because the server has not accepted the earlier ones. */
+export async function hasFullQueue(place: Place): Promise<boolean> {
+  if (!isSocket(place)) return false;
+
+  const socket = openSocket(place);
+  try {
+    await once(socket, 'connect');
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EAGAIN';
   } finally {
     socket.destroy();
   }

@@ -11,7 +11,7 @@ import { listFolder } from './files.ts';
 import { type Instance, resolveLinks } from './instance.ts';
 import { findManualWork, isOnlyGivenUp } from './manual-work.ts';
 import { readConfigured, runProgram } from './programs.ts';
-import { query, readServerFacts } from './queries.ts';
+import { describeRefusedLogin, query, readServerFacts } from './queries.ts';
 import {
   disablesArchive,
   listUnarchivedPaths,
@@ -41,6 +41,8 @@ export interface CopyFacts {
   readonly password: string | undefined;
   /** They do not count for data that are replaced. */
   readonly problems: readonly string[];
+  /** The login rules of the running server shut the agent out. It is among the problems, too. */
+  readonly refusedLogin?: string | undefined;
   /** The folder beside the data. */
   readonly side?: string;
   /** Otherwise postgresql.conf is in the data folder. */
@@ -153,7 +155,9 @@ export function inspectCopy(instance: Instance, pgdata: string): CopyFacts {
   const hasData = hasUsableData(instance) || isManual;
   // The role is first: a recovery that ends meanwhile must not look like one that has failed.
   const role = findRole(instance);
-  const observed = hasData ? attempt(() => observeData(instance)) : undefined;
+  const refusedLogin = attempt(() => describeRefusedLogin(instance));
+  if (refusedLogin !== undefined) problems.push(refusedLogin);
+  const observed = hasData && refusedLogin === undefined ? attempt(() => observeData(instance)) : undefined;
   if (hasData)
     attempt(() => {
       checkDataFolder(instance);
@@ -176,6 +180,7 @@ export function inspectCopy(instance: Instance, pgdata: string): CopyFacts {
     ...observed,
     mark: readMark(instance),
     password: readPassword(instance),
+    refusedLogin,
     side: instance.side,
     hasSeparateSettings: instance.configuration !== instance.data,
     isManual,

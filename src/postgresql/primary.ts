@@ -23,6 +23,7 @@ import type { Instance } from './instance.ts';
 import { findNewestKept } from './kept-folders.ts';
 import { attempt, log, logDecision } from './log.ts';
 import { claimTimeline } from './outside-run.ts';
+import { findOwnAddress } from './own-address.ts';
 import { waitUntil } from './programs.ts';
 import { endRecovery } from './promotion.ts';
 import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
@@ -138,7 +139,8 @@ export function reportPrimary(context: Context, facts: ServerFacts): Report {
     archivedLsn: findArchivedLsn(instance, facts),
     backlog: reportBacklog(instance),
     logicalSlots: facts.logicalSlots,
-    address: { host: readText(getSidePath(instance, 'address'))?.trim() ?? node, port },
+    settingsError: facts.settingsError ?? undefined,
+    address: { host: findOwnAddress(context), port },
   };
   // A commit is confirmed when the awaited standby has it, and without one when the local disk has it.
   const lsn =

@@ -1,11 +1,12 @@
 /** Queries the local server. A replication connection does not count for `max_connections`, so it also works when all are in use. */
 
+import { describeError } from '../core/base/failure.ts';
 import type { PlacedReport } from '../core/postgresql/decision.ts';
 import { type Position, parseLsn } from '../core/postgresql/position.ts';
 import { readTimelines } from './data-folder.ts';
-import { type Login, queryDirectly } from './direct-query.ts';
+import { isLoginRefused, type Login, queryDirectly } from './direct-query.ts';
 import type { Instance } from './instance.ts';
-import { runProgram } from './programs.ts';
+import { readConfigured, runProgram } from './programs.ts';
 import { findPostmaster } from './server.ts';
 import { formatConnection, formatSource } from './settings.ts';
 
@@ -36,6 +37,24 @@ export const query = (instance: Instance, input: string, timeoutMs = QUERY_TIMEO
     input,
     timeoutMs,
   });
+
+/** The reason and the remedy, if the login rules of a running server shut the agent out. */
+export function describeRefusedLogin(instance: Instance): string | undefined {
+  const postmaster = findPostmaster(instance);
+  if (!postmaster?.isReady) return undefined;
+  if (!isLoginRefused(findLocalLogin(instance, QUERY_TIMEOUT_MS), QUERY_TIMEOUT_MS)) return undefined;
+
+  try {
+    // psql can have a password in the account's .pgpass.
+    query(instance, 'SELECT');
+    return undefined;
+  } catch (error) {
+    const reason = describeError(error).replace(/^psql: error: .*? failed: /, '');
+    const rule = `local postgres ${instance.account.name} peer`;
+    const remedy = `add "${rule}" as the first line of ${readConfigured(instance, 'hba_file')}, and reload the server with "kill -HUP ${postmaster.pid}"`;
+    return `PostgreSQL refuses the login of the agent (${reason}): ${remedy}`;
+  }
+}
 
 export const formatRepairSource = (instance: Instance, { node, address }: PlacedReport): string =>
   formatSource(instance, address ?? { host: node, port: 5432 }, 'pacemaker repair');
@@ -94,6 +113,8 @@ export interface ServerFacts {
   readonly archiveMode: string;
   /** The last file for which the archiver has failed. */
   readonly failedFile: string | null;
+  /** Of a primary that cannot reload its settings: the place of the error, whose text can quote a password. */
+  readonly settingsError: string | null;
   readonly standbyNames: string;
   readonly source: string;
   readonly port: number;
@@ -118,6 +139,9 @@ const FACTS = `SELECT jsonb_build_object(
   'logicalSlots', ARRAY(SELECT slot_name FROM pg_get_replication_slots() WHERE slot_type = 'logical' AND NOT temporary),
   'archiveMode', current_setting('archive_mode'),
   'failedFile', (pg_stat_get_archiver()).last_failed_wal,
+  'settingsError', CASE WHEN NOT pg_is_in_recovery() THEN (
+    SELECT min(format('line %s of %s', sourceline, sourcefile)) FILTER (WHERE error IS NOT NULL)
+    FROM pg_show_all_file_settings() HAVING NOT bool_or(applied)) END,
   'standbyNames', current_setting('synchronous_standby_names'),
   'source', current_setting('primary_conninfo'),
   'port', current_setting('port')::int,

@@ -26,6 +26,12 @@ interface RunState {
   /** Standbys that are about to stop. */
   readonly leaving?: { readonly nodes: readonly string[]; readonly until: number } | undefined;
   readonly silentSince?: number | undefined;
+  /** Of a primary: where its standbys connect. */
+  readonly address?: { readonly host: string; readonly until: number };
+  /** Of a standby that does not stream: the address of its primary, the time of the next trial, and the error of the last one. */
+  readonly disconnection?:
+    | { readonly host: string; readonly next: number; readonly error?: string | undefined }
+    | undefined;
   /** The last sign of progress of a server that accepts no connections yet. */
   readonly recovery?: { readonly sign: string; readonly since: number };
   readonly repair?: Leader | undefined;

@@ -205,8 +205,10 @@ export async function stopServer(instance: Instance, patienceMs: number): Promis
       return !belongsTo(instance.data, readProcess(postmaster.pid));
     }, timeoutMs);
   }
-  await killAll(() => listServerProcesses(instance));
+  await killServer(instance);
 }
+
+export const killServer = (instance: Instance): Promise<void> => killAll(() => listServerProcesses(instance));
 
 /** The timeout of the action limits the wait for a process that hangs in the kernel. */
 export async function killAll(list: () => readonly ProcessEntry[]): Promise<void> {

@@ -21,6 +21,8 @@ export interface SettingsAudit {
   readonly loginRules?: Digests | undefined;
   /** Of a running server: pg_hba.conf has lines for the role of the replication. */
   readonly admitsPeers?: boolean | undefined;
+  /** The addresses in those lines. Absent if a line has a name or a whole network, and on a host of 0.7.0. */
+  readonly peerAddresses?: readonly string[] | undefined;
   /** Of a running server: the places of the login rules with which it would not start again. Their errors can quote a password. */
   readonly refusedRules?: readonly string[] | undefined;
   /** Their value in the files does not apply before a restart. */
@@ -67,6 +69,8 @@ const READ_FILES = `SELECT jsonb_build_object(
   'lines', ARRAY(SELECT jsonb_build_object('file', sourcefile, 'name', lower(name), 'value', setting)
     FROM pg_file_settings WHERE name IS NOT NULL ORDER BY seqno),
   'admitsPeers', EXISTS (SELECT FROM pg_hba_file_rules WHERE ${IS_PEER_RULE}),
+  'peerAddresses', (SELECT jsonb_agg(address) FROM pg_hba_file_rules WHERE ${IS_PEER_RULE}
+    HAVING bool_and(coalesce(netmask ~ '^(255.){3}255$|^(ffff:){7}ffff$', false))),
   'refusedRules', ARRAY(${LIST_REFUSED_RULES}),
   'logins', jsonb_build_object(
     'pg_hba.conf', ${formatDigest(
@@ -79,6 +83,7 @@ SELECT jsonb_agg(jsonb_build_object('name', name, 'source', source)) FROM pg_set
 interface Files {
   readonly lines: readonly { readonly file: string; readonly name: string; readonly value: string }[];
   readonly admitsPeers: boolean;
+  readonly peerAddresses: readonly string[] | null;
   readonly refusedRules: readonly string[];
   readonly logins: Digests;
   readonly pending: readonly { readonly name: string; readonly source: string }[];
@@ -127,6 +132,7 @@ export function auditSettings(instance: Instance): SettingsAudit {
     furtherSettings: files && digestSharedLines(files),
     loginRules: files?.logins,
     admitsPeers: files?.admitsPeers,
+    peerAddresses: files?.peerAddresses ?? undefined,
     refusedRules: files?.refusedRules,
     pendingSettings: pending.map(({ name }) => name),
     loweredLimits,

@@ -2,7 +2,7 @@
 
 import { uptime } from 'node:os';
 import { isExpectedFailure } from '../core/base/failure.ts';
-import { formatState, NO_SERVER, NOT_CONNECTED, SCORES } from '../core/postgresql/attributes.ts';
+import { formatState, NO_SERVER, SCORES } from '../core/postgresql/attributes.ts';
 import {
   type Address,
   type Course,
@@ -18,6 +18,7 @@ import { reportBacklog } from './backlog.ts';
 import type { Reading } from './cluster.ts';
 import type { Context, Occasion } from './context.ts';
 import { deleteSideFiles, hasUsableData, isDiskFull, readControl, readMark } from './data-folder.ts';
+import { describeDisconnection, tryConnection } from './disconnection.ts';
 import { MEGABYTE } from './files.ts';
 import { rememberTaken } from './free-timeline.ts';
 import { saveRole } from './hand-start.ts';
@@ -157,6 +158,9 @@ export async function tendStandby(context: Context, { mayRepair }: Occasion = {}
     });
     return false;
   }
+  const needsWal = facts !== undefined && !facts.isStreaming && facts.recoveryWait !== 'RecoveryApplyDelay';
+  if (primary === undefined || !needsWal) run.update({ disconnection: undefined });
+  else if (mayRepair) tryConnection(context, primary);
   const { score, state } = judge(context, view, course, facts);
   await cluster.publish({ report, kept: findNewestKept(instance), score, state });
   logDecision(context, 'state', state);
@@ -216,7 +220,10 @@ function judge(
   if (!facts.isStreaming) {
     // The server connects only when it needs more WAL.
     const cause = facts.recoveryWait === 'RecoveryApplyDelay' ? ' until it has applied its delayed WAL' : '';
-    return { score, state: formatState(condition, `${NOT_CONNECTED} ${course.primary.node}${cause}`) };
+    return {
+      score,
+      state: formatState(condition, `${describeDisconnection(context, course.primary)}${cause}`),
+    };
   }
   const { lsn, timeline } = course.primary.position;
   // A delayed standby is meant to apply its WAL late.

@@ -8,12 +8,12 @@ import { unlessUnreadable } from './settings-file.ts';
 
 export const STARTS_SERVER =
   /bin\/post(?:gres|master)(?![\w./-])(?! +-[CV])|\bpost(?:gres|master) +-D|\bpg_ctl(?:cluster)?\b.*\b(?:re)?start\b|\bsystemctl\b.* (?:re)?start +postgresql@/;
-const MAX_SCRIPT_BYTES = 65_536;
+const MAX_FILE_BYTES = 65_536;
 
 export function readSmallFile(path: string): string {
   const read = (): string => {
     const entry = statSync(path);
-    return entry.isFile() && entry.size <= MAX_SCRIPT_BYTES ? readFileSync(path, 'utf8') : '';
+    return entry.isFile() && entry.size <= MAX_FILE_BYTES ? readFileSync(path, 'utf8') : '';
   };
   return runAsRoot(() => unlessUnreadable(read)) ?? '';
 }
@@ -24,12 +24,6 @@ export const expandHome = (path: string): string =>
     const { stdout } = spawnSync('getent', ['passwd', '--', name], { encoding: 'utf8' });
     return stdout?.split(':')[5] ?? word;
   });
-
-/** Adds the text of the scripts that the command names. */
-export function withScripts(command: string): string {
-  const scripts = [...new Set(command.match(/\/[^\s;'"]+/g))].map(readSmallFile);
-  return [command, ...scripts.filter(text => text.startsWith('#!'))].join('\n').replace(/^\s*#.*/gm, '');
-}
 
 /** `values` are those of the command's variables. */
 export function namesCopy(

@@ -37,7 +37,7 @@ for (const [title, name, text, expected] of [
   ['of another database', 'postgresql', 'Environment=PGDATA=@@/data2', 'ignored'],
   ['that runs another process', 'postgresql', `${SYSCONFIG}\nMainPID=1`, 'reported'],
   ['with the data in its command', 'db', 'ExecStartEx=/opt/bin/postgres -D@@/data', 'reported'],
-  ['with a script', 'local', 'ExecStartEx=@@/script', 'reported'],
+  ['whose script alone names the data', 'local', 'ExecStartEx=@@/script', 'ignored'],
   ['of a backup', 'postgresql-backup', 'ExecStartEx=/bin/su postgres -c backup @@/data', 'ignored'],
   ['of an exporter', 'exporter', `ExecStartEx=/bin/postgres_exporter\n${SYSCONFIG}`, 'ignored'],
 ])

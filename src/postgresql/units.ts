@@ -15,7 +15,7 @@ import { listFolder, readText, writeDurably } from './files.ts';
 import type { Instance } from './instance.ts';
 import { getLastLines } from './programs.ts';
 import { findPostmaster } from './server.ts';
-import { expandHome, namesCopy, readSmallFile, STARTS_SERVER, withScripts } from './start-commands.ts';
+import { expandHome, namesCopy, readSmallFile, STARTS_SERVER } from './start-commands.ts';
 
 export interface Starter {
   readonly name: string;
@@ -72,12 +72,10 @@ function readUnitVariables(unit: UnitProperties): Variables {
 
 /** A backup or an exporter names the data, too. So the unit must also start a server. */
 function startsData(instance: Instance, unit: UnitProperties): boolean {
-  const command = withScripts(
-    unit
-      .listCommands('ExecStart')
-      .map(({ program, words }) => [program, ...words.slice(1)].join(' '))
-      .join('\n'),
-  );
+  const command = unit
+    .listCommands('ExecStart')
+    .map(({ program, words }) => [program, ...words.slice(1)].join(' '))
+    .join('\n');
   if (!OF_DISTRIBUTION.test(unit.getText('Id')) && !STARTS_SERVER.test(command)) return false;
   return namesCopy(instance, command, Object.values(readUnitVariables(unit)));
 }

@@ -33,6 +33,12 @@ for (const [title, change, expected] of [
   ],
   ['no lines for the standbys', { admitsPeers: false }, /on b: pg_hba.conf lacks .*script run postgresql/],
   [
+    'the line for the former address of its peer',
+    { peerAddresses: ['2001:db8::9'] },
+    /on b: pg_hba.conf lacks the line .* a \(2001:DB8:0::1\); "crm script run postgresql"/,
+  ],
+  ['the line for its peer', { peerAddresses: ['2001:db8::1'], address: '2001:db8::2' }, /^$/],
+  [
     'other login rules',
     { loginRules: { 'pg_hba.conf': '2' } },
     /^WARNING: postgresql: the rules of pg_hba.conf differ between a and b[^\n]*\n$/,
@@ -46,6 +52,7 @@ for (const [title, change, expected] of [
 ] as const)
   test(`the health of a host with ${title}`, async () => {
     const hosts = new DatabaseHosts();
+    hosts.copies.a.audit = { ...AUDIT, address: '2001:DB8:0::1' };
     hosts.copies.b.audit = { ...AUDIT, ...change };
     const { session, takeErrors } = hosts.createSession();
     await auditDatabases(session, hosts.status, [{ name: 'a' }, { name: 'b', host: 'b' }]);

@@ -1,4 +1,6 @@
 /** Warnings that need a look at the hosts of a database: for the health, and before a restart. */
+import { isIP, SocketAddress } from 'node:net';
+import { listRunningDatabases, type RunningDatabase } from '../../client/standby-trial.ts';
 import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
 import { adviseOnFork, listDatabases } from '../../core/health/postgresql.ts';
 import { AGENT } from '../../core/postgresql/attributes.ts';
@@ -60,9 +62,6 @@ export function describeStarter({ name, isEnabled, dependents }: Starter): reado
   ];
 }
 
-export const describeCronJob = (place: string): string =>
-  `the job of cron in ${place} starts PostgreSQL, which can become a second primary; delete that job`;
-
 const auditCopies = (session: Session, hosts: readonly ClusterHost[], { xml }: ResourceStatus) =>
   runSetup(session, hosts, () => ({ ...readPairs(xml), audits: true }), {
     ...GLANCE,
@@ -76,7 +75,6 @@ const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => 
       `the files of the tablespace ${link} are missing: if it has tables, mount its disk, or keep the primary on another node`,
   ),
   ...(audit?.starters ?? []).flatMap(describeStarter),
-  ...(audit?.cronJobs ?? []).map(describeCronJob),
   ...(audit?.pendingSettings ?? []).map(name => `the new value of ${name} does not apply before a restart`),
   ...(audit?.loweredLimits ?? []).map(
     name =>
@@ -84,12 +82,37 @@ const listHostWarnings = ({ audit, problems }: HostFacts): readonly string[] => 
   ),
 ];
 
-function listUndoneSetup(id: string, { audit, password }: HostFacts): readonly string[] {
+/** An IPv6 address has several spellings. PostgreSQL shows the shortest. */
+const normalizeAddress = (address: string): string =>
+  isIP(address) === 6 ? new SocketAddress({ address, family: 'ipv6' }).address : address;
+
+/** The other hosts whose addresses have changed since the set-up. */
+function listShutOutPeers(copy: Audited, copies: readonly Audited[]): readonly string[] {
+  const admitted = copy.audit?.peerAddresses;
+  if (admitted === undefined) return [];
+
+  return copies.flatMap(({ name, audit }) => {
+    const address = audit?.address ?? '';
+    const isShutOut =
+      name !== copy.name && isIP(address) !== 0 && !admitted.includes(normalizeAddress(address));
+    return isShutOut ? `${name} (${address})` : [];
+  });
+}
+
+function listUndoneSetup(
+  id: string,
+  copy: Audited & HostFacts,
+  copies: readonly Audited[],
+): readonly string[] {
+  const { audit, password } = copy;
   const faults = [
     audit?.lacksRoleInclude &&
       'postgresql.conf lacks the line that includes pg_stat_tmp/pacemaker.conf, so a restart by hand in maintenance can lose commits',
     audit?.admitsPeers === false &&
       'pg_hba.conf lacks the lines for the replication, so a failover can shut the standbys out',
+    ...listShutOutPeers(copy, copies).map(
+      peer => `pg_hba.conf lacks the line for the replication to ${peer}`,
+    ),
     password === undefined && 'the password for the replication is missing',
   ];
   return faults.flatMap(fault =>
@@ -121,7 +144,7 @@ export async function auditDatabases(
       for (const text of [
         ...listHostWarnings(copy),
         ...listSettingWarnings(copy),
-        ...listUndoneSetup(id, copy),
+        ...listUndoneSetup(id, copy, copies),
       ])
         session.warn(`${id} on ${copy.name}: ${text}`);
     for (const text of compareSettings(copies)) session.warn(`${id}: ${text}`);
@@ -129,11 +152,7 @@ export async function auditDatabases(
   }
 }
 
-export interface AuditedPrimary {
-  readonly id: string;
-  readonly server: string;
-  /** The name of its node. */
-  readonly primary: string;
+export interface AuditedPrimary extends RunningDatabase {
   readonly facts: (Audited & HostFacts) | Failure;
 }
 
@@ -149,13 +168,8 @@ export async function auditPrimaries(
   const reply = await session.request({ kind: 'cib', operation: 'query' });
   if (!reply.ok || reply.output === undefined) return [];
   const primaries: AuditedPrimary[] = [];
-  for (const { id, server, instances } of listDatabases(
-    readClusterStatus({ cib: reply.output, ...hostTime() }),
-  )) {
-    const instance = instances.find(({ role }) => role === 'Promoted');
-    const primary = instance?.activeOn[0]?.name;
-    if (instance === undefined || primary === undefined || !(ids.includes(id) || ids.includes(server)))
-      continue;
+  const status = readClusterStatus({ cib: reply.output, ...hostTime() });
+  for (const { id, server, primary, instance } of listRunningDatabases(status, ids)) {
     const hosts = await selectHosts(session, [primary]);
     const copies = isExpectedFailure(hosts) ? hosts : await auditCopies(session, hosts, instance);
     for (const facts of isExpectedFailure(copies) ? [copies] : copies)

@@ -3,7 +3,7 @@ import { holds, withoutEnd } from '../../core/postgresql/position.ts';
 import { listRecordedNodes } from '../../core/postgresql/record.ts';
 import { formatFinish, formatScript } from '../../core/postgresql/restore-ban.ts';
 import { describeUnusableCopy } from '../../planning/procedures/database-copies.ts';
-import { describeCronJob, describeStarter } from './audits.ts';
+import { describeStarter } from './audits.ts';
 import { type Copy, type Database, isCurrent } from './database.ts';
 
 type Request = Pick<Database, 'id' | 'keepsOld' | 'record' | 'replaced' | 'parameters'>;
@@ -11,6 +11,9 @@ type Request = Pick<Database, 'id' | 'keepsOld' | 'record' | 'replaced' | 'param
 const OLDEST_VERSION = 15;
 /** The primary knows a standby by its `application_name`, which PostgreSQL shortens to this. */
 const MAX_NAME_LENGTH = 63;
+
+export const describeRefusedLogin = ({ name, refusedLogin }: Copy): readonly string[] =>
+  refusedLogin === undefined ? [] : [`${name}: ${refusedLogin}`];
 
 /** `source` has the data at the first run, and is the running primary later. */
 export function listSetupObstacles(
@@ -23,6 +26,11 @@ export function listSetupObstacles(
   if (version < OLDEST_VERSION)
     return [`${name} has PostgreSQL ${version}; the agent needs ${OLDEST_VERSION} or newer`];
   if (replaced.includes(name)) return [`${name} is the primary, so its data cannot be replaced`];
+  // A new copy brings its login rules only if they are in the data folder.
+  const refusals = copies
+    .filter(copy => copy.hasSeparateSettings || !replaced.includes(copy.name))
+    .flatMap(describeRefusedLogin);
+  if (refusals.length > 0) return refusals;
   if (position === undefined) return [`${name} has no database in ${source.pgdata}`, ...source.problems];
   // With the generation 0, no node has been promoted yet.
   if (
@@ -69,10 +77,9 @@ function listHostObstacles(request: Request, source: Copy, copy: Copy): readonly
     return ['its release has no keep=false: upgrade it first'];
   // Later, the health reports them: a unit must not prevent a repair.
   if (!isUnprepared(request, copy) || copy.audit === undefined) return [];
-  const units = copy.audit.starters.flatMap(starter =>
+  return copy.audit.starters.flatMap(starter =>
     describeStarter({ ...starter, isEnabled: starter.isEnabled && !starter.isOwn }),
   );
-  return [...units, ...copy.audit.cronJobs.map(describeCronJob)];
 }
 
 /** The copy has commits on a branch that a takeover or a restore of `holder` has left. */

@@ -43,13 +43,19 @@ for (const [title, node, change, reason] of [
     { audit: { ...AUDIT, starters: [{ ...UNIT, isOwn: false }] } },
     /b: db.service starts/,
   ],
-  [
-    'cron starts the data',
-    'b',
-    { audit: { ...AUDIT, cronJobs: ['/etc/crontab:3'] } },
-    /b: the job of cron in .etc.crontab:3/,
-  ],
   ['a copy would have no settings', 'b', { hasSeparateSettings: false }, /b: no postgresql.conf/],
+  [
+    'the primary refuses the agent',
+    'a',
+    { position: undefined, refusedLogin: 'add a line' },
+    /^ERROR: a: add a line\n$/,
+  ],
+  [
+    'the rules of a replaced copy refuse the agent',
+    'b',
+    { hasSeparateSettings: true, refusedLogin: 'add a line' },
+    /b: add a line/,
+  ],
   ['a restore is unfinished', 'a', { needsRecovery: true }, /a is in the recovery/],
 ] as const)
   test(`the first run changes nothing if ${title}`, async () => {

@@ -1,6 +1,7 @@
 /** The scripts for PostgreSQL. Unlike the others, they also change the hosts, so only the shell has them. */
+
+import type { Template } from '../../core/crm-language/recipes/definition.ts';
 import * as types from '../../core/crm-language/recipes/parameter-types.ts';
-import type { Template } from '../../core/crm-language/recipes/templates.ts';
 
 const REPLACE = {
   type: types.NAMES,
@@ -11,6 +12,13 @@ const REPLACE = {
 export const SETUP: Template = {
   category: 'Database',
   summary: 'a replicated PostgreSQL on all nodes, with an address that follows its primary',
+  conditions: [
+    'From now on, only the cluster may start PostgreSQL. The script disables its unit. Delete your own scripts and jobs of cron that start it: a fenced primary would return writable.',
+    'Each start and each switchover empties all unlogged tables. "ALTER TABLE … SET LOGGED" keeps their rows.',
+    'Replication slots do not follow the primary. After a switchover or a failover, create them again there.',
+    'Keep the lines that the script adds to postgresql.conf and pg_hba.conf, also in the templates of your configuration management.',
+    'The account postgres must log in on the local socket without a password.',
+  ],
   parameters: {
     ip: {
       type: types.ADDRESS,
@@ -41,7 +49,7 @@ export const SETUP: Template = {
   op start timeout=60s op stop timeout=120s op promote timeout=600s op demote timeout=180s op notify timeout=60s \\
   op monitor interval=2s timeout=60s role=Promoted op monitor interval=3s timeout=60s role=Unpromoted
 clone {id} {id}-server meta promotable=true notify=true self-heal=true
-primitive {id}-address ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true self-heal=true \\
+primitive {id}-address ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true reset-connections=true self-heal=true \\
   op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
 colocation {id}-address-with-primary inf: {id}-address {id}:Promoted
 order {id}-address-after-promotion Mandatory: {id}:promote {id}-address:start`,
@@ -50,6 +58,10 @@ order {id}-address-after-promotion Mandatory: {id}:promote {id}-address:start`,
 export const RESTORE: Template = {
   category: 'Database',
   summary: 'take PostgreSQL back to a point in time, with your backup tool',
+  conditions: [
+    'The database is down from step=begin until step=finish, and loses all commits after your target.',
+    'Take a new backup after step=finish.',
+  ],
   parameters: {
     primary: { type: types.NAME, help: 'node that you restore' },
     step: {
@@ -64,6 +76,10 @@ export const RESTORE: Template = {
 export const TAKEOVER: Template = {
   category: 'Database',
   summary: 'promote a copy of PostgreSQL that can lack commits',
+  conditions: [
+    'Use it only if the node with the newest data is gone for good. If you have a WAL archive, "crm script run postgresql-restore" can lose less.',
+    'Take a new backup afterwards.',
+  ],
   parameters: { primary: { type: types.NAME, help: 'node to promote' }, replace: REPLACE },
   text: '',
 };

@@ -57,3 +57,18 @@ test('a takeover does not wait for a copy whose start has failed', async () => {
   assert.match(errors, /has failed on a, so/);
   assert.equal(status, 0);
 });
+
+test('the set-up ends within seconds if the login rules of a started server refuse the agent', async () => {
+  const hosts = new DatabaseHosts();
+  let seconds = 0;
+  Object.assign(hosts.copies.b, { state: 'starting', isStreaming: false });
+  hosts.afterPause = () => {
+    seconds += 1;
+    Object.assign(hosts.copies.b, { state: 'hindered: no login', refusedLogin: 'add this line' });
+  };
+
+  const { status, errors } = await hosts.crm('script run postgresql');
+  assert.match(errors, /ERROR: b: add this line/);
+  assert.equal(status, 1);
+  assert.ok(seconds < 10, `${seconds} s`);
+});

@@ -10,10 +10,12 @@ import { attribute } from '../../core/xml/element.ts';
 import { withRunContext } from '../cib/client.ts';
 import type { Session } from '../session/session.ts';
 import { type Copy, type Database, isCurrent, runSetup } from './database.ts';
+import { describeRefusedLogin } from './obstacles.ts';
 
 const WATCH_SECONDS = 180;
 /** A new primary creates the role for the replication within this time. */
 const CHECK_SECONDS = 20;
+const LOGIN_CHECK_SECONDS = 5;
 /** Longer than the checkpoint with which a copy begins. */
 const PROGRESS_SECONDS = 60;
 
@@ -81,6 +83,20 @@ async function listStragglers(
   });
 }
 
+/** The login rules of a server that was stopped show only after its start by the cluster. No waiting corrects them. */
+async function checkLogins(
+  session: Session,
+  { hosts, parameters }: Database,
+  states: States,
+): Promise<Failure | undefined> {
+  const hindered = hosts.filter(({ name }) => parseState(states.get(name) ?? '').condition === 'hindered');
+  const copies = await runSetup(session, hindered, () => ({ ...parameters }));
+  const refusals = isExpectedFailure(copies) ? [] : copies.flatMap(describeRefusedLogin);
+  if (refusals.length === 0) return undefined;
+
+  return failWith([...refusals, 'the agent then continues by itself: see "crm cluster health"'].join('\n'));
+}
+
 type Checks = readonly (readonly Straggler[])[];
 
 /** One refusal can be that of a primary that has just started. */
@@ -94,6 +110,21 @@ function makesProgress(checks: Checks, name: string): boolean {
   const recent = checks.slice(-1 - PROGRESS_SECONDS / CHECK_SECONDS).flat();
   const signs = new Set(recent.filter(copy => copy.name === name).map(({ progress }) => progress));
   return signs.size > 1 && !signs.has(undefined);
+}
+
+/** At the end of the watch. */
+function judgeProgress(session: Session, checks: Checks, states: States): true | Failure {
+  const failure = failWithAny(
+    (checks.at(-1) ?? [])
+      .filter(({ name }) => !makesProgress(checks, name))
+      .map(
+        ({ name }) =>
+          `${name} does not stream, and makes no progress (${states.get(name)}): see "crm cluster health"`,
+      ),
+  );
+  if (failure === undefined)
+    session.writeLine('The standbys continue to catch up: see "crm cluster health".');
+  return failure ?? true;
 }
 
 export const listFailedStarts = ({ status, server }: Database): readonly string[] =>
@@ -134,6 +165,10 @@ async function watch(
     if (context.isInterrupted())
       return failWith(`interrupted; the cluster continues with ${database.id}: see "crm cluster health"`);
     await updateStates(session, database, states);
+
+    const refusedLogin = second % LOGIN_CHECK_SECONDS === 0 && (await checkLogins(session, database, states));
+    if (refusedLogin) return refusedLogin;
+
     const isDue = second % CHECK_SECONDS === 0;
     if (!isDue && !lookReady(states)) continue;
     const stragglers = await listStragglers(session, database, states);
@@ -151,17 +186,7 @@ async function watch(
         ),
       );
   }
-  const failure = failWithAny(
-    (checks.at(-1) ?? [])
-      .filter(({ name }) => !makesProgress(checks, name))
-      .map(
-        ({ name }) =>
-          `${name} does not stream, and makes no progress (${states.get(name)}): see "crm cluster health"`,
-      ),
-  );
-  if (failure === undefined)
-    session.writeLine('The standbys continue to catch up: see "crm cluster health".');
-  return failure ?? true;
+  return judgeProgress(session, checks, states);
 }
 
 /** Prints the states of the copies until all are ready. A long copy continues after the command. */

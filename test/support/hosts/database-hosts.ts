@@ -4,10 +4,10 @@ import { performCall } from '../../../src/core/cib/perform-call.ts';
 import { CibDraft } from '../../../src/core/injection/cib-draft.ts';
 import type { ClientReply, ClientRequest } from '../../../src/core/messages/client.ts';
 import type { Report } from '../../../src/core/postgresql/decision.ts';
+import { findRecord } from '../../../src/core/postgresql/record.ts';
 import { settle } from '../../../src/core/rehearsal/settle.ts';
 import { readClusterStatus } from '../../../src/core/status/read-cluster-status.ts';
 import { element, type XmlElement } from '../../../src/core/xml/element.ts';
-import { findRecord } from '../../../src/crmsh/postgresql/database.ts';
 import { Shell } from '../../../src/crmsh/shell/shell.ts';
 import type { Audit } from '../../../src/postgresql/audit.ts';
 import type { HostFacts, SetupJob } from '../../../src/postgresql/setup.ts';
@@ -207,7 +207,9 @@ export class DatabaseHosts {
     const { session, takeOutput, takeErrors } = this.createSession(injector);
     Object.assign(session.options, { force, checkFrequency: 'never' });
     const ok = await new Shell(session).executeLine(line);
-    return { status: ok ? 0 : session.failureStatus, output: takeOutput(), errors: takeErrors() };
+    // Each run of a script begins with the same conditions.
+    const errors = takeErrors().replace(/^INFO: Condition: .*\n/gm, '');
+    return { status: ok ? 0 : session.failureStatus, output: takeOutput(), errors };
   }
 }
 

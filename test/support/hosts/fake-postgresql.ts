@@ -63,6 +63,7 @@ const PROGRAMS = {
 
 /** These programs end at once, so they need no process. `setProgram` replaces them. */
 const ANSWERS: Readonly<Record<string, (db: FakeDatabase, call: string) => string | undefined>> = {
+  'corosync-cmapctl': db => db.read('corosync'),
   pg_controldata: db => db.read('control'),
   pg_ctl: (db, call): undefined => {
     db.addEvent(call.split(' ')[0]);
@@ -94,6 +95,8 @@ export class FakeDatabase {
   writeReply: ClientReply = { ok: true };
   isQuorate = true;
   isManaged = true;
+  /** Each query times out. */
+  isSilent = false;
   freeBytes = 2 ** 30;
   diskBytes = 2 ** 30;
 
@@ -204,6 +207,7 @@ export class FakeDatabase {
       (file: string, args: string[], options: { input?: string }) => {
         const [path, ...words] =
           file === 'setpriv' ? args.slice(args.findIndex(word => word[0] !== '-')) : [file, ...args];
+        if (this.isSilent && basename(path) === 'psql') return { status: null, error: { code: 'ETIMEDOUT' } };
         const answer = ANSWERS[basename(path)];
         if (answer === undefined || existsSync(path)) return spawnSync(file, args, options);
         return { status: 0, stdout: `${answer(this, [...words, options.input].join(' ')) ?? ''}\n` };

@@ -1,0 +1,33 @@
+/** Describes a standby that gets no WAL from its primary: the address that it calls, and the error. */
+import { uptime } from 'node:os';
+import { NOT_CONNECTED } from '../core/postgresql/attributes.ts';
+import type { PlacedReport } from '../core/postgresql/decision.ts';
+import { findRefusal } from './access.ts';
+import type { Context } from './context.ts';
+
+/** After a start or a promotion, a standby connects within this time. */
+const GRACE_SECONDS = 5;
+/** A failover waits for the running monitor, so a trial of the connection is short and rare. */
+const TRIAL_TIMEOUT_MS = 2000;
+const TRIAL_INTERVAL_SECONDS = 30;
+
+/** Only a recurring monitor calls it. The server writes its own error only to its log, which can be anywhere. */
+export function tryConnection({ instance, run }: Context, { address }: PlacedReport): void {
+  if (address === undefined) return;
+
+  const last = run.state?.disconnection;
+  if (last?.host !== address.host) {
+    run.update({ disconnection: { host: address.host, next: uptime() + GRACE_SECONDS } });
+    return;
+  }
+  if (uptime() < last.next) return;
+
+  const error = findRefusal(instance, address, TRIAL_TIMEOUT_MS);
+  run.update({ disconnection: { host: address.host, next: uptime() + TRIAL_INTERVAL_SECONDS, error } });
+}
+
+export function describeDisconnection({ run }: Context, { node, address }: PlacedReport): string {
+  const last = run.state?.disconnection;
+  const hasError = last?.error !== undefined && last.host === address?.host;
+  return `${NOT_CONNECTED} ${node}${hasError ? ` at ${last.host}: ${last.error}` : ''}`;
+}

@@ -1,0 +1,104 @@
+/** A real server that hangs, refuses the agent, or has a wrong setting. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { appendFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { uptime } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { OCF } from '../../src/core/model/operation-status.ts';
+import { prependDurably } from '../../src/postgresql/files.ts';
+import { RunFolder } from '../../src/postgresql/run-state.ts';
+import { listServerProcesses, reloadServer } from '../../src/postgresql/server.ts';
+import { performSetup } from '../../src/postgresql/setup.ts';
+import { sendSignal } from '../../src/system/process-table.ts';
+import { awaitRows, createSite, type Host, type Hosts, insert, REQUIRES_POSTGRESQL } from './site.ts';
+
+/** A client that gives up keeps its place in the queue. */
+async function fillQueue({ folder, port }: Host): Promise<void> {
+  for (let hasRoom = true; hasRoom; ) {
+    const socket = connect(join(folder, `.s.PGSQL.${port}`));
+    hasRoom = await once(socket, 'connect').catch(() => false);
+    socket.destroy();
+  }
+}
+
+const addRule = (host: Host, rule: string) =>
+  host.decide(instance => {
+    prependDurably(join(instance.data, 'pg_hba.conf'), `${rule}\n`);
+    reloadServer(instance);
+  });
+
+test(
+  'a frozen primary with a full queue fails, and its standby gets the best score',
+  REQUIRES_POSTGRESQL,
+  async context => {
+    const site = await createSite(context, ['a', 'b']);
+    const [a, b] = site.hosts as Hosts;
+    insert(a, 1);
+    await a.decide(instance => {
+      for (const { pid } of listServerProcesses(instance)) sendSignal(pid, 'SIGSTOP');
+    });
+    await fillQueue(a);
+    assert.equal(await a.monitor(), OCF.runningPromoted);
+
+    const run = new RunFolder(join(a.folder, 'run/PostgreSQL-db'));
+    assert.ok(run.state.silentSince <= uptime(), a.state);
+    run.update({ silentSince: uptime() - 61 });
+    assert.equal(await a.monitor(), OCF.failedPromoted);
+
+    const begin = Date.now();
+    for (const action of ['demote', 'stop', 'start']) await a.perform(action);
+    assert.ok(Date.now() - begin < 60_000);
+    await site.monitorUntil(() => Number(b.score) > 0);
+    assert.ok(!(Number(a.score) >= Number(b.score)), `${a.score} and ${b.score}`);
+
+    await site.promote(b);
+    await site.settle();
+    await awaitRows(a, '1');
+  },
+);
+
+test('the agent names the cause of a wrong rule or setting', REQUIRES_POSTGRESQL, async context => {
+  const site = await createSite(context, ['a', 'b']);
+  const [a, b] = site.hosts as Hosts;
+
+  await context.test('the audit has the admitted addresses, unless a rule has a network', async () => {
+    const readAddresses = async () =>
+      (await performSetup({ ...a.parameters, audits: true })).audit.peerAddresses;
+    await addRule(a, 'host replication pacemaker_replication 0:0::1/128 scram-sha-256');
+    assert.deepEqual(await readAddresses(), ['::1', '127.0.0.1']);
+
+    await addRule(a, 'host replication pacemaker_replication 192.0.2.0/24 scram-sha-256');
+    assert.equal(await readAddresses(), undefined);
+  });
+
+  for (const method of ['reject', 'scram-sha-256'])
+    await context.test(`the set-up gives a line that helps against the method ${method}`, async () => {
+      await addRule(a, `local all all ${method}`);
+      await site.monitorUntil(() => a.state.startsWith('hindered'));
+      const { refusedLogin } = await performSetup(a.parameters);
+      assert.match(refusedLogin, /pg_hba.conf rejects|no password supplied/);
+
+      await addRule(a, /add "(.*?)"/.exec(refusedLogin)[1]);
+      await site.settle();
+      assert.equal((await performSetup(a.parameters)).refusedLogin, undefined);
+    });
+
+  await context.test('a refused standby shows the address and the error', async () => {
+    await addRule(a, 'host replication all all reject');
+    a.sql('SELECT pg_terminate_backend(pid) FROM pg_stat_replication');
+    await site.monitorUntil(() => /not connected to a at 127.0.0.1: .*pg_hba.conf rejects/.test(b.state));
+  });
+
+  await context.test('a primary reports only an error that prevents a reload', async () => {
+    const reportAfter = async (line: string) => {
+      appendFileSync(join(a.folder, 'host.conf'), `${line}\n`);
+      await a.monitor();
+      return JSON.parse(a.attributes.get('db-report')).settingsError;
+    };
+    assert.equal(await reportAfter('shared_buffers = 3MB'), undefined);
+    assert.match(await reportAfter('shared_bufers = 3MB'), /^line \d+ of .*host.conf$/);
+    assert.match(await reportAfter("'"), /^line \d+ of .*host.conf$/);
+  });
+});
