@@ -1,9 +1,12 @@
 /** Each fault ends by itself. Nobody types a command afterwards. */
 import { setTimeout as wait } from 'node:timers/promises';
+import { waitUntil } from '../hosts.ts';
 import { DATA } from '../postgresql.ts';
 import type { Roles, Servers } from './servers.ts';
 
 const FAULT_MS = 1000 * Number(process.env.FAULT_SECONDS ?? 45);
+/** A minute of silence, and the failover. */
+const REPLACEMENT_MS = 120_000;
 
 async function cutPower({ hosts }: Servers, host: string): Promise<void> {
   await hosts.control('hold', host);
@@ -18,6 +21,23 @@ export const FAULTS: Readonly<Record<string, (servers: Servers, roles: Roles) =>
       primary,
       `pid=$(head -n 1 ${DATA}/postmaster.pid); children=$(ps -o pid= --ppid $pid); kill -9 $pid && { kill -9 $children; sleep 3; }`,
     );
+  },
+  /** All processes of the primary hang, until a standby has replaced it. */
+  async freeze(servers, { primary, standbys: [successor] }) {
+    const { hosts } = servers;
+    // A child can end by itself meanwhile.
+    const frozen = await hosts.execute(
+      primary,
+      `pid=$(head -n 1 ${DATA}/postmaster.pid); kill -STOP $pid && children=$(ps -o pid= --ppid $pid) && { kill -STOP $children; echo $pid $children; }`,
+    );
+
+    const isReplaced = async (): Promise<boolean> => {
+      await wait(2000);
+      const [answer] = await servers.query(successor, 'SELECT pg_is_in_recovery()');
+      return answer === 'f';
+    };
+    await waitUntil(`${successor} is the primary`, isReplaced, REPLACEMENT_MS);
+    await hosts.execute(primary, `kill -CONT ${frozen.trim()} 2>/dev/null; true`);
   },
   power: (servers, { primary }) => cutPower(servers, primary),
   standby: (servers, { standbys }) => cutPower(servers, standbys[0]),

@@ -3,7 +3,8 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { CREATE_RUN_FOLDER, DATA } from '../postgresql.ts';
 import { createSite } from '../postgresql-site.ts';
-import type { Servers } from './servers.ts';
+import { PGBOUNCER } from './pool.ts';
+import type { Roles, Servers } from './servers.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -64,7 +65,49 @@ async function startPatroni(servers: Servers, settings: Settings): Promise<void>
   await servers.query((await servers.waitForRoles()).primary, "CREATE ROLE shop LOGIN PASSWORD 'secret'");
 }
 
+/** Each returns when its command has ended. */
+type Procedures = Readonly<
+  Record<'switchover' | 'roll' | 'restart', (servers: Servers, roles: Roles) => Promise<unknown>>
+>;
+
+const AGENT_PROCEDURES: Procedures = {
+  switchover: ({ hosts }, { primary, standbys }) =>
+    hosts.execute(primary, `crm resource switchover postgresql ${standbys[0]}`),
+  roll: ({ hosts }, { primary }) => hosts.execute(primary, 'crm --force cluster roll true'),
+  restart: ({ hosts }, { primary }) => hosts.execute(primary, 'crm resource restart postgresql'),
+};
+
+const runPatronictl = (servers: Servers, host: string, words: string) =>
+  servers.hosts.execute(
+    host,
+    `PYTHONPATH=${servers.locate('python')} python3 -c 'from patroni.ctl import ctl; ctl()' -c /etc/patroni/config.yml ${words} --force`,
+  );
+
+const PATRONI_PROCEDURES: Procedures = {
+  switchover: (servers, { primary, standbys }) =>
+    runPatronictl(servers, primary, `switchover shop --candidate ${standbys[0]}`),
+  /** Patroni has no such command. Its standbys are first, so that the primary moves once. */
+  async roll(servers, { primary, standbys }) {
+    for (const node of [...standbys, primary]) {
+      if (node === primary) await PATRONI_PROCEDURES.switchover(servers, await servers.waitForSuccessor());
+      await servers.hosts.execute(node, 'systemctl restart patroni');
+      await servers.waitForRoles();
+    }
+  },
+  restart: (servers, { primary }) => runPatronictl(servers, primary, 'restart shop'),
+};
+
 export const MANAGERS = {
-  agent: { start: startAgent, files: [DATA] },
-  patroni: { start: startPatroni, files: [DATA, '/usr/bin/patroni', '/usr/bin/etcd'] },
+  agent: {
+    start: startAgent,
+    procedures: AGENT_PROCEDURES,
+    address: '10.77.0.100',
+    files: [DATA, PGBOUNCER],
+  },
+  patroni: {
+    start: startPatroni,
+    procedures: PATRONI_PROCEDURES,
+    address: undefined,
+    files: [DATA, '/usr/bin/patroni', '/usr/bin/etcd'],
+  },
 };

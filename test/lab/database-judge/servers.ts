@@ -85,6 +85,18 @@ export class Servers {
     return roles;
   }
 
+  /** Also waits for a synchronous standby, and gives the manager the time to record it. */
+  async waitForSuccessor(): Promise<Roles> {
+    const hasSuccessor = async (): Promise<boolean> => {
+      const { primary } = await this.waitForRoles();
+      const names = await this.query(primary, "SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'");
+      await wait(3000);
+      return names.length > 0;
+    };
+    await waitUntil('a standby is synchronous', hasSuccessor, HEAL_MS);
+    return this.waitForRoles();
+  }
+
   /** One for each server, so that the rows of a second primary show as lost. A cancelled commit would look confirmed, hence KILL. */
   async startWriters(): Promise<void> {
     writeFileSync(this.locate('confirmed'), '');
