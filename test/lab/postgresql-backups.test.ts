@@ -164,9 +164,10 @@ testOnHosts(
       `echo 'StrictHostKeyChecking accept-new' >>/root/.ssh/config; cd /usr/lib/postgresql; [ -e 17 ] || { mkdir 17; ln -s ${POSTGRESQL_BINDIR} 17/bin; }`,
     );
     const follow = openPage(site, 'operating/postgresql-changes.md');
-    await follow('memory.conf');
+    await follow('work_mem');
     await follow('local.conf', () => 'true');
-    await follow('pgdata=');
+    const versions = (await follow('old=', script => `${script}; echo old=$old new=$new`)).split('\n')[0];
+    await follow('pgdata=', script => `${versions}\n${script}`);
     await site.expectWhole();
     assert.match(await site.client.query('SHOW server_version'), /^17/);
     assert.match(await site.client.query('SHOW work_mem'), /^16MB/);

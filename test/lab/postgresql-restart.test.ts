@@ -6,6 +6,8 @@ import { DATA, SLOW_MS } from './postgresql.ts';
 import { createSite, type DatabaseSite } from './postgresql-site.ts';
 
 const RESTART = 'crm resource restart postgresql';
+const RESTART_BY_API = `curl -s -H "Authorization: Bearer $(pacemaker-web --show-address | sed 's/.*key=//')" \\
+  -d '{"steps":[{"verb":"restart","subject":"postgresql"}]}' http://127.0.0.1:7630/api/v1/changes`;
 
 const setOnAll = (hosts: Hosts, line: string) =>
   hosts.writeFile('/etc/postgresql/15/main/conf.d/new.conf', `${line}\n`);
@@ -31,10 +33,15 @@ for (const servers of [2, 3])
         await site.run('node2', RESTART, 1),
         /unrecognized configuration parameter "shared_bufers"/,
       );
+      await site.run('node2', 'systemctl start pacemaker-web; sleep 10');
+      assert.match(await site.run('node2', RESTART_BY_API), /have an error: line 1 of \S+new.conf/);
+
       await setOnAll(hosts, "shared_preload_libraries = 'pg_stat_statement'");
       assert.match(
-        await site.run('node2', RESTART, 1),
-        new RegExp(`on ${standby} has failed: .*could not access file "pg_stat_statement"`),
+        await (servers === 2
+          ? site.run('node2', `sleep 5; ${RESTART_BY_API}`)
+          : site.run('node2', RESTART, 1)),
+        new RegExp(`on ${standby} has failed: .*could not access file .{1,2}pg_stat_statement`),
       );
       await awaitWrite(site);
       assert.equal(await readStart(), start);

@@ -87,3 +87,60 @@ ExecStart=/usr/lib/postgresql/15/bin/postgres -D $FOLDER\n[Install]\nWantedBy=mu
   },
   [DATA],
 );
+
+const HBA = '/etc/postgresql/15/main/pg_hba.conf';
+
+testOnHosts(
+  'the set-up names a refused login, and the database follows a cloned address file and new addresses',
+  3,
+  async (hosts, context) => {
+    const site = await createSite(hosts);
+    const waitForStandby = (node: string) =>
+      site.waitForStates(states => states[node] === 'synchronous standby');
+
+    await context.test('the printed remedy lets the agent log in', async () => {
+      await site.run(
+        'node1',
+        `sed -i '1i local all all scram-sha-256' ${HBA}; systemctl start postgresql@15-main`,
+      );
+      assert.match(await site.run('node1', SET_UP, 1), /node1: PostgreSQL refuses the login of the agent/);
+
+      await site.run('node1', 'systemctl stop postgresql@15-main');
+      const output = await site.run('node1', `timeout 90 ${SET_UP}`, 1);
+      const [, rule, file, reload] = /add "(.*?)" as the first line of (\S+), .* "(.*?)"/.exec(output);
+      await site.run('node1', `sed -i '1i ${rule}' ${file} && ${reload}`);
+      await waitForStandby('node2');
+    });
+
+    await context.test('a primary with the address file of its peer announces its own address', async () => {
+      await site.run(
+        'node2',
+        `echo 10.77.0.1 >${DATA}.cluster/address; crm resource switchover postgresql node2`,
+      );
+      await waitForStandby('node1');
+      assert.equal(await site.query('node1', 'SELECT sender_host FROM pg_stat_wal_receiver'), '10.77.0.2');
+    });
+
+    await context.test('after new addresses, the state and the health name the missing rule', async () => {
+      await site.run('node1', 'crm cluster stop --all');
+      for (const i of [1, 2])
+        await site.run(
+          `node${i}`,
+          `ip addr del 10.77.0.${i}/24 dev eth0; ip addr add 10.77.0.1${i}/24 dev eth0
+          sed -Ei 's/10.77.0.([12])\\b/10.77.0.1\\1/' /etc/hosts /etc/corosync/corosync.conf`,
+        );
+      await site.run('node1', 'crm cluster start --all');
+      await site.waitForStates(states =>
+        /at 10.77.0.1[12]: .*no pg_hba.conf entry/.test(Object.values(states).join()),
+      );
+      assert.match(
+        await site.run('node1', 'crm cluster health; true'),
+        /lacks the line .* node2 \(10.77.0.12\)/,
+      );
+
+      await site.run('node1', 'crm script run postgresql');
+      await site.waitForStates(states => Object.values(states).includes('synchronous standby'));
+    });
+  },
+  [DATA],
+);
