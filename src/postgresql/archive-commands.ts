@@ -1,7 +1,9 @@
 /** Runs the administrator's commands for the WAL archive, as the server would. */
+
 import { once } from 'node:events';
 import { basename } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { limitTime } from '../system/time-limit.ts';
 import type { Instance } from './instance.ts';
 import { readConfigured, spawnAsServer } from './programs.ts';
 
@@ -36,15 +38,10 @@ export async function runArchiveCommand(
   ]);
   const script = command.replace(/%./g, code => values.get(code) ?? code);
   const seconds = Math.max(1, Math.ceil(timeoutMs / 1000));
-  // `timeout` also ends the children of the command.
-  const child = spawnAsServer(
-    instance,
-    ['/usr/bin/timeout', '-s', 'KILL', String(seconds), '/bin/sh', '-c', script],
-    {
-      cwd: instance.data,
-      stdio: ['ignore', 'ignore', 'pipe'],
-    },
-  );
+  const child = spawnAsServer(instance, limitTime(seconds, ['/bin/sh', '-c', script]), {
+    cwd: instance.data,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   let output = '';
   child.stderr?.on('data', chunk => {
     output = `${output}${chunk}`.slice(0, 600);
