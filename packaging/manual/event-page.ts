@@ -1,5 +1,5 @@
 /** The paragraphs of docs/reference/events.md. */
-import { EVENT_DESCRIPTIONS, WEAKNESS_DESCRIPTIONS } from '../../src/core/events/event-descriptions.ts';
+import { EVENT_DESCRIPTIONS } from '../../src/core/events/event-descriptions.ts';
 import { formatBullets, formatTable } from './markdown.ts';
 
 const formatKinds = (descriptions: Readonly<Record<string, string>>): string =>
@@ -64,8 +64,9 @@ export const listEventParagraphs = (): readonly string[] => [
   '## Kinds',
   formatKinds(EVENT_DESCRIPTIONS),
   '## Weaknesses',
-  'No operation reports these faults. Each one that lasts is an incident of its own, until it is repaired.',
-  formatKinds(WEAKNESS_DESCRIPTIONS),
+  'No operation reports a broken spare or a replica that cannot take over. So the DC records each [problem that alerts](problems.md#kinds) as a *weakness*, once it has lasted for the delay of its kind. Weaknesses that begin together are one incident, until all of them have ended.',
+  'A weakness ends only when the health finds that it is absent. While its node is offline or in maintenance, that is unknown. After such a time, and after a change of the DC, it must be absent for its delay.',
+  'The field `weakness` is its id. That begins with the kind of the problem, or with one of the words `carrier`, `commits`, `held`, `procedure`, `quorum`, `replica`, `roll`, `serving`, `unwatched` and `vote`.',
   ...ALERTS,
   ...DOWNTIME,
   ...STORAGE,

@@ -1,35 +1,32 @@
 /** The paragraphs of docs/reference/problems.md. */
-import { PROBLEM_DESCRIPTIONS } from '../../src/core/health/problem-descriptions.ts';
-import { PROBLEM_KINDS, type Problem, selectWarnings } from '../../src/core/health/problems.ts';
+import { type ProblemRow, SILENCES } from '../../src/core/health/problem-row.ts';
+import { PROBLEM_KINDS, PROBLEM_TABLE, type ProblemKind } from '../../src/core/health/problem-table.ts';
 import { formatBullets, formatTable } from './markdown.ts';
 
-function formatKind(kind: Problem['kind']): string {
-  const { severities, meaning } = PROBLEM_DESCRIPTIONS[kind];
-  const problem: Problem = {
-    kind,
-    severity: 'attention',
-    subject: '',
-    text: '',
-    details: '',
-    command: '',
-    since: null,
-  };
-  const labels = severities.map(severity =>
-    severity === 'attention' && selectWarnings([problem]).length > 0 ? 'attention, with a warning' : severity,
-  );
-  return `**\`${kind}\`** (${labels.join('; ')}): ${meaning}`;
+function formatWarning({ warns, severities }: ProblemRow): string {
+  if (warns === 'yes') return 'yes';
+  return `${severities.includes('failed') ? 'only if it is `failed`; otherwise' : 'no,'} ${SILENCES[warns.no]}`;
+}
+
+function formatAlert({ alerts }: ProblemRow): string {
+  if ('no' in alerts) return `no, ${SILENCES[alerts.no]}`;
+
+  const { afterSeconds, only } = alerts;
+  const delay = afterSeconds < 120 ? `${afterSeconds} s` : `${afterSeconds / 60} min`;
+  return `${afterSeconds === 0 ? 'at once' : `after ${delay}`}${only === undefined ? '' : `, for ${only}`}`;
+}
+
+function formatKind(kind: ProblemKind): string {
+  const row = PROBLEM_TABLE[kind];
+  const heading = `**[\`${kind}\`](../${row.page})** (${row.severities.join('; ')}): ${row.meaning}`;
+  return `${heading}\n\n${formatBullets([`Warns: ${formatWarning(row)}.`, `Alerts: ${formatAlert(row)}.`])}`;
 }
 
 const SEVERITIES = formatTable(
   ['severity', 'meaning', '`crm_mon -s`', '`/health/cluster`'],
   [
     ['`failed`', 'A service or a protection of data is missing.', '`CLUSTER WARN`', '503'],
-    [
-      '`attention`',
-      'The services run, but you should act.',
-      '`CLUSTER WARN` for a kind "with a warning"',
-      '200',
-    ],
+    ['`attention`', 'The services run, but you should act.', '`CLUSTER WARN` for a kind that warns', '200'],
     ['`note`', 'Something is easily forgotten.', '`CLUSTER OK`', '200'],
   ],
 );
@@ -77,6 +74,7 @@ export const listProblemParagraphs = (): readonly string[] => [
   SEVERITIES,
   'The cluster is *well* if no problem has the severity `failed`. A requested state, such as `target-role=Stopped`, is no problem. But a resource that depends on a stopped one is: stop it, too. A problem that you have accepted is a `note`.',
   '## Kinds',
+  'Each kind links to its guide. It *warns* in the line of `crm_mon -s`, and *alerts* by the [agents with `incidents=true`](../operating/monitoring.md#alerts). A `note` does neither. A failed operation, a lost node and a fencing have the alert of their incident.',
   ...PROBLEM_KINDS.toSorted().map(formatKind),
   ...NEXT_FAILURE,
   ...UNSAFE_SETTINGS,

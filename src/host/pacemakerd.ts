@@ -146,6 +146,7 @@ export class Pacemakerd {
       inputFolder: configuration.paths.schedulerInputFolder,
       computed: reply => {
         if (reply.kind === 'transition') this.#loop.post({ ...reply, kind: 'transition-computed' });
+        else if (reply.kind === 'assessment') this.#loop.post({ ...reply, kind: 'problems-assessed' });
         else this.#loop.post({ ...reply, kind: 'device-placement-computed' });
       },
       inputSaved: ({ transition, path }) => {
@@ -320,6 +321,7 @@ export class Pacemakerd {
           this.#events.holdActions();
       },
       'compute-transition': effect => this.#scheduler.compute({ ...effect, kind: 'transition' }),
+      'assess-problems': effect => this.#scheduler.assess(effect),
       'compute-device-placement': effect =>
         this.#scheduler.compute({
           ...effect,

@@ -17,7 +17,7 @@ import type { HostLoad } from '../cluster/load.ts';
 import type { PeerProtocols } from '../cluster/protocol.ts';
 import type { ConfiguredNode } from '../cluster/votes.ts';
 import type { ClusterEvent, Decision } from '../events/event.ts';
-import type { Assessment } from '../events/weaknesses.ts';
+import type { Assessment, AssessmentRequest } from '../events/weaknesses.ts';
 import type { AttributeState } from '../messages/attributes.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, Notification } from '../messages/client.ts';
 import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages/executor.ts';
@@ -132,6 +132,7 @@ export type SupervisorEvent =
   /** The CIB is not on disk. `reason` is the system's error. */
   | { readonly kind: 'cib-not-stored'; readonly effect: EffectId; readonly reason: string }
   | { readonly kind: 'transition-computed'; readonly effect: EffectId; readonly result: ComputedTransition }
+  | { readonly kind: 'problems-assessed'; readonly assessment: Assessment }
   | { readonly kind: 'input-saved'; readonly transition: number; readonly file: string }
   | {
       readonly kind: 'device-placement-computed';
@@ -152,7 +153,6 @@ export interface CibBackup {
 export interface ComputedTransition {
   readonly graph: TransitionGraph;
   readonly decisions?: readonly Decision[];
-  readonly assessment?: Assessment;
   readonly healing?: HealingStep;
   readonly services?: ServiceNotes;
   readonly problems: readonly string[];
@@ -210,6 +210,13 @@ export type SupervisorEffect =
       readonly cib: XmlElement;
       readonly now: Instant;
       readonly transition: number;
+    }
+  /** The event `problems-assessed` follows. */
+  | {
+      readonly kind: 'assess-problems';
+      readonly cib: XmlElement;
+      readonly now: Instant;
+      readonly request: AssessmentRequest;
     }
   | {
       readonly kind: 'compute-device-placement';

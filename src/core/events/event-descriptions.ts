@@ -1,6 +1,5 @@
 /** The source of docs/reference/events.md. A kind without an entry does not compile. */
 import type { Fact } from './event.ts';
-import type { formatWeaknessId } from './weaknesses.ts';
 
 /** Sentences in Markdown. Links are relative to docs/reference. */
 export const EVENT_DESCRIPTIONS: Readonly<Record<Fact['kind'], string>> = {
@@ -28,18 +27,4 @@ export const EVENT_DESCRIPTIONS: Readonly<Record<Fact['kind'], string>> = {
   pause: 'The `pacemakerd` of a node has stood still.',
   'self-fencing': 'A node is about to fence itself.',
   clock: 'The clock of a host was set.',
-};
-
-export const WEAKNESS_DESCRIPTIONS: Readonly<Record<Parameters<typeof formatWeaknessId>[0], string>> = {
-  replica: 'A replica has no positive promotion score, or stays stopped after a failure.',
-  vote: 'A node lacks the vote of the quorum device.',
-  carrier: 'A node has no carrier or no route for a watched address.',
-  procedure: 'A procedure has stopped half way, or its process was killed.',
-  quorum: 'A node waits for the quorum, so services may be down.',
-  roll: 'A service has failed in a roll that was given up.',
-  commits: 'The commits of a PostgreSQL primary wait for a standby.',
-  unwatched: 'A node has left during a maintenance, without a stop of its services.',
-  serving:
-    'A service is not serving. That ends when it serves, is stopped on purpose, or is no longer checked.',
-  held: 'An unmanaged service is active twice, is blocked, or is apart from a resource that it must run with.',
 };

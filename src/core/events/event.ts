@@ -180,7 +180,13 @@ const FACT = variants('kind', {
     isRequested: FLAG,
   }),
   /** See `weaknesses.ts`. */
-  weakness: open({ weakness: optional(TEXT), text: TEXT, subjects: NAMES, isOver: FLAG }),
+  weakness: open({
+    weakness: optional(TEXT),
+    text: TEXT,
+    subjects: NAMES,
+    advice: optional(TEXT),
+    isOver: FLAG,
+  }),
   /** The author has run the alert agents. `incident` is the id of an event of the incident. */
   alert: open({ incident: TEXT, state: oneOf('open', 'resolved') }),
   /** The `pacemakerd` of the node did not run for so long, until the time of the event. */

@@ -7,7 +7,7 @@ import type { ClusterEvent, EventOfKind } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';
 import { describeEvent } from './sentences.ts';
 import { deferToQuorum, isProvenEnd, listSuspectedEnds, type UnseenEnd } from './unseen-ends.ts';
-import { listWeaknessPeriods } from './weaknesses.ts';
+import { groupWeaknesses } from './weaknesses.ts';
 
 export interface RecordedIncident {
   readonly begin: Instant;
@@ -207,13 +207,8 @@ function addPause(groups: readonly Group[], pause: EventOfKind<'pause'>): void {
 }
 
 export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly RecordedIncident[] {
-  const weaknesses = listWeaknessPeriods(events).map(
-    ({ begin, end }): Group => ({
-      events: end === undefined ? [begin] : [begin, end],
-      losses: [],
-      holds: new Map(),
-      phase: 'settled',
-    }),
+  const weaknesses = groupWeaknesses(events).map(
+    (own): Group => ({ events: own, losses: [], holds: new Map(), phase: 'settled' }),
   );
   const groups = [...groupEvents(events.filter(event => !isAside(event))), ...weaknesses].sort(
     (left, right) => (left.events[0]?.order ?? 0) - (right.events[0]?.order ?? 0),

@@ -89,35 +89,36 @@ function formatAbsence(
 
 const MAX_CAUSES = 5;
 
+export const formatSection = (title: string, lines: readonly string[]): readonly string[] =>
+  lines.map((line, index) => `  ${(index === 0 ? title : '').padEnd(8)} ${line}\n`);
+
 /** Lines with a title each: `away      web: 4.2 s, until 12:33:25`. `formatTime` gives `Thu Dec 17 13:05:00 2026`. */
 export function formatIncident(incident: Incident, formatTime: FormatTime): string {
   const formatClock = (time: Instant): string => formatTime(time).slice(11, 19);
   const { begin, end, causes, decisions, actions, absences, inputs, isComplete } = incident;
   const hiddenCount = causes.length - MAX_CAUSES;
-  const section = (title: string, lines: readonly string[]): readonly string[] =>
-    lines.map((line, index) => `  ${(index === 0 ? title : '').padEnd(8)} ${line}\n`);
   return [
     `${formatTime(begin).slice(0, 19)}, ${formatLength(begin, end)}${isComplete ? '' : ', not complete'}\n`,
-    ...section('what', [
+    ...formatSection('what', [
       ...causes.slice(0, MAX_CAUSES),
       ...(hiddenCount > 0 ? [`and ${hiddenCount} more events; "history events" shows all`] : []),
     ]),
-    ...section('decided', decisions),
-    ...section(
+    ...formatSection('decided', decisions),
+    ...formatSection(
       'done',
       actions.map(({ time, node, text }) => `${formatClock(time)} ${node}: ${text}`),
     ),
-    ...section(
+    ...formatSection(
       'away',
       absences.map(absence => formatAbsence(absence, formatClock)),
     ),
-    ...section(
+    ...formatSection(
       'now',
       (incident.unstable ?? [])
         .filter(id => !absences.some(({ resource, to }) => resource === id && to === undefined))
         .map(id => `${id} is unstable: it has not run long enough since its last failure`),
     ),
-    ...section(
+    ...formatSection(
       'why',
       inputs.map(name => `history transition ${name}`),
     ),

@@ -9,6 +9,7 @@ import { isCause, isScore, type RecordedIncident } from './incidents.ts';
 import { endsLoss, isNodeLoss } from './node-losses.ts';
 import { describeEvent, formatPrecision, isProblem } from './sentences.ts';
 import { listSettledWithQuorum } from './unseen-ends.ts';
+import { listOpenBegins } from './weaknesses.ts';
 
 /** A cluster that starts has no quorum at first. If it loses the quorum by a fault, it also loses a node. */
 export function isFault(event: ClusterEvent): boolean {
@@ -63,11 +64,10 @@ export function findLosses(incident: RecordedIncident, events: readonly ClusterE
   const nodes = incident.events
     .filter(isNodeLoss)
     .filter(loss => !events.some(event => event.order > loss.order && endsLoss(event, loss)));
-  const last = incident.events.at(-1);
   return {
     services: [...listAwaitedServices(listOwnAndInherited(incident, events), events), ...incident.unstable],
     nodes: [...new Set(nodes.map(({ node }) => node))],
-    weaknesses: last?.kind === 'weakness' && !last.isOver ? [last.text] : [],
+    weaknesses: listOpenBegins(incident.events).map(({ text }) => text),
   };
 }
 
@@ -146,7 +146,19 @@ export function describeCause({ events, unseenEnds }: RecordedIncident): string 
   return events.some(isFault) ? `${describeFirstCause(events)}; ${unseen}` : unseen;
 }
 
+const MAX_NAMED_WEAKNESSES = 3;
+
+function describeWeaknesses(texts: readonly string[]): string {
+  const further = texts.length - MAX_NAMED_WEAKNESSES;
+  return [...texts.slice(0, MAX_NAMED_WEAKNESSES), ...(further > 0 ? [`and ${further} more`] : [])].join(
+    '; ',
+  );
+}
+
 function describeFirstCause(events: readonly ClusterEvent[]): string {
+  const weaknesses = events.flatMap(event => (event.kind === 'weakness' && !event.isOver ? event.text : []));
+  if (weaknesses.length > 0) return describeWeaknesses(weaknesses);
+
   const secondCopy = describeSecondCopy(events);
   if (secondCopy !== undefined && !events.some(isFault)) return secondCopy;
   const tests = [isCause, isScore, (event: ClusterEvent) => describeEvent(event).length > 0];

@@ -1,38 +1,44 @@
+/** A *weakness* is a problem of the health that has lasted long enough for an alert. The record has its begin and its end. */
+
+import type { Instant } from '../base/time.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 
 export interface Weakness {
-  /** Its kind and its place, from `formatWeaknessId`. A release may change the sentence. */
+  /** Its kind and its place, as words. A release may change the sentence. */
   readonly id: string;
   readonly text: string;
   readonly subjects: readonly string[];
+  /** Sentences on what to do, or empty. */
+  readonly advice: string;
 }
 
-export const formatWeaknessId = (
-  kind:
-    | 'replica'
-    | 'vote'
-    | 'carrier'
-    | 'procedure'
-    | 'quorum'
-    | 'roll'
-    | 'commits'
-    | 'unwatched'
-    | 'held'
-    | 'serving',
-  ...place: readonly string[]
-): string => [kind, ...place].join(' ');
+/** The id for a partition that waits for the quorum. */
+export const QUORUM_WAIT = 'quorum';
 
 /** An event of 0.4.0 has no id. Its subjects show the kind, and the sentence of a procedure has the command in quotes. */
 export function identifyWeakness({ weakness, text, subjects }: EventOfKind<'weakness'>): string {
   if (weakness !== undefined) return weakness;
-  if (subjects.length === 0) return formatWeaknessId('procedure', /^"(.*)"/.exec(text)?.[1] ?? text);
-  return formatWeaknessId(subjects.length === 1 ? 'vote' : 'replica', ...subjects);
+  if (subjects.length === 0) return `procedure ${/^"(.*)"/.exec(text)?.[1] ?? text}`;
+  return [subjects.length === 1 ? 'vote' : 'replica', ...subjects].join(' ');
 }
 
+/** The facts of the record that the health needs. */
+export interface AssessmentRequest {
+  /** The weaknesses that have begun and not ended. */
+  readonly open: readonly Pick<Weakness, 'id' | 'subjects'>[];
+  readonly lostNodes: readonly string[];
+}
+
+/** The answer of `health/assessment.ts`. An open weakness in neither list is unknown. */
 export interface Assessment {
-  readonly weaknesses: readonly Weakness[];
-  /** Nodes and resources whose weaknesses cannot show now. The standby of a node does not repair its replica. */
-  readonly unjudged: readonly string[];
+  readonly present: readonly (Weakness & { readonly delayMs: number })[];
+  readonly absent: readonly {
+    readonly id: string;
+    readonly delayMs: number;
+    readonly isIntermittent: boolean;
+  }[];
+  /** By the clock of the host. Then the answer can differ for the same CIB. */
+  readonly validUntil: Instant | undefined;
 }
 
 interface WeaknessPeriod {
@@ -59,3 +65,31 @@ export function listWeaknessPeriods(events: readonly ClusterEvent[]): readonly R
   }
   return periods;
 }
+
+export const listOpenBegins = (events: readonly ClusterEvent[]): readonly EventOfKind<'weakness'>[] =>
+  listWeaknessPeriods(events).flatMap(({ begin, end }) => (end ? [] : begin));
+
+/** A pulled cable, for example, causes several problems, and their reports take a few seconds each. */
+const MAX_SPREAD_MS = 10_000;
+
+/** The begins and ends of the weaknesses, as one list for each incident. Those that begin together share one. */
+export function groupWeaknesses(events: readonly ClusterEvent[]): readonly ClusterEvent[][] {
+  const groups: WeaknessPeriod[][] = [];
+  for (const period of listWeaknessPeriods(events)) {
+    const first = groups.at(-1)?.[0];
+    if (first !== undefined && beginsWith(period.begin, first)) groups.at(-1)?.push(period);
+    else groups.push([period]);
+  }
+
+  return groups.map(periods =>
+    periods
+      .flatMap(({ begin, end = [] }) => [begin, end].flat())
+      .sort((left, right) => left.order - right.order),
+  );
+}
+
+/** The DC of another partition sends its own alert. */
+const beginsWith = ({ author, time, order }: ClusterEvent, { begin, end }: WeaknessPeriod): boolean =>
+  author === begin.author &&
+  Math.abs(time - begin.time) <= MAX_SPREAD_MS &&
+  (end === undefined || end.order > order);

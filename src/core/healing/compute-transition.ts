@@ -1,14 +1,13 @@
 /** The answer to the effect `compute-transition`, for the host and the simulator. */
 import { earliest } from '../base/time.ts';
 import type { ComputedTransition } from '../daemons/contract.ts';
-import { assessWeaknesses } from '../health/weaknesses.ts';
 import { describeDecisions } from '../report/simulation/decisions.ts';
 import { followServices } from './follow-services.ts';
 import type { Healing } from './heal.ts';
 import { deferRepeatedProbes } from './probes.ts';
 
 export function describeTransition({ plan, notes, clearings, deadline }: Healing): ComputedTransition {
-  const { problems, status } = plan;
+  const { problems } = plan;
   const graph = deferRepeatedProbes(plan);
   const services = followServices(plan);
   const recheckAt = earliest(graph.recheckAt, deadline, services.deadline);
@@ -16,7 +15,6 @@ export function describeTransition({ plan, notes, clearings, deadline }: Healing
     graph: recheckAt === undefined ? graph : { ...graph, recheckAt },
     problems,
     decisions: describeDecisions(plan),
-    assessment: assessWeaknesses(status),
     services: services.notes,
     healing: { notes, clearings },
   };

@@ -105,6 +105,7 @@ export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): 
     present,
     services.filter(({ workingParts }) => workingParts.some(part => !pins.has(part))),
   );
+  const primaries = exposed.flatMap(({ id, isPrimary }) => (isPrimary ? id : []));
   const loss = {
     nodes,
     inactive: casualties.flatMap(({ id, isPrimary }) => (isPrimary ? [] : id)),
@@ -114,6 +115,7 @@ export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): 
         ? { causes: [...obstacles, ...describeVotes(present, nodes)] }
         : explainExposed(present, settled, exposed, nodes)),
     }),
+    ...(primaries.length > 0 && { primaries }),
     ...(accepted.length > 0 && { accepted }),
     ...(obstacles.length > 0 && { obstacles }),
     ...(retried.length > 0 && { retried }),

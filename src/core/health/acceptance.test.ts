@@ -6,9 +6,9 @@ import { Planner } from '../../planning/planner.ts';
 import { instant } from '../base/time.ts';
 import { judgeFailovers } from '../healing/node-losses.ts';
 import { isAccepted } from './acceptance.ts';
+import { assessProblems } from './assessment.ts';
 import { createOverview } from './overview.ts';
 import { selectWarnings } from './problems.ts';
-import { assessWeaknesses } from './weaknesses.ts';
 
 const now = instant(Date.UTC(2030, 0, 1));
 const NODES =
@@ -25,7 +25,7 @@ function judge(text: string) {
   return {
     warnings: selectWarnings(problems).map(problem => problem.text),
     notes: problems.filter(isAccepted).map(({ severity, details }) => `${severity}: ${details}`),
-    alerts: assessWeaknesses(status).weaknesses,
+    alerts: assessProblems(status).present,
   };
 }
 

@@ -33,16 +33,18 @@ function readReason(
   return value === undefined ? readReason(status, resource.parent, kind) : parseReason(value);
 }
 
-const ACCEPTED = 'Accepted: ';
+const ACCEPTED = 'accepted';
 
 export const toAcceptedNote = (finding: Finding, reason: string): Finding => ({
   ...finding,
   severity: 'note',
-  details: `${ACCEPTED}${reason.replace(/\.$/, '')}.`,
+  cause: ACCEPTED,
+  noAlert: 'requested',
+  details: `Accepted: ${reason.replace(/\.$/, '')}.`,
   command: '',
 });
 
-export const isAccepted = ({ details = '' }: Finding): boolean => details.startsWith(ACCEPTED);
+export const isAccepted = ({ cause }: Finding): boolean => cause === ACCEPTED;
 
 /** For a finding whose subject is its resource. */
 export function applyAcceptance(status: ClusterStatus, finding: Finding): Finding {

@@ -5,10 +5,10 @@ import { instant } from '../base/time.ts';
 import { fillTemplate, TEMPLATES } from '../crm-language/recipes/templates.ts';
 import { settle } from '../rehearsal/settle.ts';
 import { applyEdit } from '../scheduler/explain/edit.ts';
+import { assessProblems } from './assessment.ts';
 import { describeUnwatchedAddresses } from './carriers.ts';
 import { createOverview } from './overview.ts';
 import { selectWarnings } from './problems.ts';
-import { assessWeaknesses } from './weaknesses.ts';
 
 const now = instant(Date.UTC(2026, 0, 1));
 const fill = (name, values) => fillTemplate(name, TEMPLATES[name], values).text;
@@ -69,6 +69,7 @@ test('a lost carrier on the host of the address is a failure', () =>
   ));
 
 test('a lost carrier is a weakness, which has an alert', () =>
-  assert.deepEqual(assessWeaknesses(loseCarrier(['n2'])).weaknesses, [
-    { id: 'carrier n2', text: `n2 has no carrier or no route for ${ip}`, subjects: ['n2'] },
-  ]));
+  assert.deepEqual(
+    assessProblems(loseCarrier(['n2'])).present.map(({ id, text, subjects }) => ({ id, text, subjects })),
+    [{ id: 'carrier n2', text: `n2 has no carrier or no route for ${ip}`, subjects: ['n2'] }],
+  ));

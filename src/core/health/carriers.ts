@@ -54,6 +54,8 @@ export function describeLostCarrier(status: ClusterStatus, watch: ResourceStatus
     kind: 'lost-carrier',
     severity: address === undefined ? 'attention' : 'failed',
     subject: node.name,
+    // Several addresses can share a cable.
+    weakness: { id: `carrier ${node.name}` },
     text: `${node.name} has ${lack} for ${ip}${address === undefined ? '' : `, so no client reaches ${getTopResource(address).id}`}`,
     details: `Check its cable and its switch port${routeCheck}. If ${node.name} is not meant to be in that network, run "crm resource ban ${getTopResource(watch).id} ${node.name}".`,
   };

@@ -18,7 +18,9 @@ for (const [title, events, isAdvised] of [
 test('a failed unfencing is reported for an online node, and a failed fencing is none', () => {
   const { nodes } = readStatedCluster({ nodes: { n1: 'online', n2: 'offline' } });
   const list = (...events) =>
-    findFailedUnfencings({ nodes, options: { unfencing: true } }, events).map(({ subject }) => subject);
+    findFailedUnfencings({ nodes, options: { unfencing: true } }, { fencing: events }).map(
+      ({ subject }) => subject,
+    );
   assert.deepEqual(list(...['n1', 'n2'].map(target => fencing('failed', { target, action: 'on' }))), ['n1']);
   assert.deepEqual(list(fencing('failed')), []);
 });

@@ -1,7 +1,7 @@
 /** The failed attempts in the fencing history. The CIB has no record of them. */
 import type { FencingEvent } from '../report/status/fencing-history.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
-import type { Finding } from './problems.ts';
+import type { FinderContext, Finding } from './problems.ts';
 
 const findLastEnded = (events: readonly FencingEvent[], node: string): FencingEvent | undefined =>
   events.find(({ target, state }) => target === node && state !== 'pending');
@@ -24,10 +24,10 @@ export function describeFencing(events: readonly FencingEvent[], node: string): 
     : '';
 }
 
-/** Only a warning: a service that waits for the unfencing is a problem of its own. */
+/** It only needs attention: a service that waits for the unfencing is a problem of its own. */
 export const findFailedUnfencings = (
   { nodes, options }: ClusterStatus,
-  events: readonly FencingEvent[],
+  { fencing: events }: Pick<FinderContext, 'fencing'>,
 ): readonly Finding[] =>
   nodes.flatMap(({ name, online, unclean }): readonly Finding[] => {
     const event = options.unfencing && online && !unclean ? findLastEnded(events, name) : undefined;

@@ -10,9 +10,9 @@ import { RemedySearch } from '../rehearsal/find-remedy.ts';
 import { describeDecisions } from '../report/simulation/decisions.ts';
 import { explain } from '../scheduler/explain/explain.ts';
 import { schedule } from '../scheduler/schedule.ts';
+import { assessProblems } from './assessment.ts';
 import { createOverview } from './overview.ts';
 import { selectFailures, selectWarnings } from './problems.ts';
-import { assessWeaknesses } from './weaknesses.ts';
 
 const listFailures = (facts: ClusterFacts) =>
   selectFailures(createOverview(readStatedCluster(facts)).problems).map(({ text }) => text);
@@ -25,7 +25,7 @@ const stateDouble = (policy: string, home = 'n1'): ClusterFacts => ({
 for (const policy of ['block', 'stop_only', 'stop_start', 'stop_unexpected'])
   test(`a second copy is a failure with multiple-active=${policy}`, () => {
     assert.deepEqual(listFailures(stateDouble(policy)), ['shop is active on n1, n2 at once']);
-    const { weaknesses } = assessWeaknesses(readStatedCluster(stateDouble(policy)));
+    const { present: weaknesses } = assessProblems(readStatedCluster(stateDouble(policy)));
     assert.equal(weaknesses.length, Number(policy === 'block'));
   });
 

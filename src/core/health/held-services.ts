@@ -13,7 +13,15 @@ type HeldService = Finding & { readonly subject: string };
 const BLOCKED = 'The cluster does not recover it, and may not notice a crash.';
 const referToWhy = (id: string): string => `See "crm_resource --why -r ${id}".`;
 
-export const findHeldServices = (status: ClusterStatus): readonly HeldService[] => [
+/** The cluster itself ends the second copy of a managed service. */
+export const findHeldServices = (status: ClusterStatus): readonly HeldService[] =>
+  listHeldServices(status).map(finding =>
+    status.resourceById.get(finding.subject)?.flags.managed
+      ? { ...finding, noAlert: 'incident' }
+      : { ...finding, weakness: { id: `held ${finding.subject}`, subjects: [finding.subject] } },
+  );
+
+const listHeldServices = (status: ClusterStatus): readonly HeldService[] => [
   ...listSupplies(status).flatMap(supply => {
     const doubles = listLeaves(supply.top).flatMap(leaf => findSecondCopy(status, leaf));
     return doubles.length > 0 ? doubles : findBlock(supply);
@@ -34,7 +42,9 @@ function findSecondCopy(status: ClusterStatus, resource: ResourceStatus): readon
   const subject = getDisplayId(resource);
   const text = `${subject} is active on ${formatList(nodes.toSorted())} at once`;
   const details = flags.managed ? '' : `${BLOCKED} ${referToWhy(subject)}`;
-  return [{ kind: 'multiply-active', severity: 'failed', subject, text, details }];
+  return [
+    { kind: 'multiply-active', severity: 'failed', subject, resources: [subject], nodes, text, details },
+  ];
 }
 
 /** A service that is down has that problem, and a clone can do without a blocked instance. */

@@ -21,7 +21,7 @@ primitive shop systemd:shop\nlocation home shop 1: node1\nalert pager /bin/page`
 const CHECKED = withCheck(START, 'node1');
 const BROKEN = withObstacle(CHECKED, 'shop', 'node2', '/bin/shop is missing');
 const list = status =>
-  findCheckProblems(status)
+  findCheckProblems(status, {})
     .map(({ severity, text }) => `${severity} ${text}`)
     .join('\n');
 const change = ({ cib }, text) => settle({ cib: load(cib, text), now: now + 60_000 }).status;

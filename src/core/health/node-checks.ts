@@ -16,8 +16,17 @@ import { findAcceptance } from './acceptance.ts';
 import { findBarredPrimitives } from './barred-primitives.ts';
 import { isStoppedOnPurpose } from './expectations.ts';
 import { compareFacts, type Difference, listSameFiles } from './host-facts.ts';
-import type { Finding } from './problems.ts';
-import { indexResources } from './ties.ts';
+import type { FinderContext, Finding } from './problems.ts';
+import {
+  getPrimitiveId,
+  indexResources,
+  listPrimitiveIds,
+  listTies,
+  type Part,
+  reverseTie,
+  traceDependents,
+} from './ties.ts';
+import { isServing } from './unknown-subjects.ts';
 
 /** Two checks in a row are missing. */
 const MAX_AGE_MS = 130 * 60_000;
@@ -193,6 +202,27 @@ export const listStartObstacles = memoize(
     }),
 );
 
+const listNeededParts = (status: ClusterStatus, parts: readonly Part[]): ReadonlySet<Part> =>
+  traceDependents(listTies(status).map(reverseTie))(parts);
+
+/** The cause of a `no-failover` that these obstacles explain. */
+export const UNREADY_SPARE = 'unready-spare';
+
+/** The obstacles on the remaining nodes for these parts, and for the services that they need. */
+export function listObstaclesAfterLoss(
+  status: ClusterStatus,
+  parts: readonly Part[],
+  lostNodes: readonly string[],
+): readonly (Obstacle & { readonly time: number })[] {
+  const obstacles = listStartObstacles(status).filter(
+    ({ node }) => !lostNodes.includes(node) && !status.nodeByName.get(node)?.standby,
+  );
+  if (obstacles.length === 0) return [];
+
+  const needed = listNeededParts(status, parts);
+  return obstacles.filter(({ resource }) => needed.has(resource));
+}
+
 export function formatAge({ now }: ClusterStatus, time: number): string {
   const minutes = Math.max(Math.round((now - time) / 60_000), 0);
   return minutes < 120 ? `${minutes} min ago` : `${Math.floor(minutes / 60)} h ago`;
@@ -208,7 +238,8 @@ function describeFinding(
   { level, node, resource, obstacle, text, time }: NodeFinding,
 ): Finding {
   // A node that only votes is in standby for ever, and has no software.
-  const isNote = level === 'note' || level === 'advice' || (obstacle !== undefined && node.standby);
+  const isIdle = obstacle !== undefined && node.standby;
+  const isNote = level === 'note' || level === 'advice' || isIdle;
   const sentence =
     obstacle === undefined
       ? `${node.name}: ${text}`
@@ -217,6 +248,10 @@ function describeFinding(
     kind: resource === undefined ? 'node-check' : 'service-check',
     severity: isNote ? 'note' : 'attention',
     subject: resource ?? node.name,
+    resources: resource === undefined ? [] : [resource],
+    nodes: [node.name],
+    noAlert: isIdle ? 'passing' : undefined,
+    weakness: { text: sentence },
     ...describeAge(status, sentence, time),
   };
 }
@@ -244,6 +279,7 @@ function findMissingChecks(status: ClusterStatus): readonly Finding[] {
     kind: 'node-unchecked',
     severity: 'note',
     subject: names.length === 1 ? names.join() : '',
+    nodes: names,
     text: `${formatList(names)} ${names.length === 1 ? 'has' : 'have'} not been checked`,
     details:
       'A node checks itself about two minutes after its start, unless it has Pacemaker or a release up to 0.5.0.',
@@ -254,23 +290,65 @@ function findMissingChecks(status: ClusterStatus): readonly Finding[] {
 /** Returns the `failovers` of the rehearsal, too. One that names an obstacle stands for its finding, and gets its age. */
 export function findCheckProblems(
   status: ClusterStatus,
-  failovers: readonly Finding[] = [],
+  { failovers = [], isSimulated }: FinderContext,
 ): readonly Finding[] {
-  const findings = listCurrentFindings(status);
-  const named = new Set<NodeFinding>();
-  const forecasts = failovers.map(failover => {
-    const causes = findings.filter(
-      ({ obstacle, node }) =>
-        obstacle !== undefined && `${failover.text} `.includes(` ${obstacle} on ${node.name} `),
-    );
-    if (causes.length === 0) return failover;
-    const words = failover.text.split(/,? /);
-    for (const cause of causes) if (words.includes(cause.resource ?? '')) named.add(cause);
-    return {
-      ...failover,
-      ...describeAge(status, failover.text, Math.min(...causes.map(({ time }) => time))),
-    };
+  if (isSimulated) return failovers;
+
+  const named = new Set<string>();
+  const forecasts = failovers.map((failover): Finding => {
+    const { cause, resources = [], nodes = [] } = failover;
+    const parts = resources.flatMap(id => listPrimitiveIds(status, id));
+    const obstacles = cause === UNREADY_SPARE ? listObstaclesAfterLoss(status, parts, nodes) : [];
+    const noWarning = isExpectedExposure(status, failover) ? 'requested' : undefined;
+    if (obstacles.length === 0) return { ...failover, noWarning };
+
+    // A forecast without a warning must not take the place of a finding that has one.
+    for (const { resource, node } of noWarning ? [] : obstacles)
+      if (resources.includes(resource)) named.add(`${resource} ${node}`);
+    const time = Math.min(...obstacles.map(obstacle => obstacle.time));
+    return { ...failover, noWarning, ...describeAge(status, failover.text, time) };
   });
-  const others = findings.flatMap(finding => (named.has(finding) ? [] : describeFinding(status, finding)));
+
+  const others = listCurrentFindings(status)
+    .filter(
+      ({ resource, node, obstacle }) => obstacle === undefined || !named.has(`${resource} ${node.name}`),
+    )
+    .map(finding => describeFinding(status, finding));
   return [...forecasts, ...others, ...findMissingChecks(status)];
+}
+
+/** A spare is missing because its node is offline, which has its own warning, or because a person has asked for that. */
+function isExpectedExposure(status: ClusterStatus, { kind, resources = [] }: Finding): boolean {
+  if (kind !== 'no-failover') return false;
+  const isAway = (node: NodeStatus): boolean =>
+    !isServing(node) || node.unclean || node.failStandby || node.maintenance;
+  if (status.options.maintenanceMode || status.nodes.some(node => node.kind !== 'guest' && isAway(node)))
+    return true;
+
+  const needed = listNeededParts(
+    status,
+    resources.flatMap(id => listPrimitiveIds(status, id)),
+  );
+  return [...needed].some(part => indexResources(status).get(getPrimitiveId(part))?.flags.managed === false);
+}
+
+/** The nodes without a result, as after a restart of the whole cluster. */
+export const listUncheckedNodes = (status: ClusterStatus): readonly string[] =>
+  listHostNodes(status).flatMap(node => (listCurrentChecks(status).has(node) ? [] : node.name));
+
+/** The finding about a service also needs its present definition, and the result of a node where it is active. */
+export function listUncheckedSubjects(status: ClusterStatus): readonly string[] {
+  const checks = [...listCurrentChecks(status)];
+  const redefined = checks.flatMap(([node, { services }]) =>
+    services.filter(({ id, definition }) => {
+      const resource = indexResources(status).get(id);
+      return resource !== undefined && definition !== digestService(status, resource, node);
+    }),
+  );
+
+  const compared = new Set(checks.flatMap(([node]) => [...listActiveIds(node)]));
+  const uncompared = [...indexResources(status)].filter(
+    ([id, resource]) => !resource.flags.managed || (!compared.has(id) && !isStoppedOnPurpose(resource)),
+  );
+  return [...listUncheckedNodes(status), ...redefined.map(({ id }) => id), ...uncompared.map(([id]) => id)];
 }

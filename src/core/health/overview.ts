@@ -83,7 +83,7 @@ export function createOverview(
       ...(node.kind === 'guest' && describeGuest(node)),
     })),
     resources,
-    problems: findProblems({ status, rows: resources, fencing, ...viewpoint }),
+    problems: findProblems(status, { rows: resources, fencing, ...viewpoint }),
   };
 }
 

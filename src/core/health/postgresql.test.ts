@@ -6,11 +6,11 @@ import { instant } from '../base/time.ts';
 import { rehearseLoss } from '../healing/node-losses.ts';
 import { withoutDatabaseRecords } from '../rehearsal/agent-attributes.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
+import { assessProblems } from './assessment.ts';
 import { createOverview } from './overview.ts';
 import { isUnfitForReads } from './postgresql.ts';
 import { listRows } from './rows.ts';
 import { listLineProblems } from './warning-line.ts';
-import { assessWeaknesses } from './weaknesses.ts';
 
 const now = instant(Date.UTC(2026, 0, 1));
 
@@ -63,8 +63,8 @@ test('a hindered standby is not ready to take over, although it has its score', 
     'shop on n2: no password supplied',
   ]);
   assert.deepEqual(
-    assessWeaknesses(status).weaknesses.map(({ text }) => text),
-    ['shop on n2 is not ready to take over'],
+    assessProblems(status).present.map(({ text }) => text),
+    ['shop on n2: no password supplied', 'shop on n2 is not ready to take over'],
   );
 });
 
@@ -106,8 +106,8 @@ test('the rows of the database have the state of each copy', () =>
 test('commits that wait are an outage for the line and for the alerts', () => {
   const status = readStatus('db-state="primary: commits wait for a standby"');
   assert.equal(listLineProblems(createOverview(status)).outage, 'shop is down for writes');
-  assert.match(assessWeaknesses(status).weaknesses[0].text, /^shop is down for writes: /);
-  assert.deepEqual(assessWeaknesses(readStatus('db-state=standby')).weaknesses, []);
+  assert.match(assessProblems(status).present[0].text, /^shop is down for writes: /);
+  assert.deepEqual(assessProblems(readStatus('db-state=standby')).present, []);
 });
 
 for (const [state, besidePrimary, withoutPrimary] of [

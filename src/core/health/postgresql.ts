@@ -81,43 +81,53 @@ function adviseOnWait(id: string, node: string, details: string): string {
   return `Bring back the node with the newest data. If it is online, "crm_resource --why -r ${id}" shows what delays its promotion. If those data are gone, "${takeover}" shows the loss.`;
 }
 
-const HINDERED_ADVICE = 'The agent tries again.';
-
 /** Its agent can neither promote that copy, nor release the commits that wait for a lost standby. */
 export const isHindered = (instance: ResourceStatus, { attributes }: NodeStatus): boolean =>
   isCopy(instance) &&
   parseState(attributes.get(nameAttributes(getDisplayId(instance)).state) ?? '').condition === 'hindered';
 
-export const isHindrance = ({ kind, details }: Finding): boolean =>
-  kind === 'database-copy' && details === HINDERED_ADVICE;
+/** The cause of the problem of a primary that runs, but confirms no write. */
+export const WAITING_COMMITS = 'waiting-commits';
+
+const PASSING = { noWarning: 'passing', noAlert: 'passing' } as const;
 
 function judgeState(id: string, node: string, state: string): Judgement | undefined {
   const { condition, details } = parseState(state);
   const copy = `${id} on ${node}`;
+  const common = { severity: 'attention', cause: condition } as const;
   switch (condition) {
     case 'waiting':
       return {
-        severity: 'attention',
+        ...common,
         text: `${copy} is not promoted: ${details}`,
         details: adviseOnWait(id, node, details),
+        noWarning: 'incident',
+        noAlert: 'incident',
       };
     case 'conflict':
       return {
+        ...common,
         severity: 'failed',
         text: `${copy} is not repaired: ${details}`,
         details: adviseOnConflict(id, node, details),
       };
     case 'hindered':
-      return { severity: 'attention', text: `${copy}: ${details}`, details: HINDERED_ADVICE };
+      return { ...common, text: `${copy}: ${details}`, details: 'The agent tries again.' };
     case 'repairing':
-      return { severity: 'attention', text: `${copy} is being repaired: ${details}` };
+      return { ...common, ...PASSING, text: `${copy} is being repaired: ${details}` };
     default:
-      if (details === '') return undefined;
-      return {
-        severity: details === COMMITS_WAIT ? 'failed' : 'attention',
-        text: `${copy} is ${condition === 'standby' ? 'a' : 'the'} ${state}`,
-      };
+      return details === '' ? undefined : judgeRunningCopy(id, node, state);
   }
+}
+
+function judgeRunningCopy(id: string, node: string, state: string): Judgement {
+  const { condition, details } = parseState(state);
+  const text = `${id} on ${node} is ${condition === 'standby' ? 'a' : 'the'} ${state}`;
+  // A standby that stays behind or away has no promotion score, which is a problem of its own.
+  if (details !== COMMITS_WAIT) return { severity: 'attention', cause: 'replication', text, ...PASSING };
+
+  const weakness = { id: `commits ${id}`, text: `${id} is down for writes: ${COMMITS_WAIT}`, subjects: [id] };
+  return { severity: 'failed', cause: WAITING_COMMITS, text, weakness };
 }
 
 const noteKeptFolder = (id: string, node: string, kept: string): Judgement => ({
@@ -129,6 +139,12 @@ const noteKeptFolder = (id: string, node: string, kept: string): Judgement => ({
 export const adviseOnFork = (id: string): string =>
   `"crm resource restart ${id}" or a switchover begins a newer timeline. Then take a new backup.`;
 
+/** All copies share the archive, so its problem outlasts a switchover. */
+const identifyArchive = (id: string, cause: string): Pick<Judgement, 'cause' | 'weakness'> => ({
+  cause,
+  weakness: { id: `database-copy ${cause} ${id}`, subjects: [id] },
+});
+
 function judgeWal(id: string, node: string, value: string): Judgement {
   const { condition, details } = parseState(value);
   switch (condition) {
@@ -136,24 +152,28 @@ function judgeWal(id: string, node: string, value: string): Judgement {
     case 'stalled':
       return {
         severity: 'attention',
+        ...identifyArchive(id, 'archiver'),
         text: `${id} on ${node} does not archive its WAL: ${details}`,
         details: 'No backup has the newer commits, and the WAL fills the disk. See the log of PostgreSQL.',
       };
     case 'pending':
       return {
         severity: 'attention',
+        ...identifyArchive(id, 'archive-hole'),
         text: `The WAL archive of ${id} has a hole (${node}): ${details}`,
         details: 'Until the agent has closed it, a restore of an earlier backup ends there.',
       };
     case 'lost':
       return {
         severity: 'attention',
+        ...identifyArchive(id, 'archive-hole'),
         text: `The WAL archive of ${id} has a permanent hole (${node}): ${details}`,
         details: 'A restore of an earlier backup ends there.',
       };
     case 'forked':
       return {
         severity: 'attention',
+        ...identifyArchive(id, 'archive-fork'),
         text: `A restore of ${id} can follow the wrong timeline (${node}): ${details}`,
         details: adviseOnFork(id),
       };
@@ -164,7 +184,7 @@ function judgeWal(id: string, node: string, value: string): Judgement {
         details: 'Their consumers would miss changes, and need new slots.',
       };
     default:
-      return { severity: 'attention', text: `${id} on ${node}: ${details}` };
+      return { severity: 'attention', cause: 'slots', text: `${id} on ${node}: ${details}` };
   }
 }
 
@@ -173,6 +193,10 @@ function judgeRestore({ cib }: ClusterStatus, id: string): Judgement | undefined
   if (node === undefined) return undefined;
   return {
     severity: 'attention',
+    nodes: [node],
+    cause: 'restore',
+    noWarning: 'requested',
+    noAlert: 'requested',
     text: `${id} is stopped for a restore of ${node}`,
     details: `"${formatFinish(id, node)}" finishes it, and "crm configure delete ${nameRestoreBan(id, node)}" cancels it.`,
   };
@@ -182,26 +206,31 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
   listDatabases(status).flatMap(({ id, server, instances }) => {
     const { archive, archiver, slots } = nameAttributes(server);
     const copies = listCopies(instances);
-    const ofCopies = copies.flatMap(({ node, state, kept }) => [
-      judgeState(id, node, state),
-      kept === undefined ? undefined : noteKeptFolder(id, node, kept),
-    ]);
+    const ofCopies = copies.flatMap(({ node, state, kept }) =>
+      [judgeState(id, node, state), kept === undefined ? undefined : noteKeptFolder(id, node, kept)].map(
+        judgement => judgement && { ...judgement, nodes: [node] },
+      ),
+    );
     const ofWal = status.nodes
       .filter(({ online }) => online)
       .flatMap(({ name, attributes }) => {
         // A hole outlasts the stop of the copy that has reported it.
         const keys = copies.some(({ node }) => node === name) ? [archive, archiver, slots] : [archive];
-        return keys.flatMap(key => attributes.get(key) ?? []).map(value => judgeWal(id, name, value));
+        return keys
+          .flatMap(key => attributes.get(key) ?? [])
+          .map(value => ({ ...judgeWal(id, name, value), nodes: [name] }));
       });
     return [judgeRestore(status, id), ...ofCopies, ...ofWal].flatMap(judgement =>
-      judgement === undefined ? [] : { kind: 'database-copy' as const, subject: id, ...judgement },
+      judgement === undefined
+        ? []
+        : { kind: 'database-copy' as const, subject: id, resources: [id], ...judgement },
     );
   });
 
 /** The databases whose primary runs, but confirms no write. */
 export const listStalledDatabases = (status: ClusterStatus): readonly string[] =>
-  listDatabases(status).flatMap(({ id, instances }) =>
-    listCopies(instances).some(({ state }) => parseState(state).details === COMMITS_WAIT) ? id : [],
+  findDatabaseProblems(status).flatMap(({ cause, resources = [] }) =>
+    cause === WAITING_COMMITS ? resources : [],
   );
 
 /** For the plan of a move of these services. */

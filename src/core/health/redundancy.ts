@@ -10,10 +10,15 @@ import { getFailCount } from '../status/history/fail-counts.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { describeLostCarrier } from './carriers.ts';
 import { isStoppedOnPurpose } from './expectations.ts';
-import type { Finding } from './problems.ts';
+import { listUnreachable } from './node-problems.ts';
+import type { FinderContext, Finding } from './problems.ts';
+import { isServing } from './unknown-subjects.ts';
+import { identifyReplica } from './weaknesses.ts';
 
 /** A clone with fewer instances than its maximum is well if the other nodes are not meant to run it. */
-export function findLostRedundancy(status: ClusterStatus): readonly Finding[] {
+export function findLostRedundancy(status: ClusterStatus, context: FinderContext): readonly Finding[] {
+  if (listUnreachable(status, context).length > 0) return [];
+
   const short = status.resources.filter(clone => {
     const { length } = listServingNodes(clone);
     const max = clone.clone?.max ?? clone.bundle?.replicas.length ?? 0;
@@ -34,7 +39,12 @@ export function findLostRedundancy(status: ClusterStatus): readonly Finding[] {
     }
     const missing = node.kind === 'cluster' ? absent.filter(clone => isMeantFor(status, clone, node)) : [];
     const cause = `${node.name} is ${state}.`;
-    return missing.length === 0 ? [] : describeLoss(missing, { node, subject: node.name, cause });
+    if (missing.length === 0) return [];
+    return {
+      ...describeLoss(missing, { node, subject: node.name, cause }),
+      noWarning: 'requested',
+      noAlert: 'requested',
+    };
   });
 }
 
@@ -51,16 +61,12 @@ function describeUnavailability({ online, pending, standby, failStandby }: NodeS
   return standby || failStandby ? 'in standby' : undefined;
 }
 
-export const hasFailedOn = ({ failures }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): boolean =>
+const hasFailedOn = ({ failures }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): boolean =>
   failures.some(
     failure =>
       failure.node === node &&
       hasPart(clone, part => stripInstanceNumber(part.id) === stripInstanceNumber(failure.resource)),
   );
-
-/** Its subject is the clone. */
-export const isBarredInstance = ({ kind, failure }: Finding): boolean =>
-  kind === 'lost-redundancy' && failure?.isBarring === true;
 
 /** A failure below the threshold can be long over, while a ban or the node's health keeps the instance away. */
 function describeFailedInstance({ now }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): Finding {
@@ -73,9 +79,17 @@ function describeFailedInstance({ now }: ClusterStatus, clone: ResourceStatus, n
       getFailCount(part, node, query).count >= part.migrationThreshold,
   );
   const cause = isBarring ? 'It has failed there.' : `"crm_resource --why -r ${clone.id}" shows the reason.`;
+  // A replica that cannot start is no better than one that is not ready.
+  const isReplica = hasPart(clone, ({ role, activeOn }) => role === 'Promoted' && activeOn.some(isServing));
   return {
     ...describeLoss([clone], { node, subject: clone.id, cause }),
     failure: { node: node.name, isBarring },
+    noWarning: isReplica && isBarring ? undefined : 'incident',
+    noAlert: isReplica && isServing(node) ? undefined : 'incident',
+    weakness: {
+      id: identifyReplica(clone.id, node.name),
+      text: `${clone.id} on ${node.name} is not ready to take over`,
+    },
   };
 }
 
@@ -99,28 +113,43 @@ function describeLoss(
     kind: 'lost-redundancy',
     severity: 'attention',
     subject,
+    resources: clones.map(({ id }) => id),
+    nodes: [node.name],
     text: `${names} ${clones.length === 1 ? 'has' : 'have'} no instance on ${node.name}`,
     details: single.length === 0 ? cause : `${cause} Only one instance of ${formatList(single)} is left.`,
   };
 }
 
-/** The nodes on which a running `ping`, `ethmonitor` or `carrier` reports less than its full value. */
-export const findLostConnections = (status: ClusterStatus): readonly Finding[] =>
+export const findLostCarriers = (status: ClusterStatus): readonly Finding[] =>
   status.nodes.flatMap(node =>
-    listFailedTests(status, node).flatMap(({ test, name, value, fullValue }): readonly Finding[] => {
-      if (test.agent?.type === 'carrier') return [describeLostCarrier(status, test, node)];
-      const isLink = test.agent?.type === 'ethmonitor';
-      const loss = isLink
-        ? 'has lost a network link'
-        : `reaches ${value === 0 ? 'none' : 'only some'} of its gateways`;
-      return [
-        {
+    listFailedTests(status, node)
+      .filter(({ test }) => test.agent?.type === 'carrier')
+      .map(({ test }) => describeLostCarrier(status, test, node)),
+  );
+
+/** The nodes on which a running `ping` or `ethmonitor` reports less than its full value. */
+export const findLostGateways = (status: ClusterStatus): readonly Finding[] =>
+  status.nodes.flatMap(node =>
+    listFailedTests(status, node)
+      .filter(({ test }) => test.agent?.type !== 'carrier')
+      .map(({ test, name, value, fullValue }): Finding => {
+        const isLink = test.agent?.type === 'ethmonitor';
+        const loss = isLink
+          ? 'has lost a network link'
+          : `reaches ${value === 0 ? 'none' : 'only some'} of its gateways`;
+        return {
           kind: 'lost-connection',
           severity: 'attention',
           subject: node.name,
+          resources: [getDisplayId(test)],
+          nodes: [node.name],
           text: `${node.name} ${loss}`,
           details: `${getDisplayId(test)} reports ${name}=${value} there, in the place of ${fullValue}.`,
-        },
-      ];
-    }),
+        };
+      }),
   );
+
+export const findLostConnections = (status: ClusterStatus): readonly Finding[] => [
+  ...findLostCarriers(status),
+  ...findLostGateways(status),
+];

@@ -20,9 +20,7 @@ const isMarked = ({ node, record }: FailedOperation): boolean =>
     ?.split(' ')
     .some(key => key === record.transitionKey) === true;
 
-export const findRollFailures = (
-  status: ClusterStatus,
-): readonly (Finding & { readonly subject: string })[] =>
+export const findRollFailures = (status: ClusterStatus): readonly Finding[] =>
   [...Map.groupBy(status.failures.filter(isMarked), ({ node }) => node.name)].flatMap(([node, failures]) => {
     const ids = [
       ...new Set(
@@ -35,6 +33,10 @@ export const findRollFailures = (
       kind: 'unfinished-procedure',
       severity: 'attention',
       subject: node,
+      resources: ids,
+      nodes: [node],
+      cause: 'bad-release',
+      weakness: { id: `roll ${node}`, subjects: [node] },
       text: `${formatList(ids)} failed on ${node} in a roll that was given up`,
       details: `The roll has changed that host, so a failover to it can fail. Repair it, then run "${command}".`,
     };

@@ -10,9 +10,10 @@ import { getServiceId } from '../status/healing-settings.ts';
 import { listCutOffAddresses } from './carriers.ts';
 import { listCopies, listLeaves, mayOutlastStop } from './copies.ts';
 import { listMissingMembers } from './expectations.ts';
+import { listUnreachable } from './node-problems.ts';
 import { hasCurrentNotes, indexUnstable, listCopiesOn } from './probations.ts';
-import type { Finding } from './problems.ts';
-import type { ResourceRow, RowService } from './rows.ts';
+import type { FinderContext, Finding } from './problems.ts';
+import type { RowService } from './rows.ts';
 import { listTroubledRows, type TroubledRow } from './service-rows.ts';
 import {
   awaitsFirstReport,
@@ -28,13 +29,13 @@ import {
   type ServiceState,
 } from './service-states.ts';
 import { describeNotServing, listNotServing } from './serving.ts';
-import { LAST_KNOWN } from './summary.ts';
+import { LAST_KNOWN, UNMANAGED } from './summary.ts';
 import { indexResources } from './ties.ts';
 
 const UNSTABLE_REASON = 'It has failed again soon after a start, and has not run long enough since.';
 const MAINTENANCE_REASON = 'In maintenance, the cluster does not start it.';
 
-export function findServiceProblems(status: ClusterStatus, rows: readonly ResourceRow[]): readonly Finding[] {
+export function findServiceProblems(status: ClusterStatus, { rows }: FinderContext): readonly Finding[] {
   const isDevice = ({ row }: TroubledRow): boolean => row.agent.startsWith('stonith:');
   const isDown = ({ service }: TroubledRow): boolean => service.state === 'down';
   // Some readers show only the first problem.
@@ -43,7 +44,13 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
       Number(isDevice(left)) - Number(isDevice(right)) || Number(isDown(right)) - Number(isDown(left)),
   );
   return troubled.flatMap(({ row: { id, cells, agent }, service }): Finding | readonly [] => {
-    const common = { severity: 'failed', subject: id, since: service.since } as const;
+    const common = {
+      severity: 'failed',
+      subject: id,
+      resources: [id],
+      since: service.since,
+      noAlert: 'incident',
+    } as const;
     const doubt = describeDoubt(status, id, service);
     if (doubt !== undefined)
       return { ...common, kind: 'not-running', text: `${id} may be down`, details: doubt };
@@ -57,12 +64,13 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
         details: UNSTABLE_REASON + suggestMove(status, id),
       };
     const inaction = describeInaction(indexResources(status).get(id));
-    const mark = inaction === '' ? '' : LAST_KNOWN;
+    const [mark, cause] = inaction === '' ? ['', ''] : [LAST_KNOWN, UNMANAGED];
     if (!service.lacksPrimary)
       return {
         ...common,
         kind: 'not-running',
         text: `${id} is ${Object.keys(cells).length === 0 || agent.startsWith('stonith:') ? 'not running' : 'down'}${mark}`,
+        cause,
         details: inaction,
       };
     const details = `No instance works in the promoted role. ${describePromotion(status, id)}`;
@@ -70,6 +78,7 @@ export function findServiceProblems(status: ClusterStatus, rows: readonly Resour
       ...common,
       kind: 'no-primary',
       text: `${id} has no primary${mark}`,
+      cause,
       details: inaction || details,
     };
   });
@@ -127,38 +136,50 @@ function describePromotion(status: ClusterStatus, id: string): string {
     : `A promotion has failed on ${failure.node.name}; crm_mon shows the reason.`;
 }
 
-export const findUnwatchedServices = (
+export function findUnwatchedServices(
   status: ClusterStatus,
-): readonly (Finding & { readonly subject: string })[] =>
-  listSupplies(status).flatMap(supply => {
-    const nodes = new Set(supply.copies.filter(isLeftBehind).map(({ node }) => node.name));
-    if (nodes.size === 0 || findGap(supply, copy => !isLeftBehind(copy)) === undefined) return [];
-    return {
-      kind: 'not-running',
-      severity: 'failed',
-      subject: supply.top.id,
-      text: `${supply.top.id} may be down`,
-      details: `It was not stopped when ${formatList([...nodes])} left the cluster, and is down if that host is off. Start the cluster there. An end of the maintenance before that can get the host fenced.`,
-    };
+  { isSimulated }: FinderContext,
+): readonly Finding[] {
+  const unwatched = (isSimulated ? [] : listSupplies(status)).flatMap(supply => {
+    const nodes = [...new Set(supply.copies.filter(isLeftBehind).map(({ node }) => node.name))];
+    const needsThem = nodes.length > 0 && findGap(supply, copy => !isLeftBehind(copy)) !== undefined;
+    return needsThem ? { id: supply.top.id, nodes } : [];
   });
 
+  const subjects = unwatched.map(({ id }) => id);
+  const summary = `a node has left without a stop of ${formatList(subjects)}, which may be down`;
+  return unwatched.map(({ id, nodes }) => ({
+    kind: 'not-running',
+    severity: 'failed',
+    subject: id,
+    resources: [id],
+    nodes,
+    cause: 'left-behind',
+    text: `${id} may be down`,
+    details: `It was not stopped when ${formatList(nodes)} left the cluster, and is down if that host is off. Start the cluster there. An end of the maintenance before that can get the host fenced.`,
+    weakness: { id: 'unwatched', text: summary, subjects },
+  }));
+}
+
 /** Members of cloned groups that are missing on some nodes only. */
-export function findIncompleteInstances(
-  status: ClusterStatus,
-  rows: readonly ResourceRow[],
-): readonly Finding[] {
+export function findIncompleteInstances(status: ClusterStatus, context: FinderContext): readonly Finding[] {
+  if (listUnreachable(status, context).length > 0) return [];
+
   // The members of an instance start and stop one after the other.
   const changing = hasCurrentNotes(status) ? readServiceNotes(status.cib).changing : undefined;
   const missing = status.resources
     .filter(({ id, kind }) => kind === 'clone' && !status.options.stopAll && !changing?.has(id))
     .flatMap(clone => listMissingMembers(status, clone));
   return [...Map.groupBy(missing, ({ member }) => getDisplayId(member))]
-    .filter(([id]) => rows.some(row => row.id === id && Object.keys(row.cells).length > 0))
+    .filter(([id]) => context.rows.some(row => row.id === id && Object.keys(row.cells).length > 0))
     .map(([id, members]) => ({
       kind: 'not-running',
       severity: 'failed',
       subject: id,
       text: `${id} is not running on ${members.flatMap(({ nodes }) => nodes.map(({ name }) => name)).join(', ')}`,
+      resources: [id],
+      nodes: members.flatMap(({ nodes }) => nodes.map(({ name }) => name)),
+      noAlert: 'incident',
       details: 'Other members of its group run there.',
     }));
 }

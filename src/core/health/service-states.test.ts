@@ -458,7 +458,7 @@ test('a service that is down is a more urgent problem than an unstable one', () 
     service: { state, parts: [id] },
   }));
   assert.deepEqual(
-    findServiceProblems(shop.status, rows).map(({ subject }) => subject),
+    findServiceProblems(shop.status, { rows }).map(({ subject }) => subject),
     ['web', 'shop'],
   );
 });

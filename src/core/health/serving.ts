@@ -4,6 +4,8 @@ import { memoize } from '../base/memoize.ts';
 import { formatList } from '../base/text.ts';
 import { instant } from '../base/time.ts';
 import { formatNotServing, readCheckNote } from '../cib/check-notes.ts';
+import { readServiceNotes } from '../cib/service-notes.ts';
+import { stripInstanceNumber } from '../model/names.ts';
 import { type CheckNote, findCheckMistake } from '../model/url-check.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
 import { isRecurring } from '../operation-history/operation-record.ts';
@@ -14,6 +16,8 @@ import { getServiceId } from '../status/healing-settings.ts';
 import { attribute, walk } from '../xml/element.ts';
 import { type Copy, isWorkingCopy, listCopies, listLeaves } from './copies.ts';
 import type { Finding } from './problems.ts';
+import { listPrimitiveIds } from './ties.ts';
+import { listInterruptedServices } from './unknown-subjects.ts';
 
 /** A primitive with a `check-url` that works on a node. */
 export interface CheckedCopy {
@@ -63,10 +67,30 @@ export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
     kind: 'not-serving',
     severity: 'failed',
     subject: copy.id,
+    resources: [copy.id],
+    nodes: [copy.node.name],
+    // One for each primitive: a lost database concerns all instances of a clone, and follows a move.
+    weakness: { id: `serving ${stripInstanceNumber(copy.id)}`, subjects: [stripInstanceNumber(copy.id)] },
     text: describeNotServing(copy),
     details: 'It runs, but three checks of its check-url in a row have failed.',
     since: copy.note?.since === undefined ? null : formatIsoTime(instant(copy.note.since * 1000)),
   }));
+
+/** A restart, a move, a crash or a maintenance ends the note, and not the outage. */
+export function listUnansweredChecks(status: ClusterStatus): readonly string[] {
+  const { down, probations } = readServiceNotes(status.cib);
+  const unstable = probations.flatMap(({ service, isUnstable }) => (isUnstable ? service : []));
+  const troubled = [...down.keys(), ...unstable, ...listInterruptedServices(status)];
+
+  const waiting = listCheckedCopies(status).filter(
+    ({ note, resource, node }) =>
+      note?.state === 'starting' || resource.flags.maintenance || node.maintenance,
+  );
+  return [
+    ...troubled.flatMap(id => listPrimitiveIds(status, id)),
+    ...waiting.map(({ id }) => stripInstanceNumber(id)),
+  ];
+}
 
 function explainMissingCheck({ resource, node, calls }: CheckedCopy): string {
   const mistake = findCheckMistake('check-url', resource.meta.get('check-url') ?? '');
@@ -83,6 +107,8 @@ export const findNotChecked = (status: ClusterStatus): readonly Finding[] =>
     kind: 'not-checked',
     severity: 'note',
     subject: id,
+    resources: [id],
+    nodes: copies.map(({ node }) => node.name),
     text: `${id} is not checked on ${formatList(copies.map(({ node }) => node.name))}`,
     details: [...new Set(copies.map(explainMissingCheck))].join(' '),
   }));

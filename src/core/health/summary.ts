@@ -20,7 +20,8 @@ export interface DownService {
   readonly isLastKnown: boolean;
 }
 
-/** Ends the text of the problem for such a service. */
+/** The cause of the problem for such a service, and the end of its text. */
+export const UNMANAGED = 'unmanaged';
 export const LAST_KNOWN = ' (last known state)';
 
 /** One line, which can stand for several problems. */
@@ -40,9 +41,7 @@ export const listDownServices = memoize(
     const lacksNode = !cluster.quorate || cluster.dc === null || nodes.some(({ state }) => state === 'lost');
     const isOnAbsentNode = ({ cells }: ResourceRow): boolean =>
       nodes.some(({ name, state }) => ['offline', 'pending', 'leaving'].includes(state) && name in cells);
-    const lastKnown = new Set(
-      problems.flatMap(({ subject, text }) => (text.endsWith(LAST_KNOWN) ? subject : [])),
-    );
+    const lastKnown = new Set(problems.flatMap(({ subject, cause }) => (cause === UNMANAGED ? subject : [])));
     const reported = new Set(
       problems.flatMap(({ kind, subject }) => (kind === 'not-running' ? subject : [])),
     );
@@ -113,7 +112,7 @@ export const listCauses = memoize((overview: Overview): readonly Cause[] => {
   const down = new Map(listDownServices(overview).map(({ id }) => [findTop(id), id]));
   const merged = new Set<Problem>();
   const failures = problems.filter(({ kind }) => kind === 'failed-operation');
-  const causes = [...Map.groupBy(failures, identifyReason).values()].map((same): Cause => {
+  const causes = [...Map.groupBy(failures, ({ cause }) => cause).values()].map((same): Cause => {
     const tops = [...new Set(same.map(({ subject }) => findTop(subject)))];
     const related = tops.flatMap(top => byTop.get(top) ?? []);
     // An old failure need not be the reason why a service is down.
@@ -142,14 +141,6 @@ export const listCauses = memoize((overview: Overview): readonly Cause[] => {
     );
   return [...causes, ...others].sort((left, right) => rankCause(left) - rankCause(right));
 });
-
-/** The same reason has other times and process ids on each node, and can have the name of the node or of the resource. Another file is another reason. */
-function identifyReason({ details, subject, failure }: Problem): string {
-  const names = [stripInstanceNumber(subject), failure?.node];
-  return details
-    .replace(/\d\d:\d\d:\d\d[.,]?\d*|\d+#\d+|\[\d+\]|(?<=\] +)\(\d+\)/g, '')
-    .replace(/[\w/-]+(?:\.[\w/-]+)*/g, word => (names.includes(word.replace(/\.service$/, '')) ? '' : word));
-}
 
 function rankCause({ kind, severity, service }: Cause): number {
   if (severity !== 'failed') return severity === 'attention' ? 4 : 5;

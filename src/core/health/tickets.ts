@@ -26,7 +26,15 @@ export function findAwaitedTicket(
 }
 
 export const findTicketProblems = (status: ClusterStatus): readonly Finding[] =>
-  findTickets(status.cib).flatMap(ticket => judgeTicket(status, ticket) ?? []);
+  findTickets(status.cib).flatMap(ticket => {
+    const finding = judgeTicket(status, ticket);
+    return finding === undefined
+      ? []
+      : { ...finding, weakness: { id: `${finding.kind} ${ticket.id}`, subjects: [ticket.id] } };
+  });
+
+export const listLeaseEnds = ({ cib }: ClusterStatus): readonly number[] =>
+  findTickets(cib).flatMap(ticket => readLease(ticket).end ?? []);
 
 export function judgeTicket(status: ClusterStatus, ticket: TicketStatus): Finding | undefined {
   const { id, granted, standby } = ticket;

@@ -16,6 +16,8 @@ interface WarmingInstance {
   readonly clone: ResourceStatus;
   readonly primitive: ResourceStatus;
   readonly node: NodeStatus;
+  /** In milliseconds since 1970. */
+  readonly warmAt: number;
 }
 
 const listPrimitives = (resource: ResourceStatus): readonly ResourceStatus[] =>
@@ -35,24 +37,25 @@ export const listWarmingInstances = (status: ClusterStatus): readonly WarmingIns
     // An attempt has cleared the fail count.
     if (listOutages(status).some(({ id }) => id === clone.id)) return [];
     const instances = listPrimitives(clone).flatMap(primitive =>
-      primitive.activeOn.map(node => ({
-        clone,
-        primitive,
-        node,
-        ...readLastAction(status, primitive, node),
-      })),
+      primitive.activeOn.map(node => {
+        const { operation, endedAt } = readLastAction(status, primitive, node);
+        const limitMs = MARGIN_MS + Math.max(0, ...primitive.operations.map(({ interval }) => interval));
+        return { clone, primitive, node, operation, endedAt, limitMs, warmAt: endedAt + limitMs };
+      }),
     );
     const working = instances.filter(
       ({ primitive }) => primitive.role === 'Promoted' || isConnectionTest(primitive),
     );
-    return instances.filter(({ primitive, node, operation, endedAt }) => {
-      const limitMs = MARGIN_MS + Math.max(0, ...primitive.operations.map(({ interval }) => interval));
+    return instances.filter(({ primitive, node, operation, endedAt, limitMs }) => {
       const failures = getFailCount(primitive, node, { now: Math.floor(status.now / 1000), effective: true });
       // The clock of that node can be ahead.
       const isRecent = operation === 'start' && Math.abs(status.now - endedAt) < limitMs;
       return isRecent && working.some(other => other.endedAt < endedAt) && failures.count === 0;
     });
   });
+
+export const listWarmingEnds = (status: ClusterStatus): readonly number[] =>
+  listWarmingInstances(status).map(({ warmAt }) => warmAt);
 
 /** A running action counts from its begin. */
 function readLastAction(status: ClusterStatus, primitive: ResourceStatus, node: NodeStatus) {

@@ -21,7 +21,7 @@ export interface Casualty {
   readonly workingParts: readonly Part[];
 }
 
-export const nameCasualty = ({ id, isPrimary }: Casualty): string =>
+export const nameCasualty = ({ id, isPrimary }: Pick<Casualty, 'id' | 'isPrimary'>): string =>
   isPrimary ? `the primary of ${id}` : id;
 
 const readRows = memoize((status: ClusterStatus): readonly ResourceRow[] =>

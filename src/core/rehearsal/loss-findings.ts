@@ -2,6 +2,7 @@
 
 import { formatList } from '../base/text.ts';
 import { toAcceptedNote } from '../health/acceptance.ts';
+import { UNREADY_SPARE } from '../health/node-checks.ts';
 import type { Finding } from '../health/problems.ts';
 import { countVotesWithout } from '../health/quorum.ts';
 import { type AnswerReason, describeReasons } from '../report/explanation/answer.ts';
@@ -9,7 +10,7 @@ import { abridgeCauses } from '../report/explanation/relevance.ts';
 import { explain } from '../scheduler/explain/explain.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
-import type { Casualty } from './casualties.ts';
+import { type Casualty, nameCasualty } from './casualties.ts';
 import type { NodeLoss } from './node-loss.ts';
 
 /** A guest is judged with the node of its machine. */
@@ -44,13 +45,17 @@ export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] 
     const { exposed = [], causes = [], retried, accepted = [], unready = [], isTemporary } = same[0] ?? {};
     const nodes = same.flatMap(loss => loss.nodes);
     const loss = `the loss of ${nodes.length > 2 ? `one of ${formatList(nodes)}` : nodes.join(' or ')}`;
-    const common = { kind: 'no-failover', subject: nodes.length === 1 ? nodes.join() : '' } as const;
+    const common = { kind: 'no-failover', subject: nodes.length === 1 ? nodes.join() : '', nodes } as const;
+    const identify = (name: string): string =>
+      same[0]?.primaries?.find(id => nameCasualty({ id, isPrimary: true }) === name) ?? name;
+
     const findings: Finding[] = accepted.map(({ name, reason }) =>
       toAcceptedNote({ ...common, severity: 'note', text: `${name} would stay down after ${loss}` }, reason),
     );
     for (const [reason, services] of Map.groupBy(unready, service => service.reason)) {
       const text = `${formatList(services.map(({ name }) => name))} would stay down after ${loss}: ${reason}`;
-      findings.push({ ...common, severity: 'attention', text });
+      const resources = services.map(({ name }) => identify(name));
+      findings.push({ ...common, severity: 'attention', resources, cause: UNREADY_SPARE, text });
     }
     const others = exposed.filter(name => !unready.some(service => service.name === name));
     if (others.length > 0) {
@@ -58,6 +63,7 @@ export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] 
       findings.push({
         ...common,
         severity: isTemporary ? 'note' : 'attention',
+        resources: others.map(identify),
         text: `${formatList(others)} would stay down after ${loss}`,
         details,
       });
@@ -66,7 +72,14 @@ export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] 
       const text = `After ${loss}, ${formatList(retried)} would need a new attempt on a node where it has failed`;
       const commands = formatList(retried.map(id => `"crm resource cleanup ${id}"`));
       const details = `Repair that node, then run ${commands}.`;
-      findings.push({ ...common, kind: 'last-resort', severity: 'attention', text, details });
+      findings.push({
+        ...common,
+        kind: 'last-resort',
+        severity: 'attention',
+        resources: retried,
+        text,
+        details,
+      });
     }
     return findings;
   });

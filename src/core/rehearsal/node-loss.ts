@@ -117,6 +117,8 @@ export interface NodeLoss {
   readonly inactive: readonly string[];
   /** The services and primaries that work now, would stay down, and are not pinned; absent if there is none. */
   readonly exposed?: readonly string[];
+  /** The clones whose primary is one of them; absent if there is none. */
+  readonly primaries?: readonly string[];
   /** Those of them for which the checks of the other nodes have found an obstacle. */
   readonly unready?: readonly { readonly name: string; readonly reason: string }[];
   /** Why the first of the others would stay down, else the first of all. */

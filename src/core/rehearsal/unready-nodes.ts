@@ -2,8 +2,8 @@
 
 import { createMoveConstraint } from '../cib/move-constraint.ts';
 import { pathOfSection } from '../cib/sections.ts';
-import { listStartObstacles } from '../health/node-checks.ts';
-import { indexResources, listTies, reverseTie, traceDependents } from '../health/ties.ts';
+import { listObstaclesAfterLoss, listStartObstacles } from '../health/node-checks.ts';
+import { indexResources } from '../health/ties.ts';
 import { getTopResource } from '../report/status/resource-properties.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { updateElementAt } from '../xml/edit.ts';
@@ -42,11 +42,6 @@ export function explainUnreadiness(
   { parts }: Casualty,
   lostNodes: readonly string[],
 ): string {
-  const obstacles = listStartObstacles(status).filter(
-    ({ node }) => !lostNodes.includes(node) && !status.nodeByName.get(node)?.standby,
-  );
-  if (obstacles.length === 0) return '';
-  const needed = traceDependents(listTies(status).map(reverseTie))(parts);
-  const texts = obstacles.flatMap(({ resource, text }) => (needed.has(resource) ? text : []));
+  const texts = listObstaclesAfterLoss(status, parts, lostNodes).map(({ text }) => text);
   return [...new Set(texts)].slice(0, MAX_REASONS).join(' and ');
 }

@@ -4,6 +4,7 @@ import { listDowntimes } from '../../core/events/last-events.ts';
 import { judgeFailovers } from '../../core/healing/node-losses.ts';
 import { isAccepted } from '../../core/health/acceptance.ts';
 import { describeUnwatchedAddresses } from '../../core/health/carriers.ts';
+import { describeSilentAddresses } from '../../core/health/gates.ts';
 import { listHostNodes } from '../../core/health/node-checks.ts';
 import { createOverview, type Overview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
@@ -47,6 +48,7 @@ export async function checkHealth(session: Session): Promise<boolean> {
   const isStatusHealthy = checkStatus(session, checked, fencing);
   const measuredIds = await reportTiming(session, checked, { corosync, pauses });
   for (const line of describeUnwatchedAddresses(status)) session.writeLine(line);
+  for (const line of describeSilentAddresses(status)) session.writeLine(line);
   const isValid = await verifyDraft(session, { measuredIds });
   session.draft = undefined;
   const ok = areHostsHealthy && isStatusHealthy && isValid;

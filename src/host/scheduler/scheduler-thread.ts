@@ -7,6 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
 import type { Instant } from '../../core/base/time.ts';
 import type { ComputedTransition, DevicePlacement, EffectId } from '../../core/daemons/contract.ts';
+import type { Assessment, AssessmentRequest } from '../../core/events/weaknesses.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import type { Synapse } from '../../core/transition/graph.ts';
 import { withChildren, type XmlElement } from '../../core/xml/element.ts';
@@ -15,6 +16,9 @@ import type { InputText } from './input-text.ts';
 import { placeDevicesQuickly } from './quick-placement.ts';
 import { findTreeChanges, type TreeChanges } from './tree-changes.ts';
 import { SOURCE_PROGRAM, type WorkerProgram } from './worker-program.ts';
+
+/** In the place of an id: the recorder has one request at a time. */
+const ASSESSMENT = 'assessment';
 
 type SchedulerRequest =
   | {
@@ -30,11 +34,19 @@ type SchedulerRequest =
       readonly cib: XmlElement;
       readonly now: Instant;
       readonly node: NodeName;
+    }
+  | {
+      readonly kind: 'assessment';
+      readonly effect: typeof ASSESSMENT;
+      readonly cib: XmlElement;
+      readonly now: Instant;
+      readonly request: AssessmentRequest;
     };
 
 export type SchedulerReply =
   | { readonly kind: 'transition'; readonly effect: EffectId; readonly result: ComputedTransition }
-  | { readonly kind: 'device-placement'; readonly effect: EffectId; readonly placement: DevicePlacement };
+  | { readonly kind: 'device-placement'; readonly effect: EffectId; readonly placement: DevicePlacement }
+  | { readonly kind: 'assessment'; readonly effect: typeof ASSESSMENT; readonly assessment: Assessment };
 
 type WithChanges<Request> = Request extends SchedulerRequest
   ? Omit<Request, 'cib'> & { readonly changes: TreeChanges }
@@ -83,7 +95,7 @@ export class SchedulerThread {
   readonly #program: WorkerProgram;
   #usedAt = performance.now();
   #timer: NodeJS.Timeout | undefined;
-  readonly #pendingRequests = new Map<EffectId, SchedulerRequest>();
+  readonly #pendingRequests = new Map<SchedulerRequest['effect'], SchedulerRequest>();
   #worker: Worker | undefined;
   readonly #inputs: InputSeries;
   /** The last CIB that the worker has got. */
@@ -133,6 +145,14 @@ export class SchedulerThread {
     }
   }
 
+  assess({
+    cib,
+    now,
+    request,
+  }: Pick<Extract<SchedulerRequest, { readonly kind: 'assessment' }>, 'cib' | 'now' | 'request'>): void {
+    this.compute({ kind: 'assessment', effect: ASSESSMENT, cib, now, request });
+  }
+
   #startForPendingRequests(): void {
     try {
       this.#worker = this.#start();
@@ -159,7 +179,7 @@ export class SchedulerThread {
       ...cib.children.filter(part => !isStatus(part)),
       ...(previous?.children.filter(isStatus) ?? []),
     ];
-    this.#sentCib = request.kind === 'transition' ? cib : withChildren(cib, sections);
+    this.#sentCib = request.kind === 'device-placement' ? withChildren(cib, sections) : cib;
     return { ...request, changes: findTreeChanges(previous, this.#sentCib) };
   }
 
@@ -246,6 +266,12 @@ export class SchedulerThread {
 }
 
 function emptyReply(request: SchedulerRequest, message: string): SchedulerReply {
+  if (request.kind === 'assessment')
+    return {
+      kind: 'assessment',
+      effect: ASSESSMENT,
+      assessment: { present: [], absent: [], validUntil: undefined },
+    };
   const { effect } = request;
   if (request.kind === 'device-placement') return { kind: 'device-placement', effect, placement: [] };
   const graph = { id: request.transition, settings: {}, synapses: [] };

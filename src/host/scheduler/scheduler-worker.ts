@@ -4,8 +4,10 @@ import { parentPort } from 'node:worker_threads';
 import { expectDefined } from '../../core/base/assert.ts';
 import { describeTransition } from '../../core/healing/compute-transition.ts';
 import { heal } from '../../core/healing/heal.ts';
+import { assessProblems } from '../../core/health/assessment.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { Synapse } from '../../core/transition/graph.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { estimateLength } from '../../core/xml/length.ts';
@@ -23,6 +25,7 @@ collectGarbageWhenIdle();
 
 port.on('message', (request: WorkerRequest) => {
   if (request.kind === 'transition') computeTransition(request);
+  else if (request.kind === 'assessment') computeAssessment(request);
   else {
     const { effect, changes, now, node } = request;
     post({
@@ -70,6 +73,21 @@ function computeTransition({
   });
   const input = { cib: healing.cib, now, problems, options: status.options.values };
   pace.add(result, estimateLength(input.cib), () => sendInput(transition, input));
+}
+
+function computeAssessment({
+  effect,
+  changes,
+  now,
+  request,
+}: Extract<WorkerRequest, { readonly kind: 'assessment' }>): void {
+  const status = readClusterStatus({
+    cib: updateCib(changes),
+    now,
+    timeZone: localTimeZone,
+    previousHistories,
+  });
+  post({ kind: 'assessment', effect, assessment: assessProblems(status, request) });
 }
 
 /** The main thread reads so many in about 20 ms. */

@@ -118,7 +118,7 @@ function Reasons({ resource }: { readonly resource: string }): ReactNode {
   return shown && `${shown}${reasons.length > MAX_REASONS ? ' …' : '.'}`;
 }
 
-function Remedy({ kind, commands, subject, text }: Cause): ReactNode {
+function Remedy({ kind, commands, subject }: Cause): ReactNode {
   const [command = ''] = commands;
   const { abilities } = useLive();
   if (kind.startsWith('ticket-'))
@@ -140,7 +140,7 @@ function Remedy({ kind, commands, subject, text }: Cause): ReactNode {
     );
   if (subject !== '') return <Button onClick={() => selectSubject(subject)}>Details</Button>;
   return (
-    /fenc/i.test(text) && (
+    (kind === 'fencing-disabled' || kind === 'no-fence-device') && (
       <Link className="button" to={{ page: 'fencing' }}>
         {mayConfigure ? 'Set up fencing' : 'Details'}
       </Link>

@@ -57,6 +57,7 @@ export function describeSupervisorEffect(effect: SupervisorEffect): string | und
     case 'exit':
     case 'panic':
       return `${effect.kind}: ${effect.reason}`;
+    case 'assess-problems':
     case 'notify':
     case 'save-attributes':
     case 'save-events':

@@ -12,9 +12,11 @@ import type {
 } from '../../core/daemons/contract.ts';
 import * as supervisor from '../../core/daemons/supervisor/supervisor.ts';
 import { precedesReset } from '../../core/events/event.ts';
+import { assessProblems } from '../../core/health/assessment.ts';
 import type { ExecutorReply } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { Process, type Tracing } from '../base/process.ts';
 import { ClusterLayer, type ClusterLayerParts } from '../corosync/cluster-layer.ts';
 import type { DiskContents } from './disk.ts';
@@ -30,6 +32,8 @@ export type Work =
   | 'save-events'
   | 'compute-transition'
   | 'compute-device-placement';
+
+const ASSESSMENT_DELAY = 20;
 
 export abstract class Pacemakerd {
   readonly process: Process<supervisor.State, SupervisorEvent, SupervisorEffect, SupervisorEnv>;
@@ -187,6 +191,13 @@ export abstract class Pacemakerd {
         const placement = this.placeDevices(request);
         this.handle({ kind: 'device-placement-computed', effect: request.effect, placement });
       }),
+    'assess-problems': ({ cib, now, request }) =>
+      this.schedule(ASSESSMENT_DELAY, () =>
+        this.handle({
+          kind: 'problems-assessed',
+          assessment: assessProblems(readClusterStatus({ cib, now }), request),
+        }),
+      ),
     log: entry => this.#host.log?.(entry),
     exit: effect => {
       this.#host.events = this.process.state.recorder.record.events;

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { HOLDS } from '../../core/cib/retry-note.ts';
 import { NODE_STATES } from '../../core/health/overview.ts';
-import { PROBLEM_KINDS } from '../../core/health/problems.ts';
+import { PROBLEM_KINDS } from '../../core/health/problem-table.ts';
 import { SERVICE_STATES } from '../../core/health/service-states.ts';
 import { ENTRY_KINDS } from '../../planning/history-entries.ts';
 import { INCIDENT_STATES } from '../../planning/incident-summaries.ts';
@@ -62,6 +62,11 @@ export const OVERVIEW = z.strictObject({
       kind: z.enum(PROBLEM_KINDS),
       severity: z.enum(['failed', 'attention', 'note']),
       subject: z.string().describe('Resource or node; empty for the cluster'),
+      resources: z.array(z.string()).describe('The resources that it concerns'),
+      nodes: z.array(z.string()).describe('The nodes that it concerns'),
+      cause: z.string().describe('A code that tells the causes of one kind apart, or empty'),
+      warns: z.boolean().describe('crm_mon -s warns of it'),
+      page: z.string().describe('Its page in the manual'),
       text: z.string(),
       details: z.string(),
       command: z.string().describe('Command that corrects it'),

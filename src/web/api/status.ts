@@ -77,6 +77,7 @@ const ROUTES = [
         exposed: NAMES.optional().describe(
           'The services and primaries that work now, would stay down, and are not pinned',
         ),
+        primaries: NAMES.optional().describe('The clones whose primary is one of them'),
         unready: z
           .array(z.strictObject({ name: z.string(), reason: z.string() }))
           .optional()

@@ -5,8 +5,8 @@ import { createRecord, LoneRecorder } from '../../../../test/support/machines/lo
 import { summarizeRecord } from '../../events/record.ts';
 import { describeEvent } from '../../events/sentences.ts';
 import { element } from '../../xml/element.ts';
+import { findExchangeDeadline } from './exchange.ts';
 import { createProvisionalTest } from './provisional.ts';
-import { deadline } from './recorder.ts';
 
 const describe = events => events.flatMap(event => describeEvent(event));
 const MOVE = { action: 'move', subjects: ['web'], from: 'n1', to: 'n2', reasons: ['standby'] };
@@ -162,7 +162,7 @@ test('a peer gets events only if its summary lacks some', () => {
   const empty = summarizeRecord(recorder.state.record);
   const events = schedule(recorder, [START]);
   recorder.receive('recorder', { kind: 'summary', parts: summarizeRecord(recorder.state.record) });
-  assert.equal(deadline(recorder.state), undefined);
+  assert.equal(findExchangeDeadline(recorder.state), undefined);
   recorder.receive('recorder', { kind: 'summary', parts: empty });
   recorder.wait(500);
   assert.deepEqual(

@@ -27,7 +27,6 @@ import { followDecisions } from './decisions.ts';
 import { followReturns } from './nodes.ts';
 import { repeatEnd } from './settling.ts';
 import type { Queue, State, Turn } from './state.ts';
-import { requestWeaknessCheck } from './weaknesses.ts';
 
 const BATCH_DELAY_MS = 500;
 const DELAY_PER_RANK_MS = 1000;
@@ -87,7 +86,6 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
     ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
   );
   if (isLate && added.length > 0) repeatEnd(turn);
-  if (added.some(({ kind }) => kind === 'weakness')) requestWeaknessCheck(turn);
   if (isLate) return;
   logEvents(turn, record.events, { waiting: [], newest: news });
   followDecisions(turn, news);

@@ -13,7 +13,7 @@ import { SERVICE_NOTES } from '../../cib/service-notes.ts';
 import type { RecordedAbsence } from '../../events/absences.ts';
 import { type ClusterEvent, type EventOfKind, listSubjects } from '../../events/event.ts';
 import { listRecordedIncidents, type RecordedIncident } from '../../events/incidents.ts';
-import { describeIncident, formatIncident } from '../../events/story.ts';
+import { describeIncident, formatIncident, formatSection } from '../../events/story.ts';
 import {
   describeCause,
   describeCost,
@@ -29,7 +29,7 @@ import {
   listPrimitives,
   listTroubles,
 } from '../../events/trouble.ts';
-import { formatWeaknessId } from '../../events/weaknesses.ts';
+import { listOpenBegins, QUORUM_WAIT } from '../../events/weaknesses.ts';
 import { formatTimestamp } from '../../model/iso8601.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { createAlerts } from '../alerts.ts';
@@ -183,9 +183,7 @@ function isOfEndedSplit(
 ): boolean {
   if (trouble.kind === 'lost') return known !== undefined && !trouble.observers.includes(env.node.name);
   return (
-    trouble.kind === 'weakness' &&
-    trouble.weakness === formatWeaknessId('quorum') &&
-    state.membership?.quorate === true
+    trouble.kind === 'weakness' && trouble.weakness === QUORUM_WAIT && state.membership?.quorate === true
   );
 }
 
@@ -287,10 +285,14 @@ function sendAlert(
     id,
     state,
     summary,
-    story: shorten(text),
+    story: shorten(text + formatAdvice(events)),
   } as const;
   turn.effects.push(...createAlerts(cib, event, turn.env));
 }
+
+/** Further lines of the story: what to do about the problems that last. */
+const formatAdvice = (events: readonly ClusterEvent[]): string =>
+  formatSection('next', [...new Set(listOpenBegins(events).flatMap(({ advice }) => advice ?? []))]).join('');
 
 /** The record has no absence for a loss without quorum, because the author may be the isolated side. */
 function listUnreachable({ events }: RecordedIncident, cib: XmlElement): readonly RecordedAbsence[] {

@@ -46,7 +46,6 @@ import { observeResults } from './results.ts';
 import { observeRetries } from './retries.ts';
 import { haveTroublesChanged } from './service-states.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
-import { hasServingChanged } from './serving.ts';
 import { repeatEnd } from './settling.ts';
 import {
   INITIAL_STATE,
@@ -55,7 +54,7 @@ import {
   reportFact,
   type Turn,
 } from './state.ts';
-import { requestLaterCheck, requestWeaknessCheck, watchWeaknesses } from './weaknesses.ts';
+import { findAssessmentDeadline, recordAssessment, watchWeaknesses } from './weaknesses.ts';
 
 export type State = RecorderState;
 export type Effect = RecorderEffect;
@@ -89,10 +88,10 @@ export function step(state: State, event: Event, env: DaemonEnv): readonly [Stat
   if (event.dc !== state.dc || event.input.kind === 'membership') updateRank(turn, event.dc);
   followDecisions(turn, turn.observed);
   reportSlowActions(turn);
-  watchWeaknesses(turn);
   sendDueAlerts(turn);
   exchangeEvents(turn);
   watchIncidents(turn, state);
+  watchWeaknesses(turn, state);
   return [turn.state, turn.effects];
 }
 
@@ -101,7 +100,7 @@ export const deadline = (state: State): Instant | undefined =>
     findExchangeDeadline(state),
     findSlowDeadline(state),
     state.incidents?.checkAt,
-    state.weaknesses?.checkAt,
+    findAssessmentDeadline(state),
   );
 
 export const FAILURE_TEXT = 'the record may lack events after an error in this program';
@@ -147,9 +146,11 @@ function handleInput(turn: Turn, event: Event): void {
       updateState(turn, { running: [] });
       return;
     case 'transition-computed':
-      requestWeaknessCheck(turn, input.result.assessment);
       if (computation !== undefined)
         updateState(turn, { computation: { ...computation, result: input.result } });
+      return;
+    case 'problems-assessed':
+      recordAssessment(turn, input.assessment);
       return;
     case 'paused':
       reportPause(turn, input.duration);
@@ -224,7 +225,6 @@ function observeAnnouncement(turn: Turn, announcement: Announcement): void {
 function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void {
   for (const [old, current] of listChangedChildren(sectionOf(before, 'status'), sectionOf(after, 'status'))) {
     if ((current ?? old)?.name === 'tickets') observeTickets(turn, before, after);
-    if ((current ?? old)?.name === 'procedure') requestWeaknessCheck(turn);
     if (current?.name === RETRIES) observeRetries(turn, before, after);
     if (
       [SERVICE_NOTES, RETRIES].some(name => name === (current ?? old)?.name) &&
@@ -234,7 +234,6 @@ function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void 
     if (current?.name !== 'node_state') continue;
     observeResults(turn, after, old, current);
     observeNodeState(turn, after, old, current);
-    if (turn.state.weaknesses !== undefined && hasServingChanged(old, current)) requestLaterCheck(turn);
   }
 }
 

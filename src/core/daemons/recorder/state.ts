@@ -4,7 +4,6 @@ import type { Instant } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { ClusterEvent, Decision, Fact } from '../../events/event.ts';
 import { EMPTY_RECORD, type EventRecord, hashText } from '../../events/record.ts';
-import type { Assessment } from '../../events/weaknesses.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { ComputedTransition } from '../contract.ts';
@@ -13,7 +12,7 @@ import { hostNow } from '../host-clock.ts';
 
 export type Effect =
   | Extract<CommonEffect, { readonly kind: 'multicast' | 'reply' | 'log' | 'publish' }>
-  | EffectOf<'save-events' | 'send-to-executor'>;
+  | EffectOf<'assess-problems' | 'save-events' | 'send-to-executor'>;
 
 /** Events that wait for their message, and since when. */
 export interface Queue {
@@ -67,12 +66,16 @@ export interface IncidentWatch {
   readonly checkAt: Instant | undefined;
 }
 
-interface WeaknessWatch {
-  /** Of the last scheduler run. */
-  readonly assessment: Assessment;
-  /** By their ids: when the weaknesses that are not recorded yet were first seen. */
-  readonly seenAt: ReadonlyMap<string, Instant>;
-  readonly checkAt: Instant | undefined;
+export interface WeaknessWatch {
+  /** The changes of the CIB and of the record since the last request for an assessment. */
+  readonly change: { readonly firstAt: Instant; readonly lastAt: Instant } | undefined;
+  /** When an assessment is due without a change. */
+  readonly dueAt: Instant | undefined;
+  /** The pending request. `isQuiet`: the cluster had nothing to do. */
+  readonly request: { readonly isQuiet: boolean } | undefined;
+  /** By the ids of the weaknesses in the last assessment. */
+  readonly presentSince: ReadonlyMap<string, Instant>;
+  readonly absentSince: ReadonlyMap<string, Instant>;
 }
 
 export interface State {

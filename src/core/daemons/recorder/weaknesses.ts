@@ -1,85 +1,179 @@
-/** The DC records the begin and the end of each weakness. It compares with the record, so a new DC continues without a message. */
+/**
+ * The DC records the begin and the end of each problem that alerts. The health judges them in the scheduler's thread; the recorder only
+ * keeps the time. It compares with the record, so a new DC continues without a message.
+ */
 
-import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
+import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
-import { listProcedures } from '../../cib/procedure-records.ts';
+import { type Assessment, identifyWeakness, listOpenBegins } from '../../events/weaknesses.ts';
+import { hostNow, toDeadline } from '../host-clock.ts';
 import {
-  type Assessment,
-  formatWeaknessId,
-  identifyWeakness,
-  listWeaknessPeriods,
-} from '../../events/weaknesses.ts';
-import { hostNow } from '../host-clock.ts';
-import { awaitsServing, listNotServing } from './serving.ts';
-import { listKnownEvents, reportFact, type Turn, toPrintableLine } from './state.ts';
+  listKnownEvents,
+  reportFact,
+  type State,
+  type Turn,
+  toPrintableLine,
+  type WeaknessWatch,
+} from './state.ts';
 
-/** After a switchover, an agent sets the score of the new replica only with its next monitor. */
-const PATIENCE_MS = 30_000;
-/** A roll has no mark while another host takes it over. */
-const PROCEDURE_PATIENCE_MS = 60_000;
-const CHECK_INTERVAL = milliseconds(5000);
+/** One request has several writes: a cleanup deletes the note of a URL check before its probes begin. */
+const QUIET_TIME = milliseconds(1000);
+/** A recovery needs the scheduler's thread, so a busy cluster is assessed only this often. */
+const MAX_DELAY = milliseconds(5000);
+/** A problem that has lasted so long shares the alert of another one, even before its own delay is over. */
+const SHARED_ALERT_MS = 20_000;
+const MAX_ADVICE_LENGTH = 600;
 
-/** Without an assessment, the last one still counts. */
-export function requestWeaknessCheck(
-  turn: Turn,
-  assessment: Assessment | undefined = turn.state.weaknesses?.assessment,
-): void {
-  const seenAt = turn.state.weaknesses?.seenAt ?? new Map();
-  if (assessment !== undefined)
-    updateState(turn, { weaknesses: { assessment, seenAt, checkAt: turn.env.now } });
+const NEW_WATCH: WeaknessWatch = {
+  change: undefined,
+  dueAt: undefined,
+  request: undefined,
+  presentSince: new Map(),
+  absentSince: new Map(),
+};
+
+const listOpenWeaknesses = (turn: Turn) =>
+  listOpenBegins(listKnownEvents(turn)).map(begin => ({
+    id: identifyWeakness(begin),
+    text: begin.text,
+    subjects: begin.subjects,
+  }));
+
+export function findAssessmentDeadline({ weaknesses: watch, isSettled }: State): Instant | undefined {
+  if (watch === undefined || watch.request !== undefined) return undefined;
+  if (watch.change === undefined) return watch.dueAt;
+
+  const { firstAt, lastAt } = watch.change;
+  const quietAt = isSettled ? addDuration(lastAt, QUIET_TIME) : undefined;
+  return earliest(watch.dueAt, quietAt, addDuration(firstAt, MAX_DELAY));
 }
 
-/** A cleanup also deletes the note of a URL check. By this time, the cluster is busy with its probes. */
-const NOTE_DELAY = milliseconds(1000);
+/** Ends each step. `before` is the state at its begin. */
+export function watchWeaknesses(turn: Turn, before: State): void {
+  const { cib, dc, computation } = turn.state;
+  // Before its first transition, a new DC lacks the reports of the nodes.
+  if (
+    dc !== turn.env.node.name ||
+    cib === undefined ||
+    (!turn.state.weaknesses && computation === before.computation)
+  ) {
+    if (turn.state.weaknesses !== undefined) updateState(turn, { weaknesses: undefined });
+    return;
+  }
 
-export function requestLaterCheck(turn: Turn): void {
-  const { weaknesses: watch } = turn.state;
-  const checkAt = earliest(watch?.checkAt, addDuration(turn.env.now, NOTE_DELAY));
-  if (watch !== undefined) updateState(turn, { weaknesses: { ...watch, checkAt } });
+  const watch = noteChange(turn, before);
+  const { now } = turn.env;
+  if ((findAssessmentDeadline(turn.state) ?? Number.POSITIVE_INFINITY) > now) return;
+
+  const isQuiet =
+    turn.state.isSettled && (watch.change === undefined || now - watch.change.lastAt >= QUIET_TIME);
+  // Without a further request, a problem that has just ended would stay open.
+  const change = isQuiet || !turn.state.isSettled ? undefined : { firstAt: now, lastAt: now };
+  updateState(turn, { weaknesses: { ...watch, change, dueAt: undefined, request: { isQuiet } } });
+
+  const request = { open: listOpenWeaknesses(turn), lostNodes: [...turn.state.goneNodes] };
+  turn.effects.push({ kind: 'assess-problems', cib, now: hostNow(turn.env), request });
 }
 
-export function watchWeaknesses(turn: Turn): void {
-  const { weaknesses: watch, cib, dc } = turn.state;
-  const { now, node } = turn.env;
-  if (watch !== undefined && (dc !== node.name || cib === undefined))
-    updateState(turn, { weaknesses: undefined });
-  if (watch?.checkAt === undefined || watch.checkAt > now || dc !== node.name || cib === undefined) return;
-  const procedures = listProcedures(cib, hostNow(turn.env));
-  const present = [
-    ...watch.assessment.weaknesses.map(weakness => ({ ...weakness, patienceMs: PATIENCE_MS })),
-    ...listNotServing(cib).map(weakness => ({ ...weakness, patienceMs: 0 })),
-    ...procedures
-      .filter(({ state }) => state !== 'running')
-      .map(({ command, text }) => ({
-        id: formatWeaknessId('procedure', toPrintableLine(command)),
-        text: toPrintableLine(text),
-        subjects: [],
-        patienceMs: PROCEDURE_PATIENCE_MS,
-      })),
-  ];
-  const recorded = listWeaknessPeriods(listKnownEvents(turn)).flatMap(({ begin, end }) =>
-    end ? [] : { ...begin, id: identifyWeakness(begin) },
+function noteChange(turn: Turn, before: State): WeaknessWatch {
+  const { state, env } = turn;
+  const hasChanged = (['cib', 'record', 'isSettled', 'computation'] as const).some(
+    key => state[key] !== before[key],
   );
-  const awaited = recorded.filter(weakness => awaitsServing(cib, weakness));
-  for (const { id, text, subjects } of recorded.filter(weakness => !awaited.includes(weakness))) {
-    // A replica that is about to start has no finding either.
-    const isHidden = subjects.some(
-      subject => !turn.state.isSettled || watch.assessment.unjudged.includes(subject),
-    );
-    if (!isHidden && !present.some(weakness => weakness.id === id))
+  if (state.weaknesses !== undefined && !hasChanged) return state.weaknesses;
+
+  const watch = state.weaknesses ?? NEW_WATCH;
+  const weaknesses = { ...watch, change: { firstAt: watch.change?.firstAt ?? env.now, lastAt: env.now } };
+  updateState(turn, { weaknesses });
+  return weaknesses;
+}
+
+export function recordAssessment(turn: Turn, assessment: Assessment): void {
+  const { weaknesses: watch } = turn.state;
+  if (watch?.request === undefined) return;
+
+  const { now } = turn.env;
+  const presentSince = new Map(assessment.present.map(({ id }) => [id, watch.presentSince.get(id) ?? now]));
+  const nextBegin = recordBegins(turn, assessment, presentSince);
+
+  const absentSince = new Map(
+    assessment.absent.map(absence => [
+      absence.id,
+      watch.absentSince.get(absence.id) ?? dateAbsence(turn, watch, absence),
+    ]),
+  );
+  // A replica that is about to start has no finding either.
+  const nextEnd =
+    watch.request.isQuiet && turn.state.isSettled ? recordEnds(turn, assessment, absentSince) : undefined;
+
+  const dueAt = earliest(nextBegin, nextEnd, findReviewTime(turn, assessment));
+  updateState(turn, { weaknesses: { ...watch, dueAt, request: undefined, presentSince, absentSince } });
+}
+
+/**
+ * A problem that was present in the last assessment ends at once. After a reboot or a change of the DC, its report may only be late. So it
+ * must be absent for as long as it had to be present.
+ */
+function dateAbsence(
+  { env }: Turn,
+  watch: WeaknessWatch,
+  { id, delayMs, isIntermittent }: Assessment['absent'][number],
+): Instant {
+  const isRepaired = watch.presentSince.has(id) && !isIntermittent;
+  return isRepaired ? instant(env.now - delayMs) : env.now;
+}
+
+/** Returns when the next begin is due. */
+function recordBegins(
+  turn: Turn,
+  { present }: Assessment,
+  since: ReadonlyMap<string, Instant>,
+): Instant | undefined {
+  if (present.length === 0) return undefined;
+
+  const { now } = turn.env;
+  const open = new Set(listOpenWeaknesses(turn).map(({ id }) => id));
+  const waiting = present
+    .filter(({ id }) => !open.has(id))
+    .map(weakness => ({ ...weakness, ageMs: now - (since.get(weakness.id) ?? now) }));
+
+  const isAlertDue = waiting.some(({ ageMs, delayMs }) => ageMs >= delayMs);
+  const { due = [], later = [] } = Object.groupBy(waiting, ({ ageMs, delayMs }) =>
+    isAlertDue && ageMs >= Math.min(delayMs, SHARED_ALERT_MS) ? 'due' : 'later',
+  );
+  for (const { id, text, subjects, advice } of due)
+    reportFact(turn, {
+      kind: 'weakness',
+      weakness: id,
+      text: toPrintableLine(text),
+      subjects,
+      ...(advice !== '' && { advice: toPrintableLine(advice, MAX_ADVICE_LENGTH) }),
+    });
+
+  return earliest(...later.map(({ ageMs, delayMs }) => instant(now - ageMs + delayMs)));
+}
+
+/** Returns when the next end is due. */
+function recordEnds(
+  turn: Turn,
+  { absent }: Assessment,
+  since: ReadonlyMap<string, Instant>,
+): Instant | undefined {
+  if (absent.length === 0) return undefined;
+
+  const { now } = turn.env;
+  const ends = new Map(absent.map(({ id, delayMs }) => [id, instant((since.get(id) ?? now) + delayMs)]));
+  for (const { id, text, subjects } of listOpenWeaknesses(turn)) {
+    const end = ends.get(id);
+    if (end !== undefined && end <= now)
       reportFact(turn, { kind: 'weakness', weakness: id, text, subjects, isOver: true });
   }
-  const seenAt = new Map<string, Instant>();
-  for (const { id, text, subjects, patienceMs } of present) {
-    if (recorded.some(event => event.id === id)) continue;
-    // The loss of a node has an alert of its own.
-    if (id === formatWeaknessId('quorum') && turn.state.goneNodes.size > 0) continue;
-    const since = watch.seenAt.get(id) ?? now;
-    if (now - since < patienceMs) seenAt.set(id, since);
-    else reportFact(turn, { kind: 'weakness', weakness: id, text, subjects });
-  }
-  const isWaiting = seenAt.size + awaited.length > 0 || procedures.some(({ state }) => state === 'running');
-  updateState(turn, {
-    weaknesses: { ...watch, seenAt, checkAt: isWaiting ? addDuration(now, CHECK_INTERVAL) : undefined },
-  });
+
+  return earliest(...[...ends.values()].filter(end => end > now));
+}
+
+/** Just after the time at which the answer changes. */
+function findReviewTime({ env }: Turn, { validUntil }: Assessment): Instant | undefined {
+  const deadline = toDeadline(env, validUntil);
+  return deadline === undefined ? undefined : addDuration(deadline, QUIET_TIME);
 }

@@ -70,6 +70,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
       return routeRequest(event, clients.get(event.client)?.identity);
     case 'paused':
     case 'input-saved':
+    case 'problems-assessed':
     case 'client-connected':
     case 'client-disconnected':
       return [];

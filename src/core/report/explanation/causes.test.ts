@@ -31,13 +31,13 @@ test('units that fail alike are one cause, unless each lacks a file of its own',
   const cluster = new HealingCluster(`${WEB}\nprimitive shop nginx op monitor interval=10s`);
   for (const id of ['web', 'shop']) cluster.bringDown(id);
   cluster.run(15_000);
-  const overview = createOverview(cluster.status);
   const count = describe => {
-    const problems = overview.problems.map((problem, i) => ({
-      ...problem,
-      details: describe(problem.subject, i),
+    const failures = cluster.status.failures.map((failure, i) => ({
+      ...failure,
+      record: Object.create(failure.record, { exitReason: { value: describe(failure.resource, i) } }),
     }));
-    return listCauses({ ...overview, problems }).filter(({ kind }) => kind === 'failed-operation').length;
+    const overview = createOverview({ ...cluster.status, failures });
+    return listCauses(overview).filter(({ kind }) => kind === 'failed-operation').length;
   };
   assert.equal(
     count((id, i) => `${id}.service has failed: [ALERT]    (${4000 + i}) : no space`),

@@ -1,0 +1,95 @@
+/** The problems that alert, for the recorder. The DC computes them in the scheduler's thread, and rehearses nothing. */
+
+import { lookUp } from '../base/table.ts';
+import { instant } from '../base/time.ts';
+import type { Assessment, AssessmentRequest, Weakness } from '../events/weaknesses.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { AlertRule } from './problem-row.ts';
+import { PROBLEM_TABLE, type ProblemKind } from './problem-table.ts';
+import { type Finding, type Problem, runFinders } from './problems.ts';
+import { listRows } from './rows.ts';
+import { listAbsentNodes } from './unknown-subjects.ts';
+
+/** The id of a weakness begins with its kind and its cause. These words are from earlier releases, whose events stay in the history. */
+const RELEASED_KINDS: Readonly<Record<string, ProblemKind>> = {
+  replica: 'replica-not-ready',
+  vote: 'missing-vote',
+  carrier: 'lost-carrier',
+  procedure: 'unfinished-procedure',
+  quorum: 'no-quorum',
+  roll: 'unfinished-procedure',
+  commits: 'database-copy',
+  unwatched: 'not-running',
+  held: 'blocked',
+  serving: 'not-serving',
+};
+
+/** Undefined for a kind that sends no alert, or is from a later release. */
+function findRule(kind: string, cause: string): AlertRule | undefined {
+  const alerts = lookUp(PROBLEM_TABLE, lookUp(RELEASED_KINDS, kind) ?? kind)?.alerts;
+  if (alerts === undefined || 'no' in alerts) return undefined;
+  return { ...alerts, ...lookUp(alerts.byCause ?? {}, cause) };
+}
+
+function toWeakness({
+  kind,
+  cause,
+  resources,
+  nodes,
+  text,
+  details,
+  command,
+  weakness,
+}: Problem & Finding): Weakness {
+  const subjects = [...resources, ...nodes];
+  const advice = [details, command && `After the repair, run "${command}".`].filter(Boolean).join(' ');
+  return { id: [kind, cause, ...subjects].filter(Boolean).join(' '), text, subjects, advice, ...weakness };
+}
+
+function mergeWeaknesses<Entry extends Weakness>(weaknesses: readonly Entry[]): readonly Entry[] {
+  return [...Map.groupBy(weaknesses, ({ id }) => id).values()].flatMap(same => {
+    const text = [...new Set(same.map(weakness => weakness.text))].join('; ');
+    return same.slice(0, 1).map(first => ({ ...first, text }));
+  });
+}
+
+export function assessProblems(
+  status: ClusterStatus,
+  { open = [], lostNodes }: Partial<AssessmentRequest> = {},
+): Assessment {
+  const rows = Object.values(PROBLEM_TABLE).filter(({ alerts }) => !('no' in alerts));
+  const findings = runFinders(status, { rows: listRows(status), fencing: [], lostNodes }, rows);
+
+  const present = findings.flatMap(finding => {
+    const rule = findRule(finding.kind, finding.cause);
+    if (rule === undefined || finding.severity === 'note' || finding.noAlert !== undefined) return [];
+    return { ...toWeakness(finding), delayMs: rule.afterSeconds * 1000 };
+  });
+
+  const passing = findings.filter(({ noAlert }) => noAlert === 'passing').map(toWeakness);
+  const found = new Set([...present, ...passing].map(({ id }) => id));
+  const absent = open.filter(({ id }) => !found.has(id)).flatMap(weakness => proveAbsence(status, weakness));
+
+  const deadlines = rows
+    .flatMap(({ alerts }) => ('no' in alerts ? [] : (alerts.listDeadlines?.(status) ?? [])))
+    .filter(time => time >= status.now);
+  return {
+    present: mergeWeaknesses(present),
+    absent,
+    validUntil: deadlines.length === 0 ? undefined : instant(Math.min(...deadlines)),
+  };
+}
+
+/** A broken spare that is switched off has no finding either. */
+function proveAbsence(
+  status: ClusterStatus,
+  { id, subjects }: AssessmentRequest['open'][number],
+): Assessment['absent'] {
+  const [kind = '', cause = ''] = id.split(' ');
+  const rule = findRule(kind, cause);
+  if (rule === undefined) return [];
+
+  const unknown = new Set([...listAbsentNodes(status), ...(rule.listUnknown?.(status) ?? [])]);
+  if (subjects.some(subject => unknown.has(subject))) return [];
+  return [{ id, delayMs: rule.afterSeconds * 1000, isIntermittent: rule.isIntermittent === true }];
+}

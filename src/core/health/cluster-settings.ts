@@ -1,0 +1,72 @@
+/** The settings of the whole cluster that need attention: fencing, maintenance, and the constraints of moves. */
+
+import { sectionOf } from '../cib/sections.ts';
+import { classifyId } from '../model/command-ids.ts';
+import { parseRole } from '../model/role.ts';
+import { getActiveNodes } from '../report/status/resource-properties.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
+import type { Finding } from './problems.ts';
+import { listUnfenceableNodes } from './unfenceable-nodes.ts';
+
+export function findFencingSettings(status: ClusterStatus): readonly Finding[] {
+  const { fencingEnabled, haveFencing } = status.options;
+  const details =
+    'A node that does not answer cannot be switched off, so its services are not recovered safely.';
+  if (!fencingEnabled)
+    return [{ kind: 'fencing-disabled', severity: 'attention', text: 'Fencing is disabled', details }];
+  if (!haveFencing)
+    return [{ kind: 'no-fence-device', severity: 'failed', text: 'No fence device is configured', details }];
+  return listUnfenceableNodes(status).map(({ node, reason }) => ({
+    kind: 'node-unfenceable',
+    severity: 'failed',
+    subject: node,
+    text: `Nothing can fence ${node}`,
+    details: `${reason} If the node fails, its services are not recovered.`,
+  }));
+}
+
+function describeMove({ resourceById }: ClusterStatus, location: XmlElement, verb: 'ban' | 'prefer'): string {
+  const id = attribute(location, 'rsc') ?? '';
+  const node = attribute(location, 'node');
+  // Its rule has a lifetime, which may be over.
+  if (node === undefined) return `${id} has a constraint from an earlier ${verb === 'ban' ? 'ban' : 'move'}`;
+  if (parseRole(attribute(location, 'role') ?? '') === 'Promoted')
+    return `The primary of ${id} ${verb === 'ban' ? 'is banned from' : 'prefers'} ${node}`;
+  if (verb === 'ban') return `${id} is banned from ${node}`;
+  const resource = resourceById.get(id);
+  const isElsewhere = resource !== undefined && getActiveNodes(resource).some(({ name }) => name !== node);
+  return `${id} ${isElsewhere ? 'prefers' : 'is kept on'} ${node}`;
+}
+
+/** Settings for a limited time that are easily forgotten. */
+export function findForgottenSettings(status: ClusterStatus): readonly Finding[] {
+  const constraints = sectionOf(status.cib, 'constraints');
+  const locations = constraints === undefined ? [] : childrenNamed(constraints, 'rsc_location');
+  const moves = locations.flatMap((location): readonly Finding[] => {
+    const resource = attribute(location, 'rsc') ?? '';
+    const verb = classifyId(attribute(location, 'id') ?? '');
+    if (verb !== 'ban' && verb !== 'prefer') return [];
+    return [
+      {
+        kind: 'move-constraint',
+        severity: 'note',
+        subject: resource,
+        text: describeMove(status, location, verb),
+        details: 'The constraint remains from a command that moved the resource.',
+        command: `crm resource clear ${resource}`,
+      },
+    ];
+  });
+  if (!status.options.maintenanceMode) return moves;
+  return [
+    {
+      kind: 'maintenance',
+      severity: 'attention',
+      text: 'The cluster is in maintenance mode',
+      details: 'Failed services are not recovered.',
+      command: 'crm configure property maintenance-mode=false',
+    },
+    ...moves,
+  ];
+}

@@ -1,0 +1,40 @@
+/** The nodes and resources about which a finder has no answer now. The standby of a node does not repair its replica, for example. */
+
+import { memoize } from '../base/memoize.ts';
+import { isConnectionTest } from '../scheduler/explain/connectivity.ts';
+import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
+import { isWorkingCopy } from './copies.ts';
+import { lacksPrimary } from './expectations.ts';
+import { findGap, listSupplies } from './service-states.ts';
+import { indexResources } from './ties.ts';
+
+/** These nodes are unknown to each finder. */
+export const listAbsentNodes = ({ nodes, options }: ClusterStatus): readonly string[] =>
+  nodes
+    .filter(
+      node => !node.online || node.unclean || node.shutdown || node.maintenance || options.maintenanceMode,
+    )
+    .map(({ name }) => name);
+
+export const isServing = ({ online, standby, shutdown }: NodeStatus): boolean =>
+  online && !standby && !shutdown;
+
+export const listInterruptedServices = memoize((status: ClusterStatus): readonly string[] =>
+  listSupplies(status)
+    .filter(({ needed }) => needed.some(part => !part.flags.fenceDevice && !isConnectionTest(part)))
+    .filter(supply => findGap(supply, isWorkingCopy))
+    .map(({ top }) => top.id),
+);
+
+/** For a finder that reads the report of a running agent: the nodes without resources, and the services that do not work. */
+export const listIdleSubjects = memoize((status: ClusterStatus): readonly string[] => [
+  ...status.nodes.filter(node => !isServing(node)).map(({ name }) => name),
+  ...listInterruptedServices(status),
+  ...status.resources.filter(top => lacksPrimary(status, top)).map(({ id }) => id),
+]);
+
+/** In maintenance, no monitor renews such a report. */
+export const listUnmonitoredSubjects = memoize((status: ClusterStatus): readonly string[] => [
+  ...listIdleSubjects(status),
+  ...[...indexResources(status)].flatMap(([id, { flags }]) => (flags.maintenance ? id : [])),
+]);

@@ -1,0 +1,232 @@
+import { findFailedUnfencings } from './fencing-attempts.ts';
+import { findInternalErrors } from './internal-errors.ts';
+import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './node-checks.ts';
+import { findExpiringCertificates } from './node-problems.ts';
+import { findDatabaseProblems } from './postgresql.ts';
+import { findLostCarriers, findLostGateways, findLostRedundancy } from './redundancy.ts';
+import { findRollFailures } from './roll-failures.ts';
+import { findStalledActions } from './stalled-actions.ts';
+import { findStalls } from './stalls.ts';
+import { findUnhealthyNodes } from './unhealthy-nodes.ts';
+import { listIdleSubjects, listUnmonitoredSubjects } from './unknown-subjects.ts';
+import { listWarmingEnds } from './warming-up.ts';
+import {
+  findMissingMonitors,
+  findMissingVotes,
+  findProcedures,
+  findUnreadyReplicas,
+  findUnsafeSettings,
+  listMarkEnds,
+} from './weaknesses.ts';
+
+const ARCHIVE_DELAY = { afterSeconds: 90, isIntermittent: true };
+
+export const WEAKNESS_KINDS = {
+  'lost-carrier': {
+    finders: [findLostCarriers],
+    severities: ['attention', 'failed'],
+    meaning: 'A node has no carrier for a watched address. It is `failed` on the node that has the address.',
+    page: 'operating/recipes.md#a-pulled-cable',
+    warns: 'yes',
+    alerts: { afterSeconds: 30, listUnknown: listIdleSubjects },
+  },
+  'no-failover': {
+    finders: [findCheckProblems],
+    isSideEffect: true,
+    severities: ['attention'],
+    meaning:
+      'A service would stay down after [the next failure](#the-next-failure). It gives no warning while a node is offline, in standby or in maintenance.',
+    page: 'operating/health.md#the-next-failure',
+    warns: 'yes',
+    alerts: { no: 'rehearsal' },
+  },
+  'last-resort': {
+    finders: [findCheckProblems],
+    isSideEffect: true,
+    severities: ['attention'],
+    meaning:
+      'After [the next failure](#the-next-failure), a service could only start on a node where its last start has failed.',
+    page: 'operating/health.md#the-next-failure',
+    warns: 'yes',
+    alerts: { no: 'rehearsal' },
+  },
+  unchecked: {
+    finders: [findCheckProblems],
+    severities: ['note', 'attention'],
+    meaning:
+      'The rehearsal of [the next failure](#the-next-failure) has no result yet. It needs attention if the rehearsal has failed.',
+    page: 'operating/health.md#the-next-failure',
+    warns: 'yes',
+    alerts: { no: 'rehearsal' },
+  },
+  'service-check': {
+    finders: [findCheckProblems],
+    severities: ['attention', 'note'],
+    meaning: '[The check of a node](requirements.md) has a finding about a service.',
+    page: 'operating/health.md#is-the-spare-node-ready',
+    warns: 'yes',
+    alerts: { afterSeconds: 60, listUnknown: listUncheckedSubjects },
+  },
+  'node-check': {
+    finders: [findCheckProblems],
+    severities: ['attention', 'note'],
+    meaning: '[The check of a node](requirements.md) has a finding about the host.',
+    page: 'operating/health.md#other-findings',
+    warns: 'yes',
+    alerts: { afterSeconds: 60, listUnknown: listUncheckedNodes },
+  },
+  'node-unchecked': {
+    finders: [findCheckProblems],
+    severities: ['attention', 'note'],
+    meaning: 'The last check of a node is too old. A node that was never checked is a `note`.',
+    page: 'operating/health.md#other-findings',
+    warns: 'yes',
+    alerts: { afterSeconds: 3900, listUnknown: listUncheckedNodes },
+  },
+  'database-copy': {
+    finders: [findDatabaseProblems],
+    isLiveOnly: true,
+    severities: ['attention', 'failed', 'note'],
+    meaning:
+      'A copy of PostgreSQL lags, waits, is being repaired, or cannot archive its WAL. Waiting commits and conflicting copies are `failed`. A folder that a repair has kept is a `note`. Lag, a wait and a running repair give no warning.',
+    page: 'operating/replicated-database.md#read-its-state',
+    warns: 'yes',
+    alerts: {
+      afterSeconds: 30,
+      // PostgreSQL repeats a failed archive_command after a minute. A new primary needs a moment to fail, too.
+      byCause: { archiver: ARCHIVE_DELAY, 'archive-hole': ARCHIVE_DELAY },
+      only: 'waiting commits, a conflict, an agent that cannot do its work, and a slot that holds WAL back; after 90 s for a WAL archive that fails or has a hole',
+      listUnknown: listUnmonitoredSubjects,
+    },
+  },
+  'replica-not-ready': {
+    finders: [findUnreadyReplicas],
+    isLiveOnly: true,
+    isSideEffect: true,
+    severities: ['attention', 'failed', 'note'],
+    meaning:
+      'A replica has no positive promotion score. It is `failed` if no other replica can take over, and a `note` just after its start. If it must never be the primary, ban that role from its node. Streaming standbys of `pgsql` and workers of `SAPHanaController` are exempt.',
+    page: 'operating/health.md#the-next-failure',
+    warns: 'yes',
+    alerts: { afterSeconds: 30, listUnknown: listUnmonitoredSubjects, listDeadlines: listWarmingEnds },
+  },
+  'missing-vote': {
+    finders: [findMissingVotes],
+    isLiveOnly: true,
+    severities: ['attention', 'failed'],
+    meaning:
+      'A node lacks the vote of the quorum device. It is `failed` if the loss of one more node would cost the quorum.',
+    page: 'operating/nodes.md#a-quorum-device',
+    warns: 'yes',
+    alerts: { afterSeconds: 30 },
+  },
+  'running-procedure': {
+    finders: [findProcedures],
+    isLiveOnly: true,
+    severities: ['note'],
+    meaning:
+      'A switchover, a drain, a roll or another procedure is running. Meanwhile a missing spare node or replica is a `note`, too.',
+    page: 'operating/maintenance.md#if-a-command-is-interrupted',
+    warns: { no: 'requested' },
+    alerts: { no: 'requested' },
+  },
+  'unfinished-procedure': {
+    finders: [findProcedures, findRollFailures],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning: 'A procedure has stopped half way. The problem has the command that ends it.',
+    page: 'operating/maintenance.md#if-a-command-is-interrupted',
+    warns: 'yes',
+    alerts: { afterSeconds: 60, listUnknown: listIdleSubjects, listDeadlines: listMarkEnds },
+  },
+  'no-monitor': {
+    finders: [findMissingMonitors],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning:
+      'A service has no recurring monitor, so it counts as started after a crash. A promotable clone needs one for each role. `SAPStartSrv` needs none.',
+    page: 'operating/health.md#accept-a-finding',
+    warns: 'yes',
+    alerts: { no: 'configuration' },
+  },
+  'unsafe-setting': {
+    finders: [findUnsafeSettings],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning: 'The configuration has an [unsafe setting](#unsafe-settings).',
+    page: 'concepts/safety.md#settings-that-give-up-a-promise',
+    warns: 'yes',
+    alerts: { no: 'configuration' },
+  },
+  'lost-redundancy': {
+    finders: [findLostRedundancy],
+    isSideEffect: true,
+    severities: ['attention'],
+    meaning:
+      'A clone or bundle has no instance on a node that it may use. Only a replica that cannot start gives a warning.',
+    page: 'operating/troubleshooting.md#bring-a-failed-service-back',
+    warns: 'yes',
+    alerts: {
+      afterSeconds: 30,
+      only: 'a replica that stays stopped after a failure',
+      listUnknown: listUnmonitoredSubjects,
+    },
+  },
+  'lost-connection': {
+    finders: [findLostGateways],
+    severities: ['attention'],
+    meaning: '`ping` or `ethmonitor` reports that a node has lost a gateway or a link.',
+    page: 'operating/recipes.md#follow-the-gateway',
+    warns: 'yes',
+    alerts: { afterSeconds: 60, listUnknown: listIdleSubjects },
+  },
+  'unfencing-failed': {
+    finders: [findFailedUnfencings],
+    severities: ['attention'],
+    meaning: 'The unfencing of a node has failed.',
+    page: 'operating/fencing.md#when-a-fencing-fails',
+    warns: 'yes',
+    alerts: { no: 'incident' },
+  },
+  'node-stalled': {
+    finders: [findStalls],
+    severities: ['attention'],
+    meaning: 'A disk, the system log or the name service of a node does not answer.',
+    page: 'operating/troubleshooting.md#gets-no-answer-from-the-disk',
+    warns: 'yes',
+    alerts: { afterSeconds: 120 },
+  },
+  'node-unhealthy': {
+    finders: [findUnhealthyNodes],
+    severities: ['attention'],
+    meaning: 'The health attributes of a node count against it.',
+    page: 'operating/troubleshooting.md#why-does-it-not-run',
+    warns: 'yes',
+    alerts: { afterSeconds: 120, listUnknown: listIdleSubjects },
+  },
+  'node-certificate': {
+    finders: [findExpiringCertificates],
+    severities: ['attention', 'failed'],
+    meaning:
+      'The certificate for the connections to remote nodes expires within 30 days. It is `failed` when it has expired.',
+    page: 'operating/remote-nodes.md#the-key',
+    warns: 'yes',
+    alerts: { afterSeconds: 60 },
+  },
+  'internal-error': {
+    finders: [findInternalErrors],
+    severities: ['attention', 'failed'],
+    meaning: 'A node declines to be the DC after internal errors. It is `failed` if the cluster has no DC.',
+    page: 'operating/troubleshooting.md#declines-to-be-the-dc-after-internal-errors',
+    warns: 'yes',
+    alerts: { afterSeconds: 30 },
+  },
+  'stalled-transition': {
+    finders: [findStalledActions],
+    severities: ['attention'],
+    meaning: 'The next actions wait for each other, or for an action that cannot run.',
+    page: 'operating/troubleshooting.md#why-does-it-not-run',
+    warns: 'yes',
+    alerts: { afterSeconds: 120 },
+  },
+} as const;
