@@ -78,3 +78,31 @@ test('all devices of a level, the quorum device and transition-delay lengthen a 
   assert.equal(predictSlowest({ options: { 'transition-delay': '5s' } }), 5 + 60 + 20);
   assert.equal(predictSlowest({}, { corosync: { ...corosync, quorumDeviceMs: 30_000 } }), 7 + 30 + 60 + 20);
 });
+
+function predictByWatchdog({ wait = '20s', devices = '', times = {} }): number {
+  const status = readStatedCluster({
+    options: {
+      'stonith-enabled': 'true',
+      'enable-startup-probes': 'false',
+      'have-watchdog': 'true',
+      'stonith-watchdog-timeout': wait,
+    },
+    resources: devices + formatPrimitive('web'),
+    history: ['n1 web start 0 500'],
+  });
+  return predictFailovers(status, { corosync, ...times })[0].times.expectedMs / 1000;
+}
+
+test('the usual time includes the wait for the watchdog, unless a device comes first', () => {
+  assert.equal(predictByWatchdog({}), 7 + 20 + 0.5);
+  assert.equal(predictByWatchdog({ wait: '-1', times: { sbd: { watchdogMs: 15_000 } } }), 7 + 30 + 0.5);
+  assert.equal(predictByWatchdog({ devices: formatDevice('f', {}) }), 7 + 0.5);
+});
+
+test('the usual time includes the vote of a quorum device that notices the loss after Corosync', () => {
+  const withDevice = (deviceTimeoutMs: number) => ({
+    times: { corosync: { ...corosync, quorumDeviceMs: 30_000, deviceTimeoutMs } },
+  });
+  assert.equal(predictByWatchdog(withDevice(10_000)), 12 + 20 + 0.5);
+  assert.equal(predictByWatchdog(withDevice(3000)), 7 + 20 + 0.5);
+});

@@ -7,6 +7,7 @@ import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { DRILL_KINDS, findPassedDrill } from '../../core/events/drills.ts';
 import { listDurations } from '../../core/events/durations.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
+import { listUnsafeTimes } from '../../core/health/checked-times.ts';
 import { type Pause, recommendTimeouts, recommendToken } from '../../core/health/recommendations.ts';
 import { checkTiming, findWatchdogWait, type HostTimes } from '../../core/health/timing.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
@@ -31,7 +32,9 @@ export async function reportTiming(
     corosync: corosync && readCorosyncTimes(corosync),
     sbd: corosync !== undefined && status.options.haveWatchdog ? await readSbdTimes(session) : undefined,
   };
-  for (const warning of checkTiming(status, times)) session.warn(warning);
+  // The problems of the status have these already.
+  const unsafe = listUnsafeTimes(status).map(({ message }) => message);
+  for (const warning of checkTiming(status, times)) if (!unsafe.includes(warning)) session.warn(warning);
   const reply = await session.request({ kind: 'events', operation: 'query' });
   const events = reply.ok ? decodeEvents(reply.output) : [];
   const timeouts = recommendTimeouts(status, events);
