@@ -97,8 +97,8 @@ export class PacemakerExecd {
         void this.#parts
           .kill(service)
           .then(kill => this.#loop.post({ kind: 'service-killed', effect, ...kill })),
-      'request-url': ({ effect, resource, url }) =>
-        void requestUrl(url).then(answer =>
+      'request-url': ({ effect, resource, request }) =>
+        void requestUrl(request, answer =>
           this.#loop.post({ kind: 'url-answered', effect, resource, answer }),
         ),
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),

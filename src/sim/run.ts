@@ -323,6 +323,7 @@ class Simulation {
       ...(this.#healing?.visit(cib) ?? []),
       ...this.#settledChecker.findProblems(replies, mayBeOffline),
       ...((cib && this.#remotes?.findProblems(cib)) ?? []),
+      ...(cib ? this.#urlChecker.findWrongAttributes(cib) : []),
     ];
   }
 

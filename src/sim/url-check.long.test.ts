@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { ALERT, collectAlerts } from '../../test/support/clusters/incident-alerts.ts';
+import { listAbsences } from '../core/events/absences.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { listCheckedCopies } from '../core/health/serving.ts';
 import { listLineProblems } from '../core/health/warning-line.ts';
-import { REQUEST_TIMEOUT } from '../core/model/url-check.ts';
+import { DEFAULT_CHECK_TIMEOUT } from '../core/model/url-check.ts';
 import { element } from '../core/xml/element.ts';
 import { UrlChecker } from './self-heal/url-checker.ts';
 import type { Ailment } from './world/programs.ts';
@@ -96,6 +97,23 @@ test('a frozen service is restarted once with check-restart, and never while it 
   assert.deepEqual(readStates(), ['n1 not-serving']);
 });
 
+test('a service that answers after 12 s is reported, and not restarted', () => {
+  const { cluster, afflict, readStates } = createCluster(define('check-restart=30s'));
+  afflict('slow');
+  assert.deepEqual(cluster.record(10 * MINUTE), []);
+  assert.deepEqual(readStates(), ['n1 not-serving']);
+});
+
+test('the downtime of a frozen service counts from its last good outcome', () => {
+  const { cluster, afflict } = createCluster(define('check-restart=60s'));
+  const frozenAt = cluster.dc.clock();
+  afflict('frozen');
+  cluster.run(5 * MINUTE);
+  const [absence] = listAbsences(cluster.readEvents('n1')).filter(({ resource }) => resource === 'shop');
+  const leadMs = frozenAt - absence.from;
+  assert.ok(leadMs >= 0 && leadMs < 11_000, `the downtime begins ${leadMs} ms before the fault`);
+});
+
 test('a change of the attributes restarts nothing, and maintenance ends the check', () => {
   const { cluster, readStates } = createCluster();
   cluster.change(
@@ -132,7 +150,7 @@ for (const [event, act] of Object.entries({
     const request = mock.method(programs, 'request');
     afflict('frozen');
     cluster.run(MINUTE, () => request.mock.callCount() > 0);
-    assert.equal(request.mock.calls[0].result.delay, REQUEST_TIMEOUT);
+    assert.equal(request.mock.calls[0].result[0].delay, DEFAULT_CHECK_TIMEOUT);
     act(cluster);
     assert.deepEqual(cluster.record(1000, /^stop/), ['stop shop n1']);
     cluster.run(1000);

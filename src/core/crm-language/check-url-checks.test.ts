@@ -23,6 +23,10 @@ test('a wrong URL, duration or place is an error', () => {
       /^error shop: check-restart is not valid: it must be a duration/,
     ],
     [`group site shop meta ${URL}`, /^error site: check-url is not inherited: set it on a primitive$/],
+    [`${SHOP} meta ${URL} check-restart="500 milliseconds"`, /^error shop: check-restart is not valid/],
+    [`${SHOP} meta ${URL} check-attribute=standby`, /^error shop: check-attribute is not valid/],
+    [`${SHOP} meta check-timeout=1s`, /^warning shop: check-timeout has no effect without check-url$/],
+    ['group site shop meta same-files=/etc/a,/etc/b', /^error site: same-files/],
     ['rsc_defaults check-restart=20s', /^error \S+ check-restart is not inherited/],
     [`${SHOP} meta check-restart=20s`, /^warning shop: check-restart has no effect without check-url$/],
   ] as const) {
@@ -31,6 +35,7 @@ test('a wrong URL, duration or place is an error', () => {
     assert.match(findings.join(), finding);
   }
   assert.deepEqual(check(SHOP, `${SHOP} meta ${URL} check-restart=90s`), []);
+  assert.deepEqual(check(SHOP, `${SHOP} meta same-files=/etc/shop`), []);
 });
 
 test('a mistake that the CIB has already does not block a stop', () => {

@@ -1,4 +1,5 @@
-/** A wrong option of the URL check would leave a service unchecked, while its administrator relies on the check. */
+/** A wrong option of the URL check or a wrong `same-files` would leave a service unchecked, while its administrator relies on the check. */
+import { findSameFilesMistake, SAME_FILES } from '../model/same-files.ts';
 import { CHECK_OPTION_NAMES, findCheckMistake } from '../model/url-check.ts';
 import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
 import type { Finding } from './check-references.ts';
@@ -20,11 +21,13 @@ const listSettings = (object: CrmObject): readonly Setting[] =>
     .flatMap(set => childrenNamed(set, 'nvpair'))
     .flatMap(pair => {
       const [name = '', value = ''] = [attribute(pair, 'name'), attribute(pair, 'value')];
-      return CHECK_OPTION_NAMES.includes(name) ? { object, name, value } : [];
+      return CHECK_OPTION_NAMES.includes(name) || name === SAME_FILES ? { object, name, value } : [];
     });
 
 export function findUrlCheckMistake({ object: { kind }, name, value }: Setting): string | undefined {
-  if (!CHECK_OPTION_NAMES.includes(name) || value === '#default') return undefined;
+  if (value === '#default') return undefined;
+  if (name === SAME_FILES) return findSameFilesMistake(value);
+  if (!CHECK_OPTION_NAMES.includes(name)) return undefined;
   return kind === 'primitive' || kind === 'rsc_template'
     ? findCheckMistake(name, value)
     : `${name} is not inherited: set it on a primitive`;
@@ -32,10 +35,11 @@ export function findUrlCheckMistake({ object: { kind }, name, value }: Setting):
 
 const identify = ({ object, name, value }: Setting): string => `${object.id} ${name} ${value}`;
 
-const lacksUrl = ({ object }: Setting): boolean =>
+const lacksUrl = ({ object, name }: Setting): boolean =>
+  name !== SAME_FILES &&
   object.kind === 'primitive' &&
   attribute(object.element, 'template') === undefined &&
-  !listSettings(object).some(({ name }) => name === 'check-url');
+  !listSettings(object).some(setting => setting.name === 'check-url');
 
 /** A mistake that the `earlier` objects have, too, is only a warning: `cibadmin` accepts it, and it must not block a stop. */
 export function checkUrlChecks(

@@ -24,7 +24,7 @@ import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages
 import type { PeerMessage } from '../messages/peer.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
-import type { UrlAnswer } from '../model/url-check.ts';
+import type { UrlAnswer, UrlRequest } from '../model/url-check.ts';
 import type { TransitionGraph } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
 import type { LinkEffect, LinkEvent } from './remote-link.ts';
@@ -343,12 +343,12 @@ export type ExecutorEffect =
   | { readonly kind: 'unwatch'; readonly resource: string }
   /** Kills the processes of the service. The event `service-killed` follows. No process is killed after `KILL_TIMEOUT`. */
   | ({ readonly kind: 'kill-service'; readonly effect: EffectId } & Service)
-  /** Requests the URL from this host. The event `url-answered` follows within `REQUEST_TIMEOUT`. */
+  /** Requests the URL from this host. An event `url-answered` follows for each outcome. */
   | {
       readonly kind: 'request-url';
       readonly effect: EffectId;
       readonly resource: string;
-      readonly url: string;
+      readonly request: UrlRequest;
     }
   /** Runs an alert agent in a new process group, as the user of the cluster. The world adds variables with the time. */
   | {

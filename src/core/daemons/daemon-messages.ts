@@ -55,7 +55,7 @@ type DaemonMessage =
   | { readonly kind: 'send-to-cib'; readonly body: CibWrite | CibFlush }
   | {
       readonly kind: 'send-to-attributes';
-      readonly body: AttributeWrite | AttributeFailure | ClearNode | ClientStatusWrite;
+      readonly body: AttributeWrite | CheckValue | AttributeFailure | ClearNode | ClientStatusWrite;
     }
   | { readonly kind: 'send-to-fencer'; readonly body: FenceOrder | ClearNode }
   | { readonly kind: 'send-to-controller'; readonly body: FenceOutcome | DeviceAnswer }
@@ -106,6 +106,15 @@ export interface CibWriteResult {
 export interface AttributeWrite {
   readonly kind: 'attribute-write';
   readonly body: AttributeRequest;
+}
+
+/** A new value of a `check-attribute`; without `value`, its deletion. */
+export interface CheckValue {
+  readonly kind: 'check-value';
+  readonly node: NodeName;
+  readonly name: string;
+  readonly value: '0' | '1' | undefined;
+  readonly dampeningMs: number;
 }
 
 /** A client's write has changed the status section. Sent on every node, before the `cib-changed` that includes it. */

@@ -7,7 +7,7 @@ import type { Duration, Instant } from '../base/time.ts';
 import type { ExecutorOptions, ExecutorOptionTable } from '../model/executor-options.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
-import type { CheckNote } from '../model/url-check.ts';
+import type { CheckNote, CheckVerdict } from '../model/url-check.ts';
 import type { ConnectionPhase, ConnectionReply, ConnectionRequest } from './executor-remote.ts';
 import type { RemoteDaemon } from './remote.ts';
 
@@ -38,6 +38,8 @@ export interface ExecutorAction {
   readonly isFirstProbe?: true;
   /** Only in the record of an active resource: an operation that has started and not ended. */
   readonly unfinished?: string;
+  /** Only in the record of an active resource: its `check-attribute`, while that is 1. */
+  readonly servingAttribute?: string;
 }
 
 /** Whether the resource may now be active with the parameters of the action, so that its stop needs them. */
@@ -148,8 +150,14 @@ export interface NearMiss
 export type ExecutorReply =
   /** Only for a `pacemakerd` that has sent `set-options`: one of an earlier release ends at a reply that it does not know. */
   | (NearMiss & { readonly kind: 'near-miss' })
-  /** The URL check of a resource has a new state. Without `note`, it has ended. */
-  | { readonly kind: 'check'; readonly node?: string; readonly resource: string; readonly note?: CheckNote }
+  /** The URL check of a resource has a new note or verdict. Without `note`, it has ended. */
+  | {
+      readonly kind: 'check';
+      readonly node?: string;
+      readonly resource: string;
+      readonly note?: CheckNote;
+      readonly verdict?: CheckVerdict;
+    }
   | ConnectionReply
   | { readonly kind: 'pong' }
   | { readonly kind: 'result'; readonly result: ExecutorResult }
@@ -213,6 +221,8 @@ export interface NodeListing {
   readonly stopped?: readonly (readonly [resource: string, proof: StopProof])[];
   /** The URL checks that run. Absent if there is none. */
   readonly checks?: readonly (readonly [resource: string, note: CheckNote])[];
+  /** For `check-attribute`. Absent if there is none. */
+  readonly verdicts?: readonly (readonly [resource: string, verdict: CheckVerdict])[];
 }
 
 /** A connection to a remote node, with the actions on that node since the connection was opened. */

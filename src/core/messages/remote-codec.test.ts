@@ -47,7 +47,10 @@ const COMMANDS: readonly RemoteCommand[] = [
   { kind: 'list-recurring' },
   { kind: 'list-recurring', resource: 'web' },
   { kind: 'poke' },
-  { kind: 'request-url', url: 'http://127.0.0.1/?a=1&b=2' },
+  {
+    kind: 'request-url',
+    request: { url: 'http://shop/?a=1&b=2', address: '::1', timeoutMs: 1000, waitMs: 30_000 },
+  },
   { kind: 'check' },
   { kind: 'check', watchdogTimeout: '10s' },
   { kind: 'alert', alert: 'mail', path: '/a', timeout: seconds(30), environment: { CRM_alert_kind: 'node' } },

@@ -78,6 +78,7 @@ function encodeReply(reply: RemoteReply): XmlElement {
     lrmd_supports_options: daemon?.supportsOptions,
     lrmd_verifies_stops: daemon?.verifiesStops,
     lrmd_checks_urls: daemon?.checksUrls,
+    lrmd_takes_check_settings: daemon?.takesCheckSettings,
     lrmd_url_outcome: answer?.kind,
     lrmd_url_text: answer?.text,
     ...(registered && { lrmd_rsc_id: registered.resource, ...encodeAgent(registered.agent) }),
@@ -188,6 +189,7 @@ function readDaemon(root: XmlElement): RemoteDaemon {
       supportsOptions: readFlag(root, 'lrmd_supports_options'),
       verifiesStops: readFlag(root, 'lrmd_verifies_stops'),
       checksUrls: readFlag(root, 'lrmd_checks_urls'),
+      takesCheckSettings: readFlag(root, 'lrmd_takes_check_settings'),
     }),
   };
 }

@@ -1,5 +1,6 @@
 /** XML form of the requests to `pacemaker-remoted`. */
 import { unreachable } from '../base/assert.ts';
+import { DEFAULT_CHECK_TIMEOUT, MIN_CHECK_TIME_MS, type UrlRequest } from '../model/url-check.ts';
 import { type AttributeValues, attribute, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
@@ -79,7 +80,7 @@ function encodeCommand(command: RemoteCommand): XmlElement {
     case 'poke':
       return createCommand('lrmd_rsc_poke', createResource());
     case 'request-url':
-      return createCommand('lrmd_request_url', createResource({ lrmd_url: command.url }));
+      return createCommand('lrmd_request_url', createResource(encodeUrlRequest(command.request)));
     case 'check':
       return createCommand('lrmd_check', element('lrmd_op', { lrmd_watchdog: command.watchdogTimeout }));
     case 'alert': {
@@ -161,7 +162,7 @@ function readCommand(root: XmlElement): RemoteCommand {
     case 'lrmd_rsc_poke':
       return { kind: 'poke' };
     case 'lrmd_request_url':
-      return { kind: 'request-url', url: readName(readData(), 'lrmd_url') };
+      return { kind: 'request-url', request: readUrlRequest(readData()) };
     case 'lrmd_check':
       return {
         kind: 'check',
@@ -194,4 +195,22 @@ function readForwarded(root: XmlElement): RemoteCommand {
   const body = readWrapped(root, 'lrmd_ipc_msg');
   if (kind === 'event') return { kind: 'channel', message: { kind, channel, body } };
   return { kind: 'channel', message: { kind, channel, id: readInteger(root, 'lrmd_ipc_msg_id'), body } };
+}
+
+const encodeUrlRequest = ({ url, address, timeoutMs, waitMs }: UrlRequest) => ({
+  lrmd_url: url,
+  lrmd_url_address: address,
+  lrmd_url_timeout: timeoutMs,
+  lrmd_url_wait: waitMs,
+});
+
+/** A holder of 0.7.0 sends only the URL, and so gets no outcome `overdue`. */
+function readUrlRequest(data: XmlElement): UrlRequest {
+  const timeoutMs = Math.max(MIN_CHECK_TIME_MS, readInteger(data, 'lrmd_url_timeout', DEFAULT_CHECK_TIMEOUT));
+  return {
+    url: readName(data, 'lrmd_url'),
+    ...omitUndefined({ address: readOptionalName(data, 'lrmd_url_address') }),
+    timeoutMs,
+    waitMs: Math.max(timeoutMs, readInteger(data, 'lrmd_url_wait', 0)),
+  };
 }

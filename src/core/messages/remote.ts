@@ -7,7 +7,7 @@
 import type { Duration } from '../base/time.ts';
 import type { ExecutorOptions } from '../model/executor-options.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
-import type { UrlAnswer } from '../model/url-check.ts';
+import type { UrlAnswer, UrlRequest } from '../model/url-check.ts';
 import type { XmlElement } from '../xml/element.ts';
 
 export const REMOTE_PORT = 3121;
@@ -62,7 +62,7 @@ export type ChannelOutput =
   | { readonly kind: 'event'; readonly channel: string; readonly body: XmlElement }
   | { readonly kind: 'destroy'; readonly channel: string };
 
-/** From the holder to the daemon. Each request except `check` gets one `reply` with its id. */
+/** From the holder to the daemon. Each request except `check` gets one last `reply` with its id. */
 export type RemoteRequest = { readonly id: number } & RemoteCommand;
 
 export type RemoteCommand =
@@ -95,8 +95,8 @@ export type RemoteCommand =
   | ({ readonly kind: 'cancel' } & RemoteOperation)
   | { readonly kind: 'list-recurring'; readonly resource?: string }
   | { readonly kind: 'poke' }
-  /** Only for a daemon with `checksUrls`. The reply waits for the outcome, so later requests can overtake it. */
-  | { readonly kind: 'request-url'; readonly url: string }
+  /** Only for a daemon with `checksUrls`. The reply waits for the outcome, so later requests can overtake it. Replies with `overdue` can precede it. */
+  | { readonly kind: 'request-url'; readonly request: UrlRequest }
   /** With a value other than 0, the daemon exits unless `sbd` runs. */
   | { readonly kind: 'check'; readonly watchdogTimeout?: string }
   | {

@@ -83,7 +83,7 @@ const EXECUTOR_OPTIONS = {
     needsManagement: true,
     ability: 'checksUrls',
   },
-  checkTimeoutMs: { name: 'check-timeout', parse: parseMilliseconds, ability: 'checksUrls' },
+  checkTimeoutMs: { name: 'check-timeout', parse: parseMilliseconds, ability: 'takesCheckSettings' },
   checkAddress: { name: 'check-address', parse: parseText, ability: 'takesCheckSettings' },
   checkAttribute: { name: 'check-attribute', parse: parseText, ability: 'checksUrls' },
 } as const satisfies Readonly<Record<string, OptionRow>>;

@@ -1,19 +1,30 @@
 /** The meta attribute `check-url` and its companions, which ask whether a running service serves. */
 
 import { lookUp } from '../base/table.ts';
-import { seconds } from '../base/time.ts';
-import { isMisreadDuration, parseInterval } from './interval.ts';
+import { isMisreadDuration, parseInterval, parseIntervalOrZero } from './interval.ts';
 import { isAddress as isIpAddress, isIpv4, isIpv6 } from './ip-addresses.ts';
+import { findOption } from './options/registry.ts';
 
-export const REQUEST_TIMEOUT = seconds(10);
+/** Without `check-timeout`, and for a holder or a daemon of 0.7.0. */
+export const DEFAULT_CHECK_TIMEOUT = parseIntervalOrZero(findOption('resource', 'check-timeout')?.default);
 /** So many in a row make a service "not serving". */
 export const MAX_BAD_OUTCOMES = 3;
 
+export interface UrlRequest {
+  readonly url: string;
+  /** `check-address` */
+  readonly address?: string;
+  /** The time for a good outcome. */
+  readonly timeoutMs: number;
+  /** The request ends after this time. If that is longer than `timeoutMs`, each `timeoutMs` until then has the outcome `overdue`. */
+  readonly waitMs: number;
+}
+
 /**
- * `error`: an HTTP status other than 2xx and 3xx. `silent`: no status in time, also after a refusal or an error of TLS.
- * `unsent`: the host has not sent the request, so the service is not to blame.
+ * `error`: an HTTP status other than 2xx and 3xx. `silent`: no status until the end of the request, also after a refusal or an error of TLS.
+ * `unsent`: the host has not sent the request, so the service is not to blame. `overdue`: no status yet; the request continues.
  */
-export const ANSWER_KINDS = ['serves', 'error', 'silent', 'unsent'] as const;
+export const ANSWER_KINDS = ['serves', 'error', 'silent', 'unsent', 'overdue'] as const;
 
 /** The outcome of one request. */
 export interface UrlAnswer {
@@ -37,6 +48,14 @@ export interface CheckNote {
 
 export const isSameNote = (left: CheckNote | undefined, right: CheckNote | undefined): boolean =>
   (['state', 'call', 'reason', 'since'] as const).every(field => left?.[field] === right?.[field]);
+
+/** The value that the `check-attribute` of one resource should have on one node. */
+export interface CheckVerdict {
+  readonly attribute: string;
+  readonly serves: boolean;
+  /** The CIB gets the value when no node has changed the attribute for this long. */
+  readonly dampeningMs: number;
+}
 
 export interface CheckTarget {
   readonly scheme: 'http' | 'https' | 'tcp';
@@ -77,7 +96,7 @@ export function parseCheckUrl(text: string): CheckTarget | string {
   return rest === '' || rest === '/' ? { scheme, host, isAddress, port, path: '' } : 'tcp:// takes no path';
 }
 
-const MIN_CHECK_TIME_MS = 100;
+export const MIN_CHECK_TIME_MS = 100;
 
 function examineTime(text: string, { mayBeZero }: { readonly mayBeZero: boolean }): string | undefined {
   const time = isMisreadDuration(text) ? undefined : parseInterval(text);

@@ -5,9 +5,27 @@ import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
-import { MAX_CONNECTIONS, requestUrl } from './request-url.ts';
+import type { UrlAnswer, UrlRequest } from '../../core/model/url-check.ts';
+import { MAX_CONNECTIONS, type Surroundings, requestUrl as sendRequest } from './request-url.ts';
 
-const SHORT = { timeoutMs: 200 };
+const SHORT = { timeoutMs: 200, waitMs: 200 };
+
+async function listOutcomes(
+  url: string,
+  settings: Partial<UrlRequest & Surroundings> = {},
+): Promise<UrlAnswer[]> {
+  const { connect, listAddresses = () => [], ...changes } = settings;
+  const outcomes: UrlAnswer[] = [];
+  const request = { url, timeoutMs: 10_000, waitMs: 10_000, ...changes };
+  await sendRequest(request, outcome => void outcomes.push(outcome), connect && { connect, listAddresses });
+  return outcomes;
+}
+
+async function requestUrl(...request: Parameters<typeof listOutcomes>): Promise<UrlAnswer> {
+  const [outcome, ...others] = await listOutcomes(...request);
+  assert.deepEqual(others, []);
+  return outcome;
+}
 
 async function listen(context: TestContext, server: Server, host = '127.0.0.1'): Promise<number> {
   context.after(() => void server.close());
@@ -142,6 +160,51 @@ test('a server that accepts and never answers is silent, and its connection is c
   }
 });
 
+test('a longer wait reports each timeout, and then the late answer or the silence', async context => {
+  const times = { timeoutMs: 200, waitMs: 600 };
+  const frozen = await serve(context, () => {});
+  const outcomes = await listOutcomes(frozen.url, times);
+  assert.deepEqual(
+    outcomes.map(({ kind }) => kind),
+    ['overdue', 'overdue', 'overdue', 'silent'],
+  );
+  assert.ok(outcomes.every(({ text }) => text === `${frozen.address} does not answer within 0.2 s`));
+
+  const slow = await serve(context, socket => void setTimeout(() => respondWith(200)(socket), 500));
+  const kinds = (await listOutcomes(slow.url, { ...times, waitMs: 10_000 })).map(({ kind }) => kind);
+  assert.deepEqual([kinds[0], kinds.at(-1)], ['overdue', 'serves']);
+});
+
+test('check-address gets the request with the name of the URL, if it is an address of this host', async context => {
+  let request = '';
+  const respond = (socket: Socket, text: string): void => {
+    request = text;
+    respondWith(200)(socket);
+  };
+  const { port } = await serve(context, respond);
+  const { text } = await requestUrl(`http://192.0.2.7:${port}/`, { address: '127.0.0.1' });
+  assert.equal(text, `127.0.0.1:${port} answers with the status 200`);
+  assert.match(request, /Host: 192.0.2.7:/);
+
+  const { hosts, surroundings } = createFakeNetwork('ECONNREFUSED');
+  for (const address of ['192.0.2.1', '192.0.2.2', '127.shop.invalid'])
+    await requestUrl('http://shop.invalid/', { ...surroundings, address });
+  assert.deepEqual(hosts, ['192.0.2.1']);
+});
+
+test('an answer with large headers is an answer', async context => {
+  const begin = 'HTTP/1.1 200 OK\r\n';
+  const large = await serve(context, socket => socket.end(`${begin}A: ${'b'.repeat(100_000)}\r\n\r\n`));
+  assert.equal((await requestUrl(large.url)).kind, 'serves');
+
+  const endless = await serve(context, socket =>
+    socket.write(begin, () => flood(socket, `A: ${'b'.repeat(100)}\r\n`)),
+  );
+  const text = `${endless.address} answers with more than 256 kB of headers`;
+  assert.deepEqual(await requestUrl(endless.url), { kind: 'error', text });
+  await endless.closed;
+});
+
 test('a body without end serves, and its connection is closed', async context => {
   const header = 'HTTP/1.1 200 OK\r\n\r\n';
   const fast = await serve(context, socket => socket.write(header, () => flood(socket, 'x')));
@@ -150,12 +213,11 @@ test('a body without end serves, and its connection is closed', async context =>
   await Promise.all([fast.closed, slow.closed]);
 });
 
-test('a server that sends no HTTP, or no end of its headers, is silent', async context => {
+test('a server that sends no HTTP, or no final status, is silent', async context => {
   const invalid = 'sends no valid HTTP';
   const servers: readonly (readonly [respond: (socket: Socket) => void, text: string])[] = [
     [socket => socket.write('SSH-2.0-OpenSSH\r\n'), invalid],
     [socket => flood(socket, '\0\xff'), invalid],
-    [socket => socket.write('HTTP/1.1 200 OK\r\n', () => flood(socket, 'A: b\r\n')), invalid],
     [socket => flood(socket, 'HTTP/1.1 102 Processing\r\n\r\n'), invalid],
     [socket => flood(socket, '\r\n'), invalid],
     [socket => socket.end(), 'closes the connection without an answer'],
@@ -199,7 +261,8 @@ test('the executor loads HTTP and TLS only for a check that needs them', () => {
     const server = process.getBuiltinModule('net').createServer(socket => socket.destroy()).listen(0, '127.0.0.1');
     await new Promise(resolve => server.once('listening', resolve));
     for (const scheme of ['tcp', 'http', 'https']) {
-      await requestUrl(scheme + '://127.0.0.1:' + server.address().port);
+      const url = scheme + '://127.0.0.1:' + server.address().port;
+      await requestUrl({ url, timeoutMs: 10000, waitMs: 10000 }, () => {});
       console.log(scheme + ':', ...list());
     }
     server.close();`;

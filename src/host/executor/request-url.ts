@@ -8,29 +8,30 @@ import type { SecureContext } from 'node:tls';
 import { formatSeconds } from '../../core/base/duration-text.ts';
 import {
   type CheckTarget,
+  findCheckMistake,
   parseCheckUrl,
-  REQUEST_TIMEOUT,
   type UrlAnswer,
+  type UrlRequest,
 } from '../../core/model/url-check.ts';
 import { DeadlineTimer } from '../../system/deadline-timer.ts';
 
 /** The executor needs its files for agents. */
 export const MAX_CONNECTIONS = 500;
+/** The default of Node.js, 16 kB, is less than the cookies and policies of some applications. */
+const MAX_HEADER_BYTES = 256 * 1024;
 /** A short body is read to its end, within these limits: many servers log a connection that is reset. */
-const MAX_BYTES = 256 * 1024;
+const MAX_BYTES = 2 * MAX_HEADER_BYTES;
 const MAX_BODY_MS = 1000;
 
 /** Errors of this host. The service has not seen the request. */
 const LOCAL_ERRORS = /^E(?:[MN]FILE|NOBUFS|NOMEM|ACCES|PERM|ADDRNOTAVAIL|AFNOSUPPORT|NETUNREACH)$/;
 
 export interface Surroundings {
-  readonly timeoutMs: number;
   readonly listAddresses: () => readonly string[];
   readonly connect: (place: { readonly host: string; readonly port: number }) => Socket;
 }
 
 const THIS_HOST: Surroundings = {
-  timeoutMs: REQUEST_TIMEOUT,
   listAddresses: () =>
     Object.values(process.getBuiltinModule('node:os').networkInterfaces()).flatMap(
       entries => entries?.map(({ address }) => address) ?? [],
@@ -41,21 +42,45 @@ const THIS_HOST: Surroundings = {
 let connectionCount = 0;
 let tlsContext: SecureContext | undefined;
 
-/** Never rejects. */
-export async function requestUrl(url: string, changes: Partial<Surroundings> = {}): Promise<UrlAnswer> {
+/** One request, from its validation to its end. */
+interface Attempt extends Surroundings, Pick<UrlRequest, 'timeoutMs' | 'waitMs'> {
+  readonly target: CheckTarget;
+  readonly report: (answer: UrlAnswer) => void;
+}
+
+/** `isRefused`: nothing listens at the address. */
+type Ending = UrlAnswer & { readonly isRefused?: true };
+
+/** Calls `report` for each outcome, and never before it returns. Resolves after the last one, and never rejects. */
+export async function requestUrl(
+  request: UrlRequest,
+  report: (answer: UrlAnswer) => void,
+  surroundings: Surroundings = THIS_HOST,
+): Promise<void> {
+  const { kind, text } = await awaitEnding(request, report, surroundings).catch(
+    (error: Error): Ending => ({ kind: 'unsent', text: `the request cannot be sent (${nameError(error)})` }),
+  );
+  report({ kind, text });
+}
+
+async function awaitEnding(
+  { url, address, timeoutMs, waitMs }: UrlRequest,
+  report: Attempt['report'],
+  surroundings: Surroundings,
+): Promise<Ending> {
   const target = parseCheckUrl(url);
   if (typeof target === 'string') return { kind: 'unsent', text: `the URL is not valid: ${target}` };
+  const mistake = address === undefined ? undefined : findCheckMistake('check-address', address);
+  if (mistake !== undefined) return { kind: 'unsent', text: mistake };
   if (connectionCount >= MAX_CONNECTIONS)
     return { kind: 'unsent', text: `${MAX_CONNECTIONS} other checks wait for an answer` };
-  const surroundings = { ...THIS_HOST, ...changes };
-  try {
-    if (!target.isAddress) return await requestFromLoopback(target, surroundings);
-    if (!isOwnAddress(target.host, surroundings))
-      return { kind: 'unsent', text: `${target.host} is no address of this host` };
-    return await requestFrom(target.host, target, surroundings);
-  } catch (error) {
-    return { kind: 'unsent', text: `the request cannot be sent (${nameError(error as Error)})` };
-  }
+
+  const attempt: Attempt = { ...surroundings, target, timeoutMs, waitMs, report };
+  const destination = address ?? (target.isAddress ? target.host : undefined);
+  if (destination === undefined) return requestFromLoopback(attempt);
+  if (!isOwnAddress(destination, surroundings))
+    return { kind: 'unsent', text: `${destination} is no address of this host` };
+  return requestFrom(destination, attempt);
 }
 
 function isOwnAddress(host: string, { listAddresses }: Surroundings): boolean {
@@ -63,41 +88,69 @@ function isOwnAddress(host: string, { listAddresses }: Surroundings): boolean {
   return address.startsWith('127.') || address === '::1' || listAddresses().includes(address);
 }
 
-const REFUSAL = 'refuses the connection';
-
 /** A program that listens on `localhost` can have either address. */
-async function requestFromLoopback(target: CheckTarget, surroundings: Surroundings): Promise<UrlAnswer> {
-  const first = await requestFrom('127.0.0.1', target, surroundings);
-  if (!first.text.endsWith(REFUSAL)) return first;
-  const second = await requestFrom('::1', target, surroundings);
-  return second.kind === 'unsent' || second.text.endsWith(REFUSAL) ? first : second;
+async function requestFromLoopback(attempt: Attempt): Promise<Ending> {
+  const first = await requestFrom('127.0.0.1', attempt);
+  if (!first.isRefused) return first;
+  const second = await requestFrom('::1', attempt);
+  return second.kind === 'unsent' || second.isRefused ? first : second;
 }
 
 const addBrackets = (host: string): string => (host.includes(':') ? `[${host}]` : host);
 
-function requestFrom(address: string, target: CheckTarget, surroundings: Surroundings): Promise<UrlAnswer> {
+/** Calls `overdue` after each `timeoutMs` of a longer wait, and `expire` at its end. Returns a function that cancels both. */
+function startTimers(
+  { timeoutMs, waitMs }: Attempt,
+  { overdue, expire }: Readonly<Record<'overdue' | 'expire', () => void>>,
+): () => void {
+  let timer: DeadlineTimer;
+  const waitFrom = (waitedMs: number): void => {
+    const stepMs = Math.min(timeoutMs, waitMs - waitedMs);
+    timer = new DeadlineTimer(stepMs, () => {
+      if (waitMs > timeoutMs && stepMs === timeoutMs) overdue();
+      if (waitedMs + stepMs < waitMs) waitFrom(waitedMs + stepMs);
+      else expire();
+    });
+  };
+  waitFrom(0);
+  return () => timer.cancel();
+}
+
+function requestFrom(address: string, attempt: Attempt): Promise<Ending> {
+  const { target } = attempt;
   const { port, scheme } = target;
-  const { timeoutMs } = surroundings;
+  const addPlace = (ending: Ending): Ending => ({
+    ...ending,
+    text: `${addBrackets(address)}:${port} ${ending.text}`,
+  });
+
   return new Promise(resolve => {
-    const socket = surroundings.connect({ host: address, port });
-    // Only the first outcome counts.
-    const report = ({ kind, text }: UrlAnswer): void =>
-      resolve({ kind, text: `${addBrackets(address)}:${port} ${text}` });
-    const end = (answer: UrlAnswer): void => {
-      report(answer);
+    const socket = attempt.connect({ host: address, port });
+    // The same text for both outcomes, so that the note in the CIB stays the same.
+    const text = `does not answer within ${formatSeconds(attempt.timeoutMs)}`;
+    const cancelTimers = startTimers(attempt, {
+      overdue: () => attempt.report(addPlace({ kind: 'overdue', text })),
+      expire: () => end({ kind: 'silent', text }),
+    });
+
+    // Only the first ending counts.
+    const report = (ending: Ending): void => {
+      cancelTimers();
+      resolve(addPlace(ending));
+    };
+    const end = (ending: Ending): void => {
+      report(ending);
       socket.destroy();
     };
-    const timer = new DeadlineTimer(timeoutMs, () =>
-      end({ kind: 'silent', text: `does not answer within ${formatSeconds(timeoutMs)}` }),
-    );
+
     connectionCount += 1;
     socket.on('error', error => end(describeError(error)));
     socket.once('close', () => {
       connectionCount -= 1;
-      timer.cancel();
       // The errors of HTTP and TLS follow the end of the socket.
       setImmediate(() => report(CLOSED));
     });
+
     const answer = (response: IncomingMessage): void => {
       report(judgeStatus(response.statusCode ?? 0));
       discardBody(response, socket);
@@ -131,7 +184,10 @@ function sendRequest(socket: Socket, target: CheckTarget, { answer, fail }: Hand
   process
     .getBuiltinModule('node:http')
     // An odd header does not keep an application from serving, and no header is used.
-    .get({ path, headers, createConnection, insecureHTTPParser: true }, answer)
+    .get(
+      { path, headers, createConnection, insecureHTTPParser: true, maxHeaderSize: MAX_HEADER_BYTES },
+      answer,
+    )
     .on('error', fail)
     // The parser limits neither the body, nor the number of interim answers or of empty lines.
     .on('socket', () =>
@@ -173,10 +229,12 @@ const describeLocalError = (error: Error): UrlAnswer => ({
   text: `cannot be requested (${nameError(error)})`,
 });
 
-function describeError(error: Error): UrlAnswer {
+function describeError(error: Error): Ending {
   const code = nameError(error);
-  if (code === 'ECONNREFUSED') return { kind: 'silent', text: REFUSAL };
+  if (code === 'ECONNREFUSED') return { kind: 'silent', text: 'refuses the connection', isRefused: true };
   if (code === 'ECONNRESET' || code === 'EPIPE') return CLOSED;
+  if (code === 'HPE_HEADER_OVERFLOW')
+    return { kind: 'error', text: `answers with more than ${MAX_HEADER_BYTES / 1024} kB of headers` };
   if (code.startsWith('HPE_')) return { kind: 'silent', text: 'sends no valid HTTP' };
   if (LOCAL_ERRORS.test(code)) return describeLocalError(error);
   return { kind: 'silent', text: `fails with ${code}` };

@@ -108,8 +108,8 @@ export class PacemakerRemoted {
       send: ({ link, message }) => this.#links.send(link, message),
       'close-link': ({ link }) => this.#links.closeLink(link),
       'send-to-executor': ({ request }) => this.#postToExecutor({ kind: 'request', request }),
-      'request-url': ({ url, origin }) =>
-        void requestUrl(url).then(answer => this.#loop.post({ kind: 'url-answered', origin, answer })),
+      'request-url': ({ request, origin }) =>
+        void requestUrl(request, answer => this.#loop.post({ kind: 'url-answered', origin, answer })),
       'send-to-library': ({ message }) => this.#libraries.send(message),
       reply: ({ client, request, reply }) => this.#clients.reply(client, request, reply),
       notify: ({ client, notification }) => this.#clients.notify(client, notification),

@@ -5,6 +5,10 @@ import { element, idOf, withAttribute, withChildren, type XmlElement } from '../
 export interface CheckSettings {
   /** `check-restart` */
   readonly restartAfterMs: number | undefined;
+  /** `check-timeout` */
+  readonly timeoutMs?: number;
+  /** Whether it has a `check-attribute`. No rule reads that. */
+  readonly hasAttribute?: boolean;
 }
 
 export interface SelfHealSettings {
@@ -27,10 +31,14 @@ const createMeta = (id: string, name: string, value: string): XmlElement =>
 export const withOwnSetting = (resource: XmlElement): XmlElement =>
   withChildren(resource, [...resource.children, createMeta(idOf(resource) ?? '', 'self-heal', 'true')]);
 
-const createCheck = (id: string, { restartAfterMs }: CheckSettings): XmlElement =>
+export const formatAttributeName = (id: string): string => `${id}-serves`;
+
+const createCheck = (id: string, { restartAfterMs, timeoutMs, hasAttribute }: CheckSettings): XmlElement =>
   createAttributeSet('meta_attributes', `${id}-check`, [
     ['check-url', `http://127.0.0.1/${id}`],
     ['check-restart', `${restartAfterMs ?? 0}ms`],
+    ...(timeoutMs === undefined ? [] : [['check-timeout', `${timeoutMs}ms`] as const]),
+    ...(hasAttribute ? [['check-attribute', formatAttributeName(id)] as const] : []),
   ]);
 
 export function configureHealing(xml: XmlElement, settings: SelfHealSettings): XmlElement {

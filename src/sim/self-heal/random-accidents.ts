@@ -94,7 +94,7 @@ export function injectAilments({ world, healing }: Stage, random: Random): void 
         service,
         node,
         durationMs,
-        symptom: random.pick(['frozen', 'erring'] as const),
+        symptom: random.pick(['frozen', 'erring', 'slow'] as const),
       });
       healing.busyUntil = Math.max(healing.busyUntil, world.now + durationMs);
     }

@@ -21,10 +21,14 @@ function drawChecks(
     ...resources.flatMap(primitivesOf).map(({ id }) => id),
     ...listNamedNodes(remotes).map(residentOf),
   ];
+  const restarts = ids
+    .filter(() => random.chance(0.5))
+    .map(id => [id, random.pick([undefined, 5000, 20_000, 60_000])] as const);
   return Object.fromEntries(
-    ids
-      .filter(() => random.chance(0.5))
-      .map(id => [id, { restartAfterMs: random.pick([undefined, 5000, 20_000, 60_000]) }]),
+    restarts.map(([id, restartAfterMs]) => [
+      id,
+      { restartAfterMs, timeoutMs: random.pick([1000, 5000, 10_000]), hasAttribute: random.chance(0.5) },
+    ]),
   );
 }
 

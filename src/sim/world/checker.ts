@@ -46,8 +46,8 @@ export class Checker {
   resultReported(_node: NodeName, _result: ExecutorResult): void {}
   /** The executor of a cluster node sends any reply to its `pacemakerd`. */
   executorReplied(_node: NodeName, _reply: ExecutorReply): void {}
-  /** A request of `check-url` has ended on the node of the service. */
-  urlAnswered(_service: string, _node: NodeName, _answer: UrlAnswer): void {}
+  /** A request of `check-url` has had an outcome on the node of the service. `isLate`: it ends a request that was overdue. */
+  urlAnswered(_service: string, _node: NodeName, _answer: UrlAnswer, _isLate: boolean): void {}
   /** The node has lost its power, or was shut down. */
   nodeLeft(_node: NodeName): void {}
   faultInjected(_kind: FaultKind): void {}

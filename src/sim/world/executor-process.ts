@@ -170,12 +170,12 @@ export class ExecutorProcess extends Execd {
     });
   }
 
-  protected override requestUrl({ effect, resource }: Of<'request-url'>): void {
+  protected override requestUrl({ effect, resource, request }: Of<'request-url'>): void {
     const { world, member } = this.#node;
-    const { delay, deliver } = world.programs.request(world.serviceOf(resource), member.name);
-    this.#node.schedule(delay, () => {
-      if (this.process.isAlive) this.handle({ kind: 'url-answered', effect, resource, answer: deliver() });
-    });
+    for (const { delay, deliver } of world.programs.request(world.serviceOf(resource), member.name, request))
+      this.#node.schedule(delay, () => {
+        if (this.process.isAlive) this.handle({ kind: 'url-answered', effect, resource, answer: deliver() });
+      });
   }
 
   protected override killClient(): void {

@@ -1,23 +1,30 @@
 /** How the programs of the services answer a `check-url`. Their agents notice none of this. */
+import { formatSeconds } from '../../core/base/duration-text.ts';
 import type { NodeName } from '../../core/model/names.ts';
-import { REQUEST_TIMEOUT, type UrlAnswer } from '../../core/model/url-check.ts';
+import type { UrlAnswer, UrlRequest } from '../../core/model/url-check.ts';
 import type { World } from './world.ts';
 
 export interface Ailment {
   readonly service: string;
-  /** `frozen` ends with the process. `erring` outlasts a restart, like a lost database. */
-  readonly symptom: 'frozen' | 'erring';
+  /** `frozen` ends with the process. The others outlast a restart, like a fault of the database; `slow` answers after `SLOW_ANSWER_MS`. */
+  readonly symptom: 'frozen' | 'erring' | 'slow';
   /** Absent: on all nodes. */
   readonly node?: NodeName | undefined;
   readonly durationMs: number;
 }
 
 const ANSWER_MS = 5;
+export const SLOW_ANSWER_MS = 12_000;
+
+/** The caller runs `deliver` after the delay, if its daemon still exists. */
+interface Outcome {
+  readonly delay: number;
+  readonly deliver: () => UrlAnswer;
+}
 
 const ANSWERS = {
   well: { kind: 'serves', text: '127.0.0.1:80 answers with the status 200' },
   erring: { kind: 'error', text: '127.0.0.1:80 answers with the status 503' },
-  frozen: { kind: 'silent', text: '127.0.0.1:80 does not answer within 10 s' },
   absent: { kind: 'silent', text: '127.0.0.1:80 refuses the connection' },
 } as const satisfies Readonly<Record<string, UrlAnswer>>;
 
@@ -42,17 +49,32 @@ export class Programs {
     this.#ailments.push({ ...ailment, until: now + durationMs, processes });
   }
 
-  /** The caller runs `deliver` after the delay, if its daemon still exists. */
-  request(service: string, node: NodeName): { readonly delay: number; readonly deliver: () => UrlAnswer } {
+  /** Returns the outcomes of the request, as `host/executor/request-url.ts` would report them. */
+  request(service: string, node: NodeName, { timeoutMs, waitMs }: UrlRequest): readonly Outcome[] {
+    const createOutcome = (delay: number, answer: UrlAnswer, isLate = false): Outcome => ({
+      delay,
+      deliver: () => {
+        this.#world.notifyCheckers(checker => checker.urlAnswered(service, node, answer, isLate));
+        return answer;
+      },
+    });
+
     const condition = this.#findCondition(service, node);
-    const deliver = (): UrlAnswer => {
-      this.#world.notifyCheckers(checker => checker.urlAnswered(service, node, ANSWERS[condition]));
-      return ANSWERS[condition];
-    };
-    return { delay: condition === 'frozen' ? REQUEST_TIMEOUT : ANSWER_MS, deliver };
+    if (condition !== 'frozen' && condition !== 'slow') return [createOutcome(ANSWER_MS, ANSWERS[condition])];
+
+    const text = `127.0.0.1:80 does not answer within ${formatSeconds(timeoutMs)}`;
+    const isAnswered = condition === 'slow' && SLOW_ANSWER_MS < waitMs;
+    const endMs = isAnswered ? SLOW_ANSWER_MS : waitMs;
+    const overdueCount = waitMs > timeoutMs ? Math.floor(endMs / timeoutMs) : 0;
+    return [
+      ...Array.from({ length: overdueCount }, (_, i) =>
+        createOutcome((i + 1) * timeoutMs, { kind: 'overdue', text }),
+      ),
+      createOutcome(endMs, isAnswered ? ANSWERS.well : { kind: 'silent', text }, overdueCount > 0),
+    ];
   }
 
-  #findCondition(service: string, node: NodeName): keyof typeof ANSWERS {
+  #findCondition(service: string, node: NodeName): keyof typeof ANSWERS | Ailment['symptom'] {
     const { truth, now } = this.#world;
     if (truth.roleOn(service, node) === undefined) return 'absent';
     const ailment = this.#ailments.findLast(
@@ -60,7 +82,7 @@ export class Programs {
         entry.service === service &&
         (entry.node ?? node) === node &&
         now < entry.until &&
-        (entry.symptom === 'erring' || entry.processes.get(node) === truth.countStarts(service, node)),
+        (entry.symptom !== 'frozen' || entry.processes.get(node) === truth.countStarts(service, node)),
     );
     return ailment?.symptom ?? 'well';
   }

@@ -82,7 +82,7 @@ function formatEffect(effect: executor.Effect): string {
     case 'kill-service':
       return `kill-service ${effect.effect} ${effect.resource}`;
     case 'request-url':
-      return `request-url ${effect.effect} ${effect.url}`;
+      return `request-url ${effect.effect} ${effect.request.url}`;
     case 'exit':
     case 'kill-client':
       return effect.kind;

@@ -32,6 +32,7 @@ import { element } from '../../xml/element.ts';
 import type {
   Announcement,
   AttributeWrite,
+  CheckValue,
   CibWriteResult,
   ClearNode,
   ClientEvent,
@@ -42,6 +43,7 @@ import type {
   Tick,
 } from '../daemon-messages.ts';
 import { sendChangeAlerts } from './change-alerts.ts';
+import { sendCheckValue } from './check-values.ts';
 import { createCibWrites } from './cib-writes.ts';
 import { adoptClientWrite } from './client-writes.ts';
 import * as merging from './merge.ts';
@@ -66,6 +68,7 @@ export type Event =
   | PeerEvent<'attributes'>
   | ClientEvent<AttributeRequest>
   | AttributeWrite
+  | CheckValue
   | AttributeFailure
   | ClearNode
   | ClientStatusWrite
@@ -121,6 +124,9 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'attribute-write':
       multicast(turn, createMessage(event.body, turn));
+      return;
+    case 'check-value':
+      sendCheckValue(turn, event);
       return;
     case 'client-status-write':
       adoptClientWrite(turn, event);

@@ -16,7 +16,7 @@ import type { ExecutorAction, ExecutorReply } from '../../messages/executor.ts';
 import type { RemoteDaemon } from '../../messages/remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { NodeName } from '../../model/names.ts';
-import type { CheckNote } from '../../model/url-check.ts';
+import type { CheckNote, CheckVerdict } from '../../model/url-check.ts';
 import type { ReloadRules } from '../../operation-history/format-record.ts';
 import type { OperationRecord } from '../../operation-history/operation-record.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -134,6 +134,10 @@ export interface LocalState {
   readonly executorCheck: { readonly isWaiting: boolean; readonly until: Instant } | undefined;
   /** The options that the connected executor has got. Absent if it may have those of an earlier `pacemakerd`. */
   readonly sentOptions: ExecutorOptionTable | undefined;
+  /** By resource; see `node/check-attributes.ts`. */
+  readonly checkVerdicts: ReadonlyMap<string, CheckVerdict>;
+  /** By attribute: the verdict that was last sent to the attribute manager, and when the CIB should have it. */
+  readonly sentVerdicts: ReadonlyMap<string, CheckVerdict & { readonly dueAt: Instant }>;
   /** The entries of `running` for which the executor has had the request `interrupt-start`. */
   readonly interruptedStarts: readonly ExecutorAction[];
   /** Absent until the first listing was compared with the CIB. */
@@ -319,6 +323,8 @@ const INITIAL_LOCAL_STATE: LocalState = {
   listing: undefined,
   executorCheck: undefined,
   sentOptions: undefined,
+  checkVerdicts: new Map(),
+  sentVerdicts: new Map(),
   interruptedStarts: [],
   history: undefined,
   savedHistory: new Map(),

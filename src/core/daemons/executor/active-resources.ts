@@ -75,3 +75,12 @@ function saveActiveResource(turn: Turn, action: ExecutorAction): void {
   // A connection ends with this executor.
   if (!isConnectionAction(action)) turn.effects.push({ kind: 'save-active-resource', resource, action });
 }
+
+/** Marks the record of a resource that serves; see `check-verdicts.ts`. */
+export function saveServingAttribute(turn: Turn, resource: string, attribute: string | undefined): void {
+  const record = turn.state.activeResources.get(resource);
+  if (record === undefined || record.servingAttribute === attribute) return;
+
+  const { servingAttribute: _, ...unmarked } = record;
+  saveActiveResource(turn, attribute === undefined ? unmarked : { ...unmarked, servingAttribute: attribute });
+}

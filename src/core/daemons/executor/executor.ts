@@ -25,6 +25,7 @@ import { REMOTE_PORT } from '../../messages/remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { ExecutorEffect, ExecutorEvent } from '../contract.ts';
 import { finishAlert, hasAlerts, reportAlert, startAlerts, submitAlert } from './alerts.ts';
+import { restoreVerdicts } from './check-verdicts.ts';
 import { checkClient, endClientCheck, handlePing } from './client-check.ts';
 import { handleHint, updateAllWatches } from './early-monitor.ts';
 import { listNode } from './listing.ts';
@@ -102,6 +103,7 @@ function handleEvent(turn: Turn, event: Event): void {
       turn.state = {
         ...turn.state,
         activeResources: new Map(event.activeResources.map(action => [action.resource, action])),
+        verdicts: restoreVerdicts(event.activeResources),
       };
       return;
     case 'connected':

@@ -27,5 +27,6 @@ export function listNode(work: NodeWork, results: readonly ExecutorResult[]): No
     begun: [...work.activeResources.values()],
     stopped: [...work.stoppedResources],
     ...(checks.length > 0 && { checks }),
+    ...(work.verdicts.size > 0 && { verdicts: [...work.verdicts] }),
   };
 }

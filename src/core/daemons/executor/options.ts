@@ -8,6 +8,7 @@ import {
   findExecutorOptions,
   NO_OPTIONS,
 } from '../../model/executor-options.ts';
+import { CHECK_OPTION_NAMES } from '../../model/url-check.ts';
 import type { ExecutorEffect } from '../contract.ts';
 import { type ExecutorState, isConnectionAction } from './state.ts';
 
@@ -23,7 +24,11 @@ export function getOptions(state: ExecutorState, action: ExecutorAction): Execut
 
 function keepSupportedOptions(state: ExecutorState, node: string, options: ExecutorOptions): ExecutorOptions {
   const daemon = state.remoteNodes.get(node)?.daemon;
-  return collectOptions(({ ability }, key) => (daemon?.[ability] ? options[key] : undefined));
+  const supported = collectOptions(({ ability }, key) => (daemon?.[ability] ? options[key] : undefined));
+  if (supported.checkAddress === options.checkAddress) return supported;
+
+  // Without its address, the request could reach another site than that of the clients.
+  return collectOptions(({ name }, key) => (CHECK_OPTION_NAMES.includes(name) ? undefined : supported[key]));
 }
 
 /** Operations after which processes may stay that belong to the service. */

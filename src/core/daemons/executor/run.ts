@@ -1,7 +1,14 @@
 /** One run of an agent, from its start to its end, timeout or cancellation. */
 
 import { assert } from '../../base/assert.ts';
-import { addDuration, type Duration, durationBetween, instant, seconds } from '../../base/time.ts';
+import {
+  addDuration,
+  type Duration,
+  durationBetween,
+  type Instant,
+  instant,
+  seconds,
+} from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { NO_PARTS_REASON } from '../../model/executor-options.ts';
 import {
@@ -23,12 +30,13 @@ import {
   findPrintedReason,
   INTERRUPTED_START,
   interpretExit,
+  isActive,
   type Outcome,
   replaceUndefinedStatus,
   translateOperation,
 } from './outcome.ts';
 import { type Kill, logKill, repeatIfAllowed } from './repetitions.ts';
-import { reportResult } from './result.ts';
+import { type FinishedAction, reportResult } from './result.ts';
 import { chooseTrialOperation, describeFailedTrial, hasPassedTrial, needsRouteTrial } from './route-trial.ts';
 import { addErrorOutput, logActionRun, logFlightRecord } from './run-log.ts';
 import {
@@ -39,6 +47,7 @@ import {
   formatRecurringKey,
   getQueue,
   type QueuedAction,
+  type Recurring,
   type Run,
   setQueue,
   setRecurring,
@@ -46,7 +55,7 @@ import {
   type Turn,
 } from './state.ts';
 import { acceptNeedlessStop, isNeedlessStop, updateStopProof } from './stopped-resources.ts';
-import { endCheck, followRun } from './url-checks.ts';
+import { endCheckForAction, findOutageStart, followRun } from './url-checks.ts';
 import { addWaitReason, describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
 /** For an action without a timeout. */
@@ -69,7 +78,7 @@ export function startRun(turn: Turn, queue: string, queued: QueuedAction): void 
   recordActionStart(turn, action);
   if (action.asker === 'controller' && action.operation !== 'monitor' && action.operation !== 'notify') {
     endWatch(turn, action.resource);
-    endCheck(turn, action.resource);
+    endCheckForAction(turn, action);
   }
   const deadline = addDuration(turn.env.now, getTimeout(action));
   const isRouteTrial = needsRouteTrial(turn.state, action);
@@ -227,6 +236,7 @@ function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   recordActionEnd(turn, action, agentOutcome);
   updateStopProof(turn, run, agentOutcome);
   updateWatch(turn, action, agentOutcome);
+  const servedAt = findOutageStart(turn, action.resource);
   const outcome = run.ending?.reason === 'cancelled' ? agentOutcome : followRun(turn, run, agentOutcome);
   if (action.interval === 0 || run.ending?.reason === 'cancelled') {
     logActionRun(turn, run, outcome, errorOutput);
@@ -244,8 +254,8 @@ function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   // An agent that prints the same in each run would fill the log.
   if (!isSame || misses || recurring.errorOutput !== errorOutput)
     logActionRun(turn, run, outcome, errorOutput);
-  const hintedAt = hints?.openSince ?? hints?.lateSince;
-  const times = { queuedAt: misses?.since ?? queuedAt, startedAt, changedAt: turn.env.now, hintedAt };
+  const onset = dateOnset(run, recurring, isActive(outcome) ? undefined : servedAt);
+  const times = { ...onset, startedAt, changedAt: turn.env.now };
   const next = {
     action: recurring.action,
     nextAt: addDuration(turn.env.now, recurring.action.interval),
@@ -253,6 +263,20 @@ function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
     errorOutput,
   };
   setRecurring(turn, run.queue, key, carryHints(turn, next, hints));
+}
+
+/**
+ * The times from which the record of events counts a downtime: the hint, or else one interval before `queuedAt`. `servedAt` is present if
+ * the service has not served its URL since then, although its monitors have succeeded.
+ */
+function dateOnset(
+  { action, queuedAt }: ActionRun,
+  { misses, hints }: Recurring,
+  servedAt: Instant | undefined,
+): Pick<FinishedAction, 'queuedAt' | 'hintedAt'> {
+  const dueAt = misses?.since ?? queuedAt;
+  if (servedAt === undefined) return { queuedAt: dueAt, hintedAt: hints?.openSince ?? hints?.lateSince };
+  return { queuedAt: instant(Math.min(dueAt, servedAt + action.interval)) };
 }
 
 const isSameOutcome = (left: Outcome, right: Outcome): boolean =>

@@ -13,7 +13,7 @@ import {
 } from '../../messages/executor.ts';
 import { isConnectionAgent } from '../../messages/executor-remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
-import type { CheckNote } from '../../model/url-check.ts';
+import type { CheckNote, CheckVerdict, UrlRequest } from '../../model/url-check.ts';
 import type { AgentReference, EffectId, ExecutorEffect, FlightRecord } from '../contract.ts';
 import { EMPTY_INDEX, type QueueIndex, type QueueWork, updateIndex } from './queue-index.ts';
 import type { ConnectionState } from './remote/connection-state.ts';
@@ -29,6 +29,8 @@ export interface ExecutorState {
   readonly options: ExecutorOptionTable;
   /** By resource; see `url-checks.ts`. */
   readonly checks: ReadonlyMap<string, Check>;
+  /** By resource; see `check-verdicts.ts`. */
+  readonly verdicts: ReadonlyMap<string, CheckVerdict>;
   /** The resources between the effects `watch` and `unwatch`. */
   readonly watched: ReadonlySet<string>;
   /** For `early-monitor`, by resource: each failure moves this time forward. It outlasts the recovery. */
@@ -76,6 +78,7 @@ export type NodeWork = Pick<
   | 'metadataRequests'
   | 'failingUntil'
   | 'checks'
+  | 'verdicts'
 >;
 
 export interface RemoteNode extends ConnectionState {
@@ -129,24 +132,34 @@ export interface Check {
   /** The start, and later the monitor. */
   readonly action: ExecutorAction;
   readonly url: string;
+  readonly address: string | undefined;
   /** The end of the timeout of the start. */
   readonly countsFrom: Instant;
-  /** The pending request, with the call of the monitor that it follows. */
-  readonly request:
-    | { readonly effect: EffectId; readonly sentAt: Instant; readonly call: number }
-    | undefined;
+  readonly request: PendingRequest | undefined;
   /** A monitor has ended during the pending request, so another one follows. */
   readonly isDue: boolean;
-  /** With any status. */
-  readonly hasAnswered: boolean;
+  /** The time of the last good outcome. */
+  readonly servedAt: Instant | undefined;
+  /** For the verdict: the good outcomes in a row, and the bad ones since the last answer that has kept the verdict. */
+  readonly goodCount: number;
+  readonly missCount: number;
   /** The bad outcomes in a row that count; `since` is as in `CheckNote`. */
   readonly bad: { readonly count: number; readonly since: number } | undefined;
-  /** The outcomes `silent` in a row, with the text of the last one. */
+  /** The outcomes `silent` and `overdue` in a row, with the text of the last one. */
   readonly silence:
     | { readonly since: Instant; readonly durationMs: number; readonly text: string }
     | undefined;
   /** Absent until the first monitor. */
   readonly note: CheckNote | undefined;
+}
+
+export interface PendingRequest extends Pick<UrlRequest, 'timeoutMs' | 'waitMs'> {
+  readonly effect: EffectId;
+  /** The call of the monitor that the request follows. */
+  readonly call: number;
+  readonly sentAt: Instant;
+  /** The number of its outcomes `overdue`, and the time of the last one. */
+  readonly overdue: { readonly count: number; readonly at: Instant } | undefined;
 }
 
 /** A running agent: for an action, for its metadata, or for an alert. */
@@ -201,6 +214,7 @@ export const NO_WORK: NodeWork = {
   metadataRequests: new Map(),
   failingUntil: new Map(),
   checks: new Map(),
+  verdicts: new Map(),
 };
 
 export const INITIAL_STATE: ExecutorState = {

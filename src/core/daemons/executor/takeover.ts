@@ -70,7 +70,12 @@ function takeOverNode(turn: Turn, listing: NodeListing, unsaved: readonly Execut
   const { known, recurring, unacknowledged } = listing;
   const activeResources = new Map(turn.state.activeResources);
   for (const action of unsaved) activeResources.set(action.resource, action);
-  turn.state = { ...turn.state, activeResources, stoppedResources: readStopProofs(listing) };
+  turn.state = {
+    ...turn.state,
+    activeResources,
+    stoppedResources: readStopProofs(listing),
+    verdicts: new Map(listing.verdicts),
+  };
   for (const action of known) recordResourceAction(turn, action);
   for (const [i, action] of recurring.entries()) {
     const name = getQueueName(action);

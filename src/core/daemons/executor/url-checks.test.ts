@@ -1,75 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { openConnection } from '../../../../test/support/machines/connection-fixture.ts';
-import { createAction, ExecutorBench } from '../../../../test/support/machines/executor-fixture.ts';
+import { CheckBench, INTERVAL, repeat, URL } from '../../../../test/support/machines/url-check-fixture.ts';
 import { milliseconds } from '../../base/time.ts';
-import type { ExecutorOptions } from '../../model/executor-options.ts';
 import { OCF } from '../../model/operation-status.ts';
-import type { UrlAnswer } from '../../model/url-check.ts';
 
-const URL = 'http://127.0.0.1/';
-const INTERVAL = milliseconds(10_000);
 const RESTART = { restartAfterMs: 20_000 };
 
-/** An executor with the service `web`, whose start has a timeout of 20 s. */
-class CheckBench extends ExecutorBench {
-  /** The exit status of the monitors. */
-  status: number = OCF.ok;
-
-  constructor(options: ExecutorOptions = {}, { readsChecks = true } = {}) {
-    super();
-    this.request({ kind: 'list', ...(readsChecks && { readsChecks }) });
-    this.setOptions({ checkUrl: URL, ...options });
-    this.run(1, 'start');
-    this.orderMonitor(2);
-  }
-
-  setOptions(options: ExecutorOptions): void {
-    this.request({ kind: 'set-options', options: { web: options } });
-  }
-
-  run(call: number, operation: string): void {
-    this.request({ kind: 'execute', action: createAction(call, operation) });
-    this.endAgent(OCF.ok);
-  }
-
-  orderMonitor(call: number, interval = INTERVAL): void {
-    this.request({ kind: 'execute', action: createAction(call, 'monitor', { interval }) });
-    this.endAgent(this.status);
-  }
-
-  endAgent(status: number): void {
-    for (const effect of this.state.runs.keys()) this.exit(effect, status);
-  }
-
-  get pending(): number | undefined {
-    return this.state.checks.get('web')?.request?.effect;
-  }
-
-  answer(kind: UrlAnswer['kind'], effect = this.pending ?? assert.fail('no request')): void {
-    this.feed({ kind: 'url-answered', effect, resource: 'web', answer: { kind, text: `is ${kind}` } });
-    this.advanceTo(this.now);
-    this.endAgent(this.status);
-  }
-
-  /** Answers one request with each outcome, and lets the next monitor run. Returns the notes and results. */
-  play(...kinds: readonly UrlAnswer['kind'][]): readonly string[] {
-    this.takeLog();
-    for (const kind of kinds) {
-      this.answer(kind);
-      this.advanceTo(this.now + INTERVAL);
-      this.endAgent(this.status);
-    }
-    return this.takeReplies();
-  }
-
-  takeReplies(): readonly string[] {
-    return this.takeLog().filter(line => /^(?:check|result) /.test(line));
-  }
-}
-
-const repeat = (kind: UrlAnswer['kind'], count: number): readonly UrlAnswer['kind'][] =>
-  Array(count).fill(kind);
 const FAILED_MONITOR = 'result 2 monitor 0/1 silent for 20 s (check-restart): is silent';
 
 test('the start and the first monitor have their results while the request is pending', () => {
@@ -124,14 +61,66 @@ test('without check-restart, no silence fails the monitor', () => {
   assert.deepEqual(replies, ['check serves', 'check not-serving is silent']);
 });
 
-test('check-restart fails the monitor at once when a service that has answered is silent for its time', () => {
-  for (const first of ['serves', 'error'] as const) {
-    const bench = new CheckBench(RESTART);
-    bench.play(first);
-    assert.deepEqual(bench.play('silent', 'silent'), []);
-    bench.answer('silent');
-    assert.equal(bench.takeReplies().at(-1), FAILED_MONITOR);
-  }
+test('check-restart fails the monitor at once when a service that has served is silent for its time', () => {
+  const bench = new CheckBench(RESTART);
+  bench.play('serves');
+  assert.deepEqual(bench.play('silent', 'silent'), []);
+  bench.answer('silent');
+  assert.equal(bench.takeReplies().at(-1), FAILED_MONITOR);
+});
+
+test('an error during the warm-up does not arm check-restart', () => {
+  const replies = new CheckBench(RESTART).play('error', ...repeat('silent', 50));
+  assert.deepEqual(replies, ['check not-serving is silent']);
+});
+
+test('a request waits for the longer of check-timeout and check-restart', () => {
+  const readTimes = options => {
+    const { timeoutMs, waitMs } = new CheckBench(options).state.checks.get('web').request;
+    return [timeoutMs, waitMs];
+  };
+  assert.deepEqual(readTimes({ checkTimeoutMs: 1000 }), [1000, 1000]);
+  assert.deepEqual(readTimes(RESTART), [10_000, 20_000]);
+  assert.deepEqual(readTimes({ ...RESTART, checkTimeoutMs: 60_000 }), [60_000, 60_000]);
+});
+
+test('a service that answers each request late is not serving, and is not restarted', () => {
+  const bench = new CheckBench(RESTART);
+  bench.play('serves');
+  const replies = bench.play(...Array(20).fill(['overdue', 'serves']).flat());
+  assert.deepEqual(replies, ['check not-serving is overdue']);
+});
+
+test('the end of an overdue request is no further bad outcome', () => {
+  const bench = new CheckBench({ restartAfterMs: 60_000 });
+  bench.play('serves');
+  assert.deepEqual(bench.play('overdue', 'error', 'overdue', 'error'), []);
+  assert.deepEqual(bench.play('overdue'), ['check not-serving is overdue']);
+});
+
+test('a request that is overdue for the time of check-restart fails the monitor', () => {
+  const bench = new CheckBench(RESTART);
+  bench.play('serves');
+  bench.now += 10_000;
+  assert.deepEqual(bench.play('overdue'), []);
+  assert.match(bench.play('overdue').at(-1) ?? '', /^result 2 monitor 0\/1 silent for 20 s/);
+});
+
+test('a failed monitor of a service that was not serving dates from the last good outcome', () => {
+  const bench = new CheckBench();
+  bench.play('serves', ...repeat('error', 6));
+  bench.status = OCF.notRunning;
+  bench.play('error');
+  const { exitStatus, queuedAt } = bench.state.unacknowledged.at(-1);
+  assert.equal(exitStatus, OCF.notRunning);
+  assert.equal(queuedAt - INTERVAL, 0);
+});
+
+test('another check-address begins a new check', () => {
+  const bench = new CheckBench();
+  bench.play('serves');
+  bench.setOptions({ checkUrl: URL, checkAddress: '10.0.0.5' });
+  assert.deepEqual(bench.takeReplies(), ['check ended', 'check starting']);
 });
 
 test('the failure of check-restart shows that an instance is promoted', () => {
@@ -164,7 +153,7 @@ test('a pause of the executor does not lengthen the silence of one request', () 
   const bench = new CheckBench(RESTART);
   bench.play('serves');
   bench.now += 300_000;
-  bench.answer('silent');
+  bench.answer('overdue');
   bench.advanceTo(bench.now);
   bench.endAgent(OCF.ok);
   assert.deepEqual(bench.takeReplies(), []);
@@ -241,10 +230,13 @@ test('a pacemakerd of 0.6.0 gets no note', () => {
   assert.deepEqual(upgraded.play('serves'), []);
 });
 
-function monitorRemoteService(daemon: { readonly checksUrls?: true }) {
+function monitorRemoteService(
+  daemon: { readonly checksUrls?: true; readonly takesCheckSettings?: true },
+  options = {},
+) {
   const bench = openConnection({ version: '1.1', supportsOptions: true, ...daemon });
   bench.request({ kind: 'list', readsChecks: true });
-  bench.request({ kind: 'set-options', options: { web: { checkUrl: URL } } });
+  bench.request({ kind: 'set-options', options: { web: { checkUrl: URL, ...options } } });
   bench.orderService(10, 'monitor', { interval: INTERVAL });
   bench.acceptCall()(OCF.ok);
   return bench;
@@ -253,8 +245,8 @@ function monitorRemoteService(daemon: { readonly checksUrls?: true }) {
 test('the daemon of a remote node requests the URL, and its holder keeps the note', () => {
   const bench = monitorRemoteService({ checksUrls: true });
   assert.ok(!bench.log.some(line => line.startsWith('request-url')), 'the holder requests the URL itself');
-  const { id, url } = bench.takeRequest('request-url');
-  assert.equal(url, URL);
+  const { id, request } = bench.takeRequest('request-url');
+  assert.deepEqual(request, { url: URL, timeoutMs: 10_000, waitMs: 10_000 });
   bench.receive({ kind: 'reply', id, code: 0, call: 0, answer: { kind: 'serves', text: 'ok' } });
   const note = { state: 'serves', call: 10 };
   assert.deepEqual(bench.replies.at(-1), { kind: 'check', node: 'far', resource: 'web', note });
@@ -275,4 +267,20 @@ test('a daemon of 0.6.0 gets no request, and its service no note', () => {
   const bench = monitorRemoteService({});
   assert.ok(!bench.requests.some(({ kind }) => kind === 'request-url'));
   assert.ok(!bench.replies.some(({ kind }) => kind === 'check'));
+});
+
+test('a daemon gets the address and the times, and sends several outcomes for one request', () => {
+  const options = { checkAddress: '10.0.0.5', checkTimeoutMs: 1000, ...RESTART };
+  const bench = monitorRemoteService({ checksUrls: true, takesCheckSettings: true }, options);
+  const { id, request } = bench.takeRequest('request-url');
+  assert.deepEqual(request, { url: URL, address: '10.0.0.5', timeoutMs: 1000, waitMs: 20_000 });
+
+  for (const kind of repeat('overdue', 3))
+    bench.receive({ kind: 'reply', id, code: 0, call: 0, answer: { kind, text: '' } });
+  assert.equal(bench.replies.at(-1).note.state, 'not-serving');
+});
+
+test('a daemon of 0.7.0 gets no request that needs check-address', () => {
+  const bench = monitorRemoteService({ checksUrls: true }, { checkAddress: '10.0.0.5' });
+  assert.ok(!bench.requests.some(({ kind }) => kind === 'request-url'));
 });

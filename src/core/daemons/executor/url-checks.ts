@@ -1,26 +1,37 @@
 /**
  * `check-url` and `check-restart`: whether a running service serves. Invariants:
  *
- * 1. A request follows each run of the most frequent monitor that finds the service active. One is pending at a time.
+ * 1. A request follows each run of the most frequent monitor that finds the service active. One is pending at a time. See also `awaitsConfirmation`.
  * 2. A request is in no queue, so no action waits for it.
- * 3. A check ends with the last monitor, with an action that changes the resource, and with a change of its URL.
+ * 3. A check ends with the last monitor, with an action that changes the resource, and with a change of its URL or address.
  * 4. Bad outcomes count when the service has served, or when the timeout of its start has passed.
  * 5. Only a change of the note is reported.
- * 6. `check-restart` fails only the monitor of a service that has answered during this check, and is silent since.
+ * 6. Slow is not silent. Each `check-timeout` without an answer is a bad outcome, but a request waits for `check-restart`, and any
+ *    answer ends the silence.
+ * 7. `check-restart` fails only the monitor of a service that has served during this check, and is silent now.
  */
 import { formatSeconds } from '../../base/duration-text.ts';
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { addDuration, type Instant } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
+import type { ExecutorOptions } from '../../model/executor-options.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import {
   type CheckNote,
+  DEFAULT_CHECK_TIMEOUT,
   isSameNote,
   MAX_BAD_OUTCOMES,
-  REQUEST_TIMEOUT,
   type UrlAnswer,
 } from '../../model/url-check.ts';
 import type { EffectId } from '../contract.ts';
+import {
+  awaitsConfirmation,
+  dropObsoleteVerdicts,
+  recordServiceDown,
+  reportCheck,
+  TOLERATED_TIMEOUTS,
+  updateVerdict,
+} from './check-verdicts.ts';
 import { getOptions, STARTING } from './options.ts';
 import { isActive, type Outcome } from './outcome.ts';
 import {
@@ -29,45 +40,63 @@ import {
   findMonitor,
   formatRecurringKey,
   getQueue,
+  type PendingRequest,
   setRecurring,
   type Turn,
 } from './state.ts';
 
-/** The reply of a remote node can be lost with a link that is opened again. */
-const LOST_REQUEST_MS = 3 * REQUEST_TIMEOUT;
+const MIN_LOST_REQUEST_MS = 5000;
 
-const createCheck = (action: ExecutorAction, url: string, countsFrom: Instant): Check => ({
-  action,
-  url,
-  countsFrom,
-  request: undefined,
-  isDue: false,
-  hasAnswered: false,
-  bad: undefined,
-  silence: undefined,
-  note: undefined,
-});
+/** Before these operations and during them, the service does not serve on this node. */
+const INTERRUPTING: ReadonlySet<string> = new Set(['start', 'stop', 'migrate_to', 'migrate_from']);
+
+/** Returns `undefined` for a resource without a URL. */
+function createCheck({ state }: Turn, action: ExecutorAction, countsFrom: Instant): Check | undefined {
+  const { checkUrl: url, checkAddress: address } = getOptions(state, action);
+  if (url === undefined) return undefined;
+
+  return {
+    action,
+    url,
+    address,
+    countsFrom,
+    request: undefined,
+    isDue: false,
+    servedAt: undefined,
+    goodCount: 0,
+    missCount: 0,
+    bad: undefined,
+    silence: undefined,
+    note: undefined,
+  };
+}
 
 function setCheck(turn: Turn, resource: string, check: Check | undefined): void {
-  const { checks, reportsChecks } = turn.state;
+  const { checks } = turn.state;
   const old = checks.get(resource);
-  const { action, note } = { ...old, note: undefined, ...check };
-  if (action === undefined) return;
+  if (old === check) return;
+
   turn.state = {
     ...turn.state,
     checks: check ? withEntry(checks, resource, check) : withoutEntry(checks, resource),
   };
+
+  const note = check?.note;
   if (isSameNote(old?.note, note)) return;
   if (note?.state === 'not-serving')
     turn.effects.push({ kind: 'log', level: 'warning', text: `${resource} is not serving: ${note.reason}` });
   else if (note?.state === 'serves' && old?.note?.state === 'not-serving')
     turn.effects.push({ kind: 'log', level: 'notice', text: `${resource} serves again` });
-  if (!reportsChecks) return;
-  const node = action.node === undefined ? {} : { node: action.node };
-  turn.effects.push({ kind: 'reply', reply: { kind: 'check', ...node, resource, ...(note && { note }) } });
+  reportCheck(turn, resource);
 }
 
 export const endCheck = (turn: Turn, resource: string): void => setCheck(turn, resource, undefined);
+
+/** Before an action that changes the resource. */
+export function endCheckForAction(turn: Turn, action: ExecutorAction): void {
+  endCheck(turn, action.resource);
+  if (INTERRUPTING.has(action.operation)) recordServiceDown(turn, action);
+}
 
 export function endCheckWithoutMonitor(turn: Turn, resource: string): void {
   const operations = [...getQueue(turn.state, resource).recurring.values()];
@@ -76,18 +105,24 @@ export function endCheckWithoutMonitor(turn: Turn, resource: string): void {
 
 /** For each run whose outcome counts. Returns that outcome, or the failure of `check-restart`. */
 export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome: Outcome): Outcome {
-  const { checkUrl } = getOptions(turn.state, action);
-  if (checkUrl === undefined) return outcome;
+  if (getOptions(turn.state, action).checkUrl === undefined) return outcome;
+
   const { resource, operation, timeout } = action;
   if (STARTING.has(operation))
-    setCheck(turn, resource, createCheck(action, checkUrl, addDuration(startedAt, timeout)));
+    setCheck(turn, resource, createCheck(turn, action, addDuration(startedAt, timeout)));
+
+  // A monitor that has not run to its end, as at the move of a remote connection, has found nothing.
+  const isFoundDown = operation === 'monitor' && outcome.status === EXECUTION.done && !isActive(outcome);
+  if (isFoundDown) recordServiceDown(turn, action);
+
   const monitor = findMonitor(turn.state, resource, action)?.action;
   if (monitor === undefined || formatRecurringKey(monitor) !== formatRecurringKey(action)) return outcome;
   if (!isActive(outcome)) {
     endCheck(turn, resource);
     return outcome;
   }
-  requestUrl(turn, monitor, checkUrl);
+  requestUrl(turn, monitor);
+
   const exitReason = describeHang(turn, turn.state.checks.get(resource));
   if (exitReason === undefined) return outcome;
   const isPromoted =
@@ -96,31 +131,60 @@ export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome:
   return { status: EXECUTION.done, exitStatus, exitReason };
 }
 
+/** Returns the time of the last good outcome, if the service has not served since. Its monitor has succeeded for longer. */
+export function findOutageStart(turn: Turn, resource: string): Instant | undefined {
+  const check = turn.state.checks.get(resource);
+  const isOut = check?.note?.state === 'not-serving' || describeHang(turn, check) !== undefined;
+  return isOut ? check?.servedAt : undefined;
+}
+
 /** After a change of the options: the next monitor may be an hour away. */
 export function updateAllChecks(turn: Turn): void {
-  for (const [resource, { action, url }] of turn.state.checks)
-    if (getOptions(turn.state, action).checkUrl !== url) endCheck(turn, resource);
+  dropObsoleteVerdicts(turn);
+
+  for (const [resource, { action, url, address }] of turn.state.checks) {
+    const { checkUrl, checkAddress } = getOptions(turn.state, action);
+    if (checkUrl !== url || checkAddress !== address) endCheck(turn, resource);
+  }
+
   for (const resource of turn.state.queues.keys()) {
     const { action, reported } = findMonitor(turn.state, resource) ?? {};
     if (action === undefined || reported === undefined || turn.state.checks.has(resource)) continue;
-    const { checkUrl } = getOptions(turn.state, action);
-    if (checkUrl !== undefined && isActive(reported)) requestUrl(turn, action, checkUrl);
+    if (isActive(reported)) requestUrl(turn, action);
   }
 }
 
-function requestUrl(turn: Turn, monitor: ExecutorAction, url: string): void {
+/** The reply of a remote node can be lost with a link that is opened again. */
+const isLost = ({ sentAt, overdue, timeoutMs }: PendingRequest, now: Instant): boolean =>
+  now - (overdue?.at ?? sentAt) >= Math.max(MIN_LOST_REQUEST_MS, 3 * timeoutMs);
+
+function selectTimes(options: ExecutorOptions): Pick<PendingRequest, 'timeoutMs' | 'waitMs'> {
+  const { checkTimeoutMs: timeoutMs = DEFAULT_CHECK_TIMEOUT, restartAfterMs = 0, checkAttribute } = options;
+  const timeouts = checkAttribute === undefined ? 1 : TOLERATED_TIMEOUTS;
+  return { timeoutMs, waitMs: Math.max(timeouts * timeoutMs, restartAfterMs) };
+}
+
+function requestUrl(turn: Turn, monitor: ExecutorAction): void {
   const { now } = turn.env;
-  const old = turn.state.checks.get(monitor.resource) ?? createCheck(monitor, url, now);
+  const { resource, call } = monitor;
+  const old = turn.state.checks.get(resource) ?? createCheck(turn, monitor, now);
+  if (old === undefined) return;
+
   const check: Check = { ...old, action: monitor, note: old.note ?? { state: 'starting' } };
-  if (old.request !== undefined && now - old.request.sentAt < LOST_REQUEST_MS) {
-    setCheck(turn, monitor.resource, { ...check, isDue: true });
+  if (old.request !== undefined && !isLost(old.request, now)) {
+    setCheck(turn, resource, { ...check, isDue: true });
     return;
   }
+
+  const times = selectTimes(getOptions(turn.state, monitor));
   const effect = turn.state.nextEffect;
   turn.state = { ...turn.state, nextEffect: effect + 1 };
-  const request = { effect, sentAt: now, call: monitor.call };
-  setCheck(turn, monitor.resource, { ...check, request, isDue: false });
-  turn.effects.push({ kind: 'request-url', effect, resource: monitor.resource, url });
+  const pending: PendingRequest = { effect, call, sentAt: now, overdue: undefined, ...times };
+  setCheck(turn, resource, { ...check, request: pending, isDue: false });
+
+  const { url, address } = check;
+  const request = { url, ...(address !== undefined && { address }), ...times };
+  turn.effects.push({ kind: 'request-url', effect, resource, request });
 }
 
 export interface Answered {
@@ -131,51 +195,84 @@ export interface Answered {
 
 export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered): void {
   const old = turn.state.checks.get(resource);
-  if (old?.request?.effect !== effect) return;
+  const request = old?.request;
+  if (old === undefined || request?.effect !== effect) return;
+
+  const isOverdue = answer.kind === 'overdue';
+  const overdue = { count: (request.overdue?.count ?? 0) + 1, at: turn.env.now };
+  // The time until a late answer has been counted already.
+  const isLate = !isOverdue && request.overdue !== undefined;
+  const isTolerated = isLate && answer.kind === 'serves' && overdue.count <= TOLERATED_TIMEOUTS;
   const check: Check = {
     ...old,
-    ...judgeAnswer(turn, old, old.request, answer),
-    request: undefined,
-    hasAnswered: old.hasAnswered || answer.kind === 'serves' || answer.kind === 'error',
-    silence: answer.kind === 'silent' ? extendSilence(turn, old, old.request, answer) : undefined,
+    ...(!isLate && countOutcome(turn, old, request, answer)),
+    ...(isTolerated && { missCount: 0 }),
+    request: isOverdue ? { ...request, overdue } : undefined,
+    silence: extendSilence(turn, old, request, answer),
   };
   setCheck(turn, resource, check);
-  if (describeHang(turn, old) === undefined && describeHang(turn, check) !== undefined)
-    advanceMonitor(turn, resource);
-  else if (check.isDue) requestUrl(turn, check.action, check.url);
+  updateVerdict(turn, check);
+
+  const beginsHang = describeHang(turn, old) === undefined && describeHang(turn, check) !== undefined;
+  if (beginsHang) advanceMonitor(turn, resource);
+  else if (!isOverdue && (check.isDue || awaitsConfirmation(turn, check))) requestUrl(turn, check.action);
 }
 
-type Request = NonNullable<Check['request']>;
-
-function judgeAnswer(
+function countOutcome(
   { env }: Turn,
-  { note, bad, countsFrom }: Check,
-  { sentAt, call }: Request,
+  { note, bad, goodCount, missCount, countsFrom }: Check,
+  { sentAt, call, overdue }: PendingRequest,
   answer: UrlAnswer,
-): Pick<Check, 'note' | 'bad'> {
-  if (answer.kind === 'serves') return { note: { state: 'serves', call }, bad: undefined };
-  if (note?.state === 'starting' && sentAt < countsFrom) return { note, bad };
-  const since = bad?.since ?? Math.floor((sentAt + env.clockOffset) / 1000);
+): Partial<Check> {
+  if (answer.kind === 'serves')
+    return {
+      note: { state: 'serves', call },
+      bad: undefined,
+      goodCount: goodCount + 1,
+      missCount: 0,
+      servedAt: env.now,
+    };
+
+  const waitsSince = overdue?.at ?? sentAt;
+  const isWarmingUp = note?.state === 'starting' && waitsSince < countsFrom;
+  if (isWarmingUp) return {};
+
+  const since = bad?.since ?? Math.floor((waitsSince + env.clockOffset) / 1000);
   const count = (bad?.count ?? 0) + 1;
   const failure: CheckNote = { state: 'not-serving', reason: answer.text, since };
-  return { note: count < MAX_BAD_OUTCOMES ? note : failure, bad: { count, since } };
+  return {
+    note: count < MAX_BAD_OUTCOMES ? note : failure,
+    bad: { count, since },
+    goodCount: 0,
+    missCount: missCount + 1,
+  };
 }
 
-/** A pause of this process can delay an outcome. The service has had only the timeout of the request. */
-function extendSilence({ env }: Turn, { silence }: Check, { sentAt }: Request, { text }: UrlAnswer) {
+function extendSilence(
+  { env }: Turn,
+  { silence }: Check,
+  { sentAt, overdue, timeoutMs, waitMs }: PendingRequest,
+  { kind, text }: UrlAnswer,
+): Check['silence'] {
+  if (kind !== 'silent' && kind !== 'overdue') return undefined;
+
+  // A pause of this process can delay an outcome. The service has had only the time of the request.
+  const givenMs = kind === 'overdue' ? ((overdue?.count ?? 0) + 1) * timeoutMs : waitMs;
   const since = silence?.since ?? sentAt;
-  return { since, durationMs: Math.min(env.now, sentAt + REQUEST_TIMEOUT) - since, text };
+  return { since, durationMs: Math.min(env.now, sentAt + givenMs) - since, text };
 }
 
 /** The exit reason, if `check-restart` fails the monitor. */
 function describeHang({ state }: Turn, check: Check | undefined): string | undefined {
-  if (check?.silence === undefined || !check.hasAnswered) return undefined;
+  // An application can answer 503 and then fall silent while it warms up. A restart would only repeat that.
+  if (check?.silence === undefined || check.servedAt === undefined) return undefined;
+
   const { restartAfterMs } = getOptions(state, check.action);
   if (restartAfterMs === undefined || check.silence.durationMs < restartAfterMs) return undefined;
   return `silent for ${formatSeconds(restartAfterMs)} (check-restart): ${check.silence.text}`;
 }
 
-/** By its regular run, the service could answer again. */
+/** Runs the monitor now, so that it reports the hang. At its regular time the service might answer again, and escape the restart. */
 function advanceMonitor(turn: Turn, resource: string): void {
   const monitor = findMonitor(turn.state, resource);
   if (monitor?.nextAt !== undefined)

@@ -4,7 +4,7 @@
  *
  * 1. Only the holder gives orders: the connection that has registered last. No earlier one becomes the holder again.
  * 2. A holder can resume only if this run of the daemon has had no other holder since.
- * 3. Each request except `check` gets one reply. The reply to an action precedes its result.
+ * 3. Each request except `check` gets one reply, apart from the outcomes `overdue` of a URL. The reply to an action precedes its result.
  * 4. Results for a holder that keeps results stay until they are acknowledged, and follow the next registration.
  * 5. After `shut-down`, the daemon exits when it has no holder, or when the holder refuses to stop the resources. It never
  *    stops a resource itself.
@@ -90,6 +90,7 @@ const OWN_ABILITIES = {
   supportsOptions: true,
   verifiesStops: true,
   checksUrls: true,
+  takesCheckSettings: true,
 } as const;
 /** Connections of holders that have lost their power never end by themselves. */
 export const MAX_LINKS = 8;
@@ -225,7 +226,11 @@ function handleRequest(turn: Turn, link: LinkId, request: RemoteRequest): void {
   if (request.kind === 'check') {
     if (isAllowed) checkWatchdog(turn, request.watchdogTimeout);
   } else if (isAllowed && request.kind === 'request-url') {
-    turn.effects.push({ kind: 'request-url', url: request.url, origin: { link, id: request.id, call } });
+    turn.effects.push({
+      kind: 'request-url',
+      request: request.request,
+      origin: { link, id: request.id, call },
+    });
   } else if (isAllowed && request.kind !== 'request-url') {
     const answer = performRequest(turn, link, request, call);
     reply(answer);

@@ -10,6 +10,7 @@ import type {
   RemoteMessage,
   RemoteResult,
 } from '../../messages/remote.ts';
+import type { UrlRequest } from '../../model/url-check.ts';
 import type { ClientId, ExitOutcome, LogLevel } from '../contract.ts';
 
 /** A TLS connection from a cluster node. */
@@ -71,7 +72,7 @@ export type RemotedEffect =
   | { readonly kind: 'close-link'; readonly link: LinkId }
   | { readonly kind: 'send-to-executor'; readonly request: ExecutorRequest }
   /** The event `url-answered` follows. */
-  | { readonly kind: 'request-url'; readonly url: string; readonly origin: RequestOrigin }
+  | { readonly kind: 'request-url'; readonly request: UrlRequest; readonly origin: RequestOrigin }
   /** To a program that uses Pacemaker's libraries. */
   | { readonly kind: 'send-to-library'; readonly message: ChannelOutput }
   | {

@@ -159,7 +159,7 @@ export const PRIMITIVE_OPTIONS = [
     name: 'check-attribute',
     type: 'text',
     summary: 'Name of a transient node attribute that is 1 while the service serves on that node',
-    help: 'A location rule can read it. It turns 0 after three bad outcomes of check-url and at a stop or start, and 1 after two good ones. Only for a primitive: it is not inherited.',
+    help: 'A location rule can read it. It turns 0 after three bad outcomes of check-url and at a stop or start, and 1 after two good ones. A good answer within twice check-timeout keeps a 1. A change by outcomes reaches the CIB after at least 2.5 intervals of the monitor, together with those of the other nodes. Only for a primitive: it is not inherited.',
   },
   {
     name: 'same-files',

@@ -100,12 +100,13 @@ export class OwnDaemon extends RemoteDaemon {
   }
 
   /** The path of a simulated URL is the id of its service. */
-  #requestUrl({ url, origin }: Extract<remoted.Effect, { readonly kind: 'request-url' }>): void {
+  #requestUrl({ request, origin }: Extract<remoted.Effect, { readonly kind: 'request-url' }>): void {
     const { host } = this;
-    const { delay, deliver } = host.world.programs.request(url.slice(url.lastIndexOf('/') + 1), host.name);
-    host.schedule(delay, () => {
-      if (host.daemon === this) this.#step({ kind: 'url-answered', origin, answer: deliver() });
-    });
+    const service = request.url.slice(request.url.lastIndexOf('/') + 1);
+    for (const { delay, deliver } of host.world.programs.request(service, host.name, request))
+      host.schedule(delay, () => {
+        if (host.daemon === this) this.#step({ kind: 'url-answered', origin, answer: deliver() });
+      });
   }
 
   #perform(effect: remoted.Effect): void {

@@ -7,10 +7,16 @@ import { readOptionTable } from '../../../cib/executor-option-table.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { hostNow, ruleTime } from '../../host-clock.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { updateCheckAttributes } from './check-attributes.ts';
 
 /** Must run before orders start. The pings of the executor bring the steps at which a rule with a date takes effect. */
 export function updateExecutorOptions(turn: Turn): void {
   readOptionsIfOutdated(turn);
+  sendOptions(turn);
+  updateCheckAttributes(turn);
+}
+
+function sendOptions(turn: Turn): void {
   const { cibAgreed, local, executorOptions } = turn.state;
   const isListed = local.executor === 'ready' || local.listing !== undefined;
   if (!cibAgreed || !isListed || local.sentOptions === executorOptions.table) return;

@@ -46,7 +46,7 @@ export function changeWork(turn: Turn, connection: Connection, change: (turn: Tu
   change(inner);
   const { queues, queueIndex, runs, resourceActions, activeResources, metadataRequests, failingUntil } =
     inner.state;
-  const { stoppedResources, checks, nextEffect, nextResult, unacknowledged } = inner.state;
+  const { stoppedResources, checks, verdicts, nextEffect, nextResult, unacknowledged } = inner.state;
   connection.work = {
     queues,
     queueIndex,
@@ -57,6 +57,7 @@ export function changeWork(turn: Turn, connection: Connection, change: (turn: Tu
     metadataRequests,
     failingUntil,
     checks,
+    verdicts,
   };
   turn.state = { ...turn.state, nextEffect, nextResult, unacknowledged };
   for (const effect of inner.effects) passEffect(turn, connection, effect);
@@ -65,11 +66,11 @@ export function changeWork(turn: Turn, connection: Connection, change: (turn: Tu
 function passEffect(turn: Turn, connection: Connection, effect: ExecutorEffect): void {
   if (effect.kind === 'log') log(turn, connection, effect.level, effect.text);
   if (effect.kind === 'request-url' && isRegistered(connection)) {
-    const { url, ...purpose } = effect;
-    sendCommand(turn, connection, { kind: 'request-url', url }, purpose);
+    const { request, ...purpose } = effect;
+    sendCommand(turn, connection, { kind: 'request-url', request }, purpose);
   }
   if (effect.kind !== 'reply') return;
   const { reply } = effect;
-  const needsNode = reply.kind === 'metadata' || reply.kind === 'nothing-to-cancel';
+  const needsNode = reply.kind === 'metadata' || reply.kind === 'nothing-to-cancel' || reply.kind === 'check';
   turn.effects.push(needsNode ? { kind: 'reply', reply: { ...reply, node: connection.node } } : effect);
 }

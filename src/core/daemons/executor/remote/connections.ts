@@ -176,7 +176,7 @@ function handleReply(turn: Turn, connection: Connection, reply: RemoteReply): vo
   const purpose = link?.pending.get(reply.id);
   if (link === undefined || purpose === undefined) return;
   const pending = new Map(link.pending);
-  pending.delete(reply.id);
+  if (reply.answer?.kind !== 'overdue') pending.delete(reply.id);
   connection.link = { ...link, pending };
   if (purpose.kind === 'register') finishRegistration(turn, connection, reply);
   else if (purpose.kind === 'poke') handlePokeReply(turn, connection, purpose.run);
