@@ -5,10 +5,9 @@ import { readQuorumRules } from '../core/status/voters.ts';
 
 /** The facts that a recipe can depend on. */
 export function describeTargetCluster(status: ClusterStatus): TargetCluster {
-  const { cib, nodes } = status;
-  const voters = nodes.filter(({ kind }) => kind === 'cluster');
+  const voters = status.nodes.filter(({ kind }) => kind === 'cluster');
 
   // A single node gets `two_node` with the next one that joins.
   const hasOneQuorum = voters.length > 1 && !readQuorumRules(voters).isTwoNode;
-  return { cib, hasOneQuorum, findGatePlace: service => findGatePlace(status, service) };
+  return { hasOneQuorum, findGatePlace: service => findGatePlace(status, service) };
 }

@@ -1,13 +1,11 @@
 /** The form of a recipe, and the parts that several recipes share. `templates.ts` lists all recipes. */
 import type { Failure } from '../../base/failure.ts';
 import type { GatePlace } from '../../model/gate-agent.ts';
-import type { XmlElement } from '../../xml/element.ts';
 import * as types from './parameter-types.ts';
 import type { TemplateParameter } from './values.ts';
 
 /** The cluster that gets the configuration. */
 export interface TargetCluster {
-  readonly cib: XmlElement;
   /** Whether at most one side of a broken network has quorum. */
   readonly hasOneQuorum: boolean;
   readonly findGatePlace: (service: string) => GatePlace | Failure;

@@ -13,7 +13,7 @@ import {
 } from './definition.ts';
 import * as types from './parameter-types.ts';
 
-/** The first announcement of a start can be overwritten by a lost node that still has the address. */
+/** A lost node that still has the address can teach the neighbours its hardware address. So each monitor repeats the announcement. */
 const IPV4_VALUES = { announcements: '1' };
 /** The detection of duplicates would fail the start while a lost node still has the address. */
 const IPV6_VALUES = { nodad: 'true' };
@@ -55,6 +55,7 @@ export const STATELESS: Template = {
   summary: 'a systemd unit without data on all nodes, and an address that follows a node where it serves',
   conditions: [
     'For some seconds, two hosts can have the address. Do not use it for a program with data, or for the address of a primary.',
+    'Let the cluster start it: run "systemctl disable --now UNIT" on all nodes, before the recipe. Otherwise a reboot stops it before its address has left.',
     'The program must start and answer its check on a node that lacks the address. Let it listen on all addresses, or set the sysctl net.ipv4.ip_nonlocal_bind=1 (for IPv6: net.ipv6.ip_nonlocal_bind=1) on all nodes.',
   ],
   parameters: {
@@ -71,7 +72,7 @@ export const STATELESS: Template = {
     ),
     'check-timeout': {
       type: types.CHECK_TIMEOUT,
-      help: 'three answers in a row that take longer move the address; raise it if an overload slows the program',
+      help: 'the address leaves a node whose answers take twice this time; raise it if an overload slows the program',
       default: '1s',
     },
   },

@@ -14,8 +14,6 @@ import * as types from './parameter-types.ts';
 import { STATELESS } from './stateless.ts';
 import { readValues } from './values.ts';
 
-export type { Template };
-
 /** `self-heal` stands on primitives only. On a group, it would also cover a file system that somebody adds later. */
 const formatOwnAddress = (...options: readonly string[]): string =>
   `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta ${['verify-stop=true self-heal=true', ...options].join(' ')} \\
