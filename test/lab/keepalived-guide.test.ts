@@ -4,10 +4,10 @@ import { Cluster } from './cluster.ts';
 import { assertNoWarning } from './health.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
-import { readParts } from './manual.ts';
+import { readPage, readParts } from './manual.ts';
+import { PROXY_FILES, SERVERS, WITNESS } from './proxy-site.ts';
 
-const SERVERS = ['node1', 'node2'];
-const WITNESS = 'node3';
+const GUIDE = 'start/coming-from-keepalived.md';
 const REQUEST = 'curl -sf -m 2 http://10.77.0.190:8404/alive';
 const PATIENCE_MS = 180_000;
 
@@ -29,27 +29,44 @@ const waitForLine = (hosts: Hosts, pattern: string): Promise<void> =>
 /** The main process of HAProxy on each server, or 0. */
 const readProcesses = (servers: Hosts) => servers.executeOnAll('systemctl show -P MainPID haproxy');
 
-async function answerWithErrors(servers: Hosts): Promise<void> {
+const findHolder = (servers: Hosts) => new Cluster(servers).findNodeOf('proxy-ip');
+
+/** `copy` gives node2 the configuration of node1, and reloads both. */
+async function answerWithErrors(servers: Hosts, copy: () => Promise<string>): Promise<void> {
   const processes = await readProcesses(servers);
-  const reload = () =>
-    servers.execute('node1', 'crm cluster copy /etc/haproxy/haproxy.cfg && crm resource reload proxy');
-  await servers.execute('node1', "echo '  monitor fail if TRUE' >>/etc/haproxy/haproxy.cfg");
-  await reload();
+  await servers.execute('node1', 'crm resource switchover proxy-ip node2');
+
+  await servers.execute(
+    'node2',
+    "echo '  monitor fail if TRUE' >>/etc/haproxy/haproxy.cfg; systemctl reload haproxy",
+  );
+  await waitUntil('the address has moved', async () => (await findHolder(servers)) === 'node1');
   await waitForLine(servers, '^CLUSTER WARN.*not serving.*503');
-  await servers.execute('node1', "sed -i '$d' /etc/haproxy/haproxy.cfg");
-  await reload();
+  await servers.execute(WITNESS, REQUEST);
+
+  await copy();
   await waitForLine(servers, '^CLUSTER OK');
+  assert.equal(await findHolder(servers), 'node1');
   assert.deepEqual(await readProcesses(servers), processes);
 }
 
 async function freezeProxy(servers: Hosts): Promise<void> {
   const processes = await readProcesses(servers);
-  const host = await new Cluster(servers).findNodeOf('proxy-server');
-  await servers.execute(host, 'systemctl kill --signal STOP haproxy');
-  await waitUntil('HAProxy answers again', () => servers.succeeds(WITNESS, REQUEST), PATIENCE_MS);
-  await servers.execute('node1', 'crm_resource --wait');
-  assert.notDeepEqual(await readProcesses(servers), processes);
-  await servers.execute('node1', 'crm resource cleanup proxy && crm_resource --wait');
+  await servers.execute('node1', 'systemctl kill --signal STOP haproxy');
+  await waitUntil('the other HAProxy answers', () => servers.succeeds(WITNESS, REQUEST));
+
+  await servers.execute('node1', 'systemctl kill --signal CONT haproxy');
+  await waitForLine(servers, '^CLUSTER OK');
+  assert.deepEqual(await readProcesses(servers), processes);
+}
+
+async function preferFirstServer(servers: Hosts): Promise<void> {
+  const [command] = /crm configure location [^`]+/.exec(readPage(GUIDE));
+  assert.equal(await findHolder(servers), 'node2');
+
+  assert.doesNotMatch(await servers.execute('node1', `${command} 2>&1`), /outweighs/);
+  await waitUntil('the address has returned', async () => (await findHolder(servers)) === 'node1');
+  await servers.execute('node1', 'crm configure delete proxy-home');
 }
 
 testOnHosts(
@@ -57,18 +74,20 @@ testOnHosts(
   3,
   async (hosts, context) => {
     const servers = hosts.selectFirst(SERVERS.length);
-    const [install, create, configure, prove] = readParts('start/coming-from-keepalived.md', SERVERS).map(
+    const [install, create, stopOld, configure, prove, copy] = readParts(GUIDE, SERVERS).map(
       part => () => type(hosts, part.hosts, part.commands),
     );
     await hosts.allowSsh();
     await servers.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
     await install();
     await create();
+    await stopOld();
     assert.match(await configure(), /200 OK.*^CLUSTER OK/ms);
     await assertNoWarning(servers);
 
-    await context.test('an error is reported, and restarts nothing', () => answerWithErrors(servers));
-    await context.test('a frozen HAProxy is restarted', () => freezeProxy(servers));
+    await context.test('errors move the address, and restart nothing', () => answerWithErrors(servers, copy));
+    await context.test('so does a frozen HAProxy', () => freezeProxy(servers));
+    await context.test('a location is a priority', () => preferFirstServer(servers));
 
     await context.test(
       'a server that is cut off resets itself, and the other takes the address',
@@ -88,5 +107,5 @@ testOnHosts(
       await hosts.execute('node1', 'test -e /run/not-reset');
     });
   },
-  ['/usr/sbin/haproxy', '/usr/sbin/sbd', '/usr/bin/corosync-qnetd', '/usr/sbin/corosync-qdevice'],
+  [...PROXY_FILES, '/usr/sbin/keepalived'],
 );
