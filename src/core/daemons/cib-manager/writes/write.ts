@@ -44,6 +44,7 @@ import { takeBatch } from './batch.ts';
 import { checkWrite, describeError } from './check-write.ts';
 import { type AppliedSeries, applyHistorySeries, readHistoryWrite } from './history-series.ts';
 import { explainUnsafeMaintenanceEnd } from './maintenance.ts';
+import { refuseNewGate } from './new-gates.ts';
 
 /** Requests that can wait until they are sent; further ones are refused. */
 const MAX_UNSENT = 10_000;
@@ -84,6 +85,9 @@ function answerTrial(turn: Turn, { body, identity }: Request): ClientReply {
     const check = checkWrite(cib, () => performWrite(cib, call, { validate: turn.env.validate }, caller));
     const outcome = check.ok ? check.outcome : check;
     if (!outcome.ok) return outcome;
+
+    const refusal = refuseNewGate(turn, { before: cib, after: outcome.cib });
+    if (refusal !== undefined) return refusal;
     cib = outcome.cib;
   }
 
@@ -163,17 +167,18 @@ function addCheckedWrite(
   const perform = () => computeOutcome(turn, before, { from: turn.env.node.name, write });
   const check =
     refuseUnsavableChange(turn, request) ?? checkWrite(before, perform, { hasLimits: isByClient });
+  const after = check.ok && check.outcome.ok ? check.outcome.cib : undefined;
 
   // A client's write that exceeds a limit, causes an exception or cannot be saved must reach no other node.
-  if (!check.ok && isByClient) {
-    sendReply(turn, requester, check);
+  const refusal = check.ok ? after && refuseNewGate(turn, { before, after }) : check;
+  if (refusal !== undefined && isByClient) {
+    sendReply(turn, requester, refusal);
     return before;
   }
 
   addPendingWrite(turn, { requester, ...(check.ok && { expected: { before, outcome: check.outcome } }) });
 
   // The peers skip the validation of a write with `validAt`. So a write that has failed here is sent without it.
-  const after = check.ok && check.outcome.ok ? check.outcome.cib : undefined;
   writes.push(after === undefined ? unchecked : write);
   return after ?? before;
 }
