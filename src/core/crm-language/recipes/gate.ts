@@ -1,0 +1,69 @@
+/** The recipe `gate`: pauses a pooler while a service moves. */
+import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts';
+import { type Derivation, required, type TargetCluster, type Template } from './definition.ts';
+import * as types from './parameter-types.ts';
+
+/** The agent also calls tools of the cluster, each with a limit. */
+const MARGIN_SECONDS = 15;
+
+const COMMAND: types.ParameterType = {
+  ...types.TEXT,
+  expected: 'a shell command in one line',
+  example: '/usr/local/bin/pooler',
+  read: text => (text === '' ? undefined : text),
+};
+
+const SECONDS: types.ParameterType = {
+  expected: 'whole seconds or minutes, above 0',
+  example: '5s',
+  read: text => {
+    const { count, unit } = /^(?<count>[1-9]\d{0,3})\s*(?:s|sec|(?<unit>m|min))?$/.exec(text)?.groups ?? {};
+    return count && `${Number(count) * (unit === undefined ? 1 : 60)}s`;
+  },
+};
+
+export const GATE: Template = {
+  category: 'Database',
+  summary: 'pause a connection pooler while a service moves',
+  conditions: [
+    'Both commands run as root, and must work on each node. The command open must also succeed if nothing is closed.',
+    'A gate that stops alone pauses a healthy service for its lease. So before you stop or delete it, run "crm --wait resource param ID delete close", with its id.',
+    'Release 0.7.0 lacks the agent: delete all gates before you go back to it.',
+  ],
+  parameters: {
+    resource: required(types.ID, 'id of the service; of a promotable clone, the gate follows the address'),
+    close: required(COMMAND, 'command that holds new requests back, and waits for the running ones'),
+    open: required(COMMAND, 'command that lets the requests pass'),
+    patience: { type: SECONDS, help: 'limit for each command, also in a failover', default: '5s' },
+    lease: { type: SECONDS, help: 'time after which a host opens what it has closed', default: '60s' },
+  },
+  // Each operation names its `on-fail`, because a default such as `fence` or `standby` would reach the service.
+  text: `primitive {id} ocf:pacemaker:gate params close={close} open={open} patience={patience} lease={lease} \\
+  meta self-heal=true accept-unsafe-setting="a gate has no data, and its failed stop must not fence a node" \\
+  op start timeout={timeout} on-fail=restart op stop timeout={timeout} on-fail=ignore \\
+  op reload-agent timeout={timeout} on-fail=restart op monitor interval=10s timeout={timeout} on-fail=restart
+colocation {id}-with-{resource} inf: {id} {beside} influence=false
+{orders}`,
+  derive: deriveGate,
+};
+
+function deriveGate(
+  values: ReadonlyMap<string, string>,
+  cluster: TargetCluster | undefined,
+): Derivation | Failure {
+  const [id = '', resource = ''] = [values.get('id'), values.get('resource')];
+  const readSeconds = (name: string): number => Number.parseInt(values.get(name) ?? '', 10);
+  const [patience, lease] = [readSeconds('patience'), readSeconds('lease')];
+  if (lease <= patience)
+    return failWith(
+      `gate needs a lease above its patience of ${patience} s, or it would open before the move`,
+    );
+
+  const place = cluster?.findGatePlace(resource) ?? { beside: resource, after: [resource] };
+  if (isExpectedFailure(place)) return place;
+
+  const orders = place.after.map(first => `order ${id}-after-${first} Mandatory: ${first} ${id}`);
+  return {
+    values: { timeout: `${patience + MARGIN_SECONDS}s`, beside: place.beside, orders: orders.join('\n') },
+  };
+}
