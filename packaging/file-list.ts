@@ -12,7 +12,7 @@ import {
   MEMORY_PROBE,
 } from './command-client.ts';
 import { COPYRIGHT, formatOtherLicences } from './licences.ts';
-import { listDocumentation } from './manual/documentation.ts';
+import { COMPLETION_FOLDER, listDocumentation } from './manual/documentation.ts';
 import { ROLES, type Role } from './roles.ts';
 import { formatSettingsFile, LOG_ROTATION } from './settings-file.ts';
 
@@ -69,6 +69,7 @@ export async function listFiles(release: Release, folders: HostFolders): Promise
   const files = [
     ...listPrograms(role, commands, folders.daemons),
     ...(await listDocumentation(commands.filter(name => name !== 'crm'))),
+    ...listShellCompletions(folders),
     ...listRuntime(role),
     ...copyFolder('agents').filter(({ source }) => !DEMO_AGENTS.test(source.slice(ROOT.length + 1))),
     // pcs and crmsh look for fence agents there.
@@ -87,6 +88,15 @@ export async function listFiles(release: Release, folders: HostFolders): Promise
     ...listDocuments(release),
   ];
   return files.sort((left, right) => (left.target < right.target ? -1 : 1));
+}
+
+function listShellCompletions({ settingsFile }: HostFolders): readonly PackageFile[] {
+  const isDebian = settingsFile === undefined;
+  const zshFolder = `/usr/share/zsh/${isDebian ? 'vendor-completions' : 'site-functions'}`;
+  return [
+    copyFile('packaging/manual/crm-completion.bash', `${COMPLETION_FOLDER}/crm.bash`),
+    copyFile('packaging/manual/crm-completion.zsh', `${zshFolder}/_crm`),
+  ];
 }
 
 type CopiedFile = Extract<PackageFile, { readonly source: string }>;

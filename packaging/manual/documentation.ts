@@ -11,7 +11,7 @@ import { createShellPage } from './shell-page.ts';
 import { createToolPage } from './tool-page.ts';
 
 const SOURCE = join(import.meta.dirname, '../../src');
-const COMPLETION_FOLDER = '/usr/share/bash-completion/completions';
+export const COMPLETION_FOLDER = '/usr/share/bash-completion/completions';
 
 const PACEMAKERD_PARTS: readonly Part[] = [
   {

@@ -33,6 +33,7 @@ Executes a command of the cluster shell. Without a command, starts an interactiv
   -o, --opt NAME=VALUE set an option of the shell (see "crm options help")
       --history PATH   use the report PATH for "crm history"
   -R, --regression-tests, -d, --debug   without effect, for compatibility with crmsh
+      --compgen POSITION LINE   print the completions of LINE at POSITION, for Tab in bash and zsh
       --version        show the version and exit
   -h, --help           show this help and exit
 `;

@@ -53,8 +53,36 @@ function createSession({ options, nodeFolder }: ShellArguments): Session {
   );
 }
 
+/** Returns `undefined` after an error, which it has printed. */
+async function openSession(args: ShellArguments): Promise<Session | undefined> {
+  const session = createSession(args);
+  session.shadow = session.environment.CIB_shadow || undefined;
+  if (args.shadow === undefined) return session;
+
+  const { selectShadow } = await import('./commands/cib.ts');
+  return (await selectShadow(session, args.shadow)) ? session : undefined;
+}
+
+/** Tab must not block the terminal while the cluster hangs. */
+const COMPLETION_TIMEOUT_MS = 3000;
+
+async function printCompletions([position = '', line]: readonly string[]): Promise<number> {
+  if (!/^\d+$/.test(position) || line === undefined) {
+    process.stderr.write('crm: --compgen needs the position of the cursor, and the command line\n');
+    return 64;
+  }
+
+  setTimeout(() => process.exit(1), COMPLETION_TIMEOUT_MS).unref();
+  const { listCompletions } = await import('./compgen.ts');
+  const typedText = [...line].slice(0, Number(position)).join('');
+  for (const word of await listCompletions(typedText, openSession)) process.stdout.write(`${word}\n`);
+  return 0;
+}
+
 async function main(): Promise<number> {
   const words = process.argv.slice(2);
+  if (words[0] === '--compgen') return printCompletions(words.slice(1));
+
   const problem = checkArgumentBytes(words);
   const args =
     problem === undefined ? parseArguments(words, readSavedOptions(process.env)) : failWith(problem);
@@ -66,12 +94,9 @@ async function main(): Promise<number> {
     process.stdout.write(args.show === 'help' ? USAGE : formatVersion());
     return 0;
   }
-  const session = createSession(args);
-  session.shadow = session.environment.CIB_shadow || undefined;
-  if (args.shadow !== undefined) {
-    const { selectShadow } = await import('./commands/cib.ts');
-    if (!(await selectShadow(session, args.shadow))) return 1;
-  }
+
+  const session = await openSession(args);
+  if (session === undefined) return 1;
   const isPlanned = args.options.plan || args.token !== undefined;
   const ok = await (isPlanned ? planCommands(session, args) : runCommands(new Shell(session), args));
   await session.close();

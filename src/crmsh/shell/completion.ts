@@ -3,15 +3,34 @@ import { findCommand, listCommandNames } from './find-command.ts';
 import { LEVELS, loadLevel, ROOT } from './levels.ts';
 import type { Shell } from './shell.ts';
 
-/** Returns the completions of the last word and that word, as `readline` expects them. */
-export async function completeLine(shell: Shell, line: string): Promise<[string[], string]> {
+/** Returns the finished words, and the part of the last word that is typed. Fails inside of quotes. */
+export function splitUnfinishedLine(
+  line: string,
+): { readonly words: readonly string[]; readonly prefix: string } | undefined {
   const split = splitWords(line);
-  if ('problem' in split) return [[], line];
+  if ('problem' in split) return undefined;
+
   const words = split.words.map(word => word.text);
   const prefix = /\s$/.test(line) || line === '' ? '' : (words.pop() ?? '');
+  return { words, prefix };
+}
+
+export async function completeWord(
+  shell: Shell,
+  words: readonly string[],
+  prefix: string,
+): Promise<string[]> {
   const candidates = new Set(await listCandidates(shell, words));
-  const completions = [...candidates].filter(word => word.startsWith(prefix)).sort();
-  return [completions.map(word => (/[=:]$/.test(word) ? word : `${word} `)), prefix];
+  return [...candidates].filter(word => word.startsWith(prefix)).sort();
+}
+
+/** Returns the completions of the last word and that word, as `readline` expects them. */
+export async function completeLine(shell: Shell, line: string): Promise<[string[], string]> {
+  const split = splitUnfinishedLine(line);
+  if (split === undefined) return [[], line];
+
+  const completions = await completeWord(shell, split.words, split.prefix);
+  return [completions.map(word => (/[=:]$/.test(word) ? word : `${word} `)), split.prefix];
 }
 
 /** Lists the words that can follow the given ones. */
