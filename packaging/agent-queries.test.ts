@@ -10,6 +10,7 @@ import { formatXml } from '../src/core/xml/format.ts';
 import { CommandListener } from '../src/host/ipc/command-listener.ts';
 import { runTool } from '../src/programs/run-tool.ts';
 import { tool as crmMon } from '../src/tools/crm-mon.ts';
+import { tool as crmResource } from '../src/tools/crm-resource.ts';
 import { createLargeCib } from '../test/support/data/large-cib.ts';
 import { runToolOnCib } from '../test/support/data/run-tool-on-cib.ts';
 import { compileCommandClient } from './command-client.ts';
@@ -72,6 +73,23 @@ test('a piped copy of the CIB gives the output of a process that reads it', { sk
   }
 });
 
+test('the everyday queries print what a process prints', { skip }, async () => {
+  // A file has no daemon, and the clock goes on.
+  const normalize = (text: string) => text.replace(/^.*(?:Stack|Last updated):.*\n/gm, '');
+  for (const [tool, lines] of [
+    [
+      crmMon,
+      ['-1', '-1Arf', '-1 -n -t -R', '-1 -b -Q', '-1 --include=all --exclude=nodes', '-1 --resource rsc1'],
+    ],
+    [crmResource, ['-L', '--list-raw', '-O -r rsc0', '-q -r rsc1', '-W -r rsc0 --output-as=xml']],
+  ])
+    for (const line of lines) {
+      const { out } = await runToolOnCib(tool, formatXml(cib), ...line.split(' '));
+      assert.match(out, /rsc|Dummy/, line);
+      assert.equal(normalize(await run(`${tool.definition.name} ${line}`)), normalize(out), line);
+    }
+});
+
 test('a process gets the whole content of any other pipe', { skip }, async () => {
   for (const [source, bytes] of [
     ['yes', 0],
@@ -87,6 +105,8 @@ test('a caller in another time zone gets a process, as do other options of crm_m
   for (const command of [
     'TZ=XYZ-3:17 crm_resource -r rsc1 -g fake',
     'TZ=XYZ-3:17 crm_mon -1X',
+    'TZ=XYZ-3:17 crm_mon -1',
+    'CIB_shadow=trial crm_mon -1',
     'crm_mon -r',
     'crm_mon -X -x file',
   ])

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
+import { promisify } from 'node:util';
 import { REPETITION_VARIABLE } from '../src/core/messages/repeatable.ts';
 import { type Command, CommandListener, type RunCommand } from '../src/host/ipc/command-listener.ts';
 import { compileCommandClient } from './command-client.ts';
@@ -31,7 +32,8 @@ before(() => {
   writeFileSync(join(folder, 'bin/launch'), '#!/bin/sh\necho "launcher: $*$(env | grep ^PCMK_repeats)"\n', {
     mode: 0o755,
   });
-  symlinkSync('bin/client', client);
+  for (const name of ['cibadmin', 'crm_mon', 'crmadmin', 'stonith_admin'])
+    symlinkSync('bin/client', join(folder, name));
 });
 after(() => rmSync(folder, { recursive: true }));
 
@@ -114,6 +116,51 @@ test('a command with a time limit does not depend on pacemakerd to end it', { sk
     },
   ),
 );
+
+const runInShell = async (script: string): Promise<string> =>
+  (await promisify(execFile)('bash', ['--norc', '-c', `PATH=${folder}:$PATH; ${script}`])).stdout;
+
+test('an output that fails ends the command as it ends a process', { skip }, () =>
+  withListener(
+    async () => ({ output: [{ stream: 'output', text: 'line\n'.repeat(100_000) }], exitStatus: 7 }),
+    async () => {
+      assert.equal(await runInShell('set -o pipefail; cibadmin | head -n 1; echo $?'), 'line\n0\n');
+      assert.equal(await runInShell('cibadmin >/dev/full; echo $?'), '74\n');
+      assert.equal(await runInShell('cibadmin >&-; echo $?'), '7\n');
+    },
+  ),
+);
+
+test("only people's queries give up on a slow pacemakerd, and start a process", { skip }, () =>
+  withListener(
+    () => new Promise(resolve => setTimeout(resolve, 1500, { output: [], exitStatus: 7 })),
+    async () => {
+      const queries = ['crm_mon -1', 'crmadmin -D', 'stonith_admin -L'];
+      const outputs = await Promise.all(
+        [...queries, 'crm_mon -1X', 'cibadmin -B'].map(line => runInShell(`${line} || echo $?`)),
+      );
+      assert.deepEqual(outputs, [...queries.map(line => `launcher: ${line}\n`), '7\n', '7\n']);
+    },
+  ),
+);
+
+test('a command whose client has ended while pacemakerd hung begins no write', { skip }, async () => {
+  const outcome = Promise.withResolvers<string>();
+  const run: RunCommand = (_, announce) => {
+    try {
+      announce('once');
+      outcome.resolve('written');
+    } catch {
+      outcome.resolve('not written');
+    }
+    return undefined;
+  };
+  await withListener(run, async () => {
+    // This call blocks the event loop of the listener.
+    spawnSync(client, ['-B'], { timeout: 1000 });
+    assert.equal(await outcome.promise, 'not written');
+  });
+});
 
 async function runWithCutReply(reply: string): Promise<Run> {
   const server = createServer({ allowHalfOpen: true }, socket =>

@@ -1,6 +1,6 @@
 /*
  * Runs a command in pacemakerd, because most commands take less time than the start of any interpreter. In a package, the
- * commands that agents call often are links to this program. If pacemakerd does not run the command, `launch` in the same
+ * commands that are called often are links to this program. If pacemakerd does not run the command, `launch` in the same
  * folder starts Node.js for it. src/host/ipc/command-listener.ts describes the protocol. command-client.ts compiles
  * this file, and defines SOCKET_PATH, PROTOCOL_VERSION, UNKNOWN_OUTCOME and REPETITION_VARIABLE.
  */
@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -17,12 +18,13 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
 
-enum { EXIT_NOT_INSTALLED = 72, EXIT_DISCONNECTED = 102, EXIT_TIMEOUT = 124 };
-enum { TIMEOUT_SECONDS = 600 };
+enum { EXIT_NOT_INSTALLED = 72, EXIT_IO_ERROR = 74, EXIT_DISCONNECTED = 102, EXIT_TIMEOUT = 124 };
+enum { TIMEOUT_SECONDS = 600, BRIEF_WAIT_MICROSECONDS = 200000 };
 /* The longest file that is sent to pacemakerd, and the longest that a tool reads. */
 enum { MAX_SENT_BYTES = 2 << 20, MAX_INPUT_BYTES = 128 << 20 };
 
@@ -38,8 +40,29 @@ static const char QUERIED[] = "started\nrepeat ", WRITTEN[] = "started\nwritten 
 
 static const char *command;
 
-static void write_all(int file, const char *bytes, size_t length) {
-  for (ssize_t count; length > 0 && (count = write(file, bytes, length)) > 0; length -= count) bytes += count;
+/* Sets errno if it fails. */
+static bool write_all(int file, const char *bytes, size_t length) {
+  while (length > 0) {
+    ssize_t count = write(file, bytes, length);
+    if (count >= 0) {
+      bytes += count;
+      length -= count;
+    } else if (errno == EAGAIN) {
+      poll(&(struct pollfd){.fd = file, .events = POLLOUT}, 1, -1);
+    } else {
+      return false;
+    }
+  }
+  return true;
+}
+
+/* A failed write has the effect that it has for a tool in Node.js: see writeFully in src/tools/shared/tool.ts. */
+static void print_text(int file, const char *text, size_t length) {
+  bool is_closed = fcntl(file, F_GETFD) < 0;
+  if (is_closed || write_all(file, text, length)) return;
+
+  /* EPIPE: the reader has closed the pipe, as in `crm_mon -1 | head`. */
+  exit(errno == EPIPE ? EXIT_SUCCESS : EXIT_IO_ERROR);
 }
 
 /* Also called by a signal handler, so it cannot use stdio. */
@@ -68,7 +91,7 @@ static int find_piped_cib(void) {
   return file > STDERR_FILENO && fstat(file, &status) == 0 && S_ISFIFO(status.st_mode) ? file : -1;
 }
 
-/* Other calls of crm_mon must not wait for pacemakerd: they read a file, print the help, or show its absence. */
+/* The calls of crm_mon in agents. */
 static bool is_xml_status_query(char **arguments) {
   bool is_xml = false;
   for (char **word = arguments; *word; word++) {
@@ -77,6 +100,15 @@ static bool is_xml_status_query(char **arguments) {
     else if (strcmp(*word, "--one-shot") != 0 && strcmp(*word, "--inactive") != 0) return false;
   }
   return is_xml;
+}
+
+/*
+ * People type these commands when something hangs, and some calls need no daemon: they read a file or print the help. pacemakerd
+ * runs only their queries, so a process can safely take over. Agents wait longer: a busy host must not start more processes.
+ */
+static bool waits_briefly(char **arguments) {
+  if (is_command("crm_mon")) return !is_xml_status_query(arguments);
+  return is_command("crmadmin") || is_command("stonith_admin");
 }
 
 static bool uses_other_cib(int piped_cib) {
@@ -90,7 +122,10 @@ static bool uses_other_cib(int piped_cib) {
 
 /* A pacemakerd that hangs or restarts cannot keep the caller's --timeout. A false match only costs the start of Node.js. */
 static bool may_have_timeout(char **arguments) {
-  char letter = is_command("cibadmin") ? 't' : is_command("crm_resource") ? 'T' : 0;
+  char letter = 0;
+  if (is_command("cibadmin") || is_command("crmadmin") || is_command("stonith_admin")) letter = 't';
+  if (is_command("crm_resource")) letter = 'T';
+
   for (char **word = arguments; letter && *word; word++) {
     if (starts_with(*word, "--") ? starts_with(*word, "--t") : starts_with(*word, "-") && strchr(*word, letter)) return true;
   }
@@ -98,12 +133,19 @@ static bool may_have_timeout(char **arguments) {
 }
 
 /* Returns -1 if pacemakerd does not run. */
-static int connect_to_daemon(void) {
+static int connect_to_daemon(bool is_brief) {
   const struct sockaddr_un address = {AF_UNIX, SOCKET_PATH};
   int first = socket(AF_UNIX, SOCK_STREAM, 0);
   /* The socket must not take the place of a standard stream that the caller has closed. */
   int connection = fcntl(first, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
   close(first);
+
+  if (is_brief) {
+    const struct timeval limit = {.tv_usec = BRIEF_WAIT_MICROSECONDS};
+    /* The limit for sending also ends a connect() that waits in the full queue of a frozen daemon. */
+    setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+    setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+  }
   return connect(connection, (const struct sockaddr *)&address, sizeof address) == 0 ? connection : -1;
 }
 
@@ -130,7 +172,7 @@ static bool add_file(FILE *text, const char *name, int file) {
 
 static bool add_output_grammar(FILE *text, char **arguments) {
   bool is_needed = is_command("crm_mon");
-  for (char **word = arguments; *word; word++) is_needed = is_needed || starts_with(*word, "--output-as");
+  for (char **word = arguments; *word; word++) is_needed = is_needed || starts_with(*word, "--output-a");
   if (!is_needed) return true;
   int file = open("/usr/share/pacemaker/api/api-result.rng", O_RDONLY);
   bool is_added = add_file(text, "output_grammar", file);
@@ -157,7 +199,8 @@ static bool send_request(int connection, int count, char **arguments, int piped_
     if (getenv(*name)) fprintf(text, "%c%s=%s", 0, *name, getenv(*name));
   }
   if (getenv("SUDO_USER")) fprintf(text, "%cSUDO_USER=%s", 0, getenv("SUDO_USER"));
-  if (is_command("crm_mon") || is_command("crm_resource")) add_time_zone(text);
+  bool prints_times = is_command("crm_mon") || is_command("crm_resource") || is_command("crmadmin") || is_command("stonith_admin");
+  if (prints_times) add_time_zone(text);
   if (piped_cib >= 0 && !(replace_pipe(piped_cib) && add_file(text, "piped_cib", piped_cib))) return false;
   if (!add_output_grammar(text, arguments) || fclose(text) != 0) return false;
   for (ssize_t sent; length > 0; length -= sent, request += sent) {
@@ -174,7 +217,7 @@ static int read_parts(const char *part, const char *end, bool is_printing) {
     size_t number = space ? strtoul(space, NULL, 10) : 0;
     if (starts_with(part, "exit ")) return (int)number;
     if (number > (size_t)(end - text)) break;
-    if (is_printing) write_all(starts_with(part, "error ") ? STDERR_FILENO : STDOUT_FILENO, text, number);
+    if (is_printing) print_text(starts_with(part, "error ") ? STDERR_FILENO : STDOUT_FILENO, text, number);
     part = text + number;
   }
   return -1;
@@ -187,7 +230,14 @@ static int print_reply(int connection) {
   FILE *text = open_memstream(&reply, &length);
   for (ssize_t count; text && (count = read(connection, buffer, sizeof buffer)) > 0;) fwrite(buffer, 1, count, text);
   if (!text || ferror(text) || fclose(text) != 0) fail(strerror(ENOMEM), EXIT_FAILURE);
-  if (read_parts(reply, reply + length, false) >= 0) return read_parts(reply, reply + length, true);
+
+  if (read_parts(reply, reply + length, false) >= 0) {
+    /* A pager can take any time to read the output. */
+    alarm(0);
+    signal(SIGPIPE, SIG_IGN);
+    return read_parts(reply, reply + length, true);
+  }
+
   if (length == 0 || starts_with(reply, QUERIED)) return -1;
   bool is_repeatable = starts_with(reply, WRITTEN) && !starts_with(reply + strlen(WRITTEN), ONCE);
   if (is_repeatable && setenv(REPETITION_VARIABLE, "1", true) == 0) return -1;
@@ -216,12 +266,14 @@ int main(int argc, char **argv) {
   command = slash ? slash + 1 : program;
   signal(SIGALRM, handle_timeout);
   alarm(TIMEOUT_SECONDS);
-  int piped_cib = find_piped_cib();
-  bool needs_process =
-      uses_other_cib(piped_cib) || may_have_timeout(argv + 1) || (is_command("crm_mon") && !is_xml_status_query(argv + 1));
-  int connection = needs_process ? -1 : connect_to_daemon();
+
+  bool is_brief = waits_briefly(argv + 1);
+  int piped_cib = is_brief ? -1 : find_piped_cib();
+  bool needs_process = uses_other_cib(piped_cib) || may_have_timeout(argv + 1);
+  int connection = needs_process ? -1 : connect_to_daemon(is_brief);
   int status = connection >= 0 && send_request(connection, argc - 1, argv + 1, piped_cib) ? print_reply(connection) : -1;
   if (status >= 0) return status;
+
   alarm(0);
   start_launcher(program, argc - 1, argv + 1);
 }

@@ -1,4 +1,4 @@
-/** Runs command-line tools inside `pacemakerd`: those that agents and scripts call often. */
+/** Runs command-line tools inside `pacemakerd`: those that agents, scripts and people call often. */
 
 import { exitNumber } from '../core/model/exit-code.ts';
 import type { LocalClient } from '../host/ipc/client-listener.ts';
@@ -11,71 +11,47 @@ import { tool as crmMaster } from '../tools/crm-master.ts';
 import { tool as crmNode } from '../tools/crm-node.ts';
 import { tool as crmResource } from '../tools/crm-resource.ts';
 import { tool as crmStandby } from '../tools/crm-standby.ts';
-import { xmlTool } from '../tools/monitor/print-xml.ts';
-import { type OptionDefinitions, parseCommandLine, UsageError } from '../tools/shared/command-line.ts';
+import { tool as crmadmin } from '../tools/crmadmin.ts';
+import { tool as crmMon } from '../tools/monitor/print-once.ts';
+import {
+  type CommandDefinition,
+  type CommandLine,
+  type OptionDefinitions,
+  parseCommandLine,
+  UsageError,
+} from '../tools/shared/command-line.ts';
 import { type COMMON_OPTIONS, type DaemonServices, executeTool, type Tool } from '../tools/shared/tool.ts';
+import { tool as stonithAdmin } from '../tools/stonith-admin.ts';
+import {
+  type FindPlace,
+  placeAdminCommand,
+  placeFencerCommand,
+  placePlainTool,
+  placeResourceCommand,
+  placeStatusCommand,
+} from './command-places.ts';
 import { prepareQuery, sharesTimeZone } from './status-queries.ts';
 
 type Run = (command: Command, client: LocalClient) => CommandRun;
 
-/** Options with which a tool uses files or the standard input of its caller, or connects as another user. */
-const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'xml-pipe', 'user']);
-
-/** Other commands of `crm_resource` can run agents or the scheduler, or wait for the cluster. */
-const SHORT_RESOURCE_OPTIONS: ReadonlySet<string> = new Set([
-  'fail',
-  'hint',
-  'locate',
-  'resource',
-  'node',
-  'quiet',
-]);
-
-const isShortResourceCommand = (options: readonly string[]): boolean =>
-  options.includes('resource') && options.every(option => SHORT_RESOURCE_OPTIONS.has(option));
-
-/** crmsh requests the providers of each agent by a command of its own: 300 commands to list the agents of one provider. */
-const isProviderQuery = (
-  [option = '', ...others]: readonly string[],
-  { OCF_ROOT = '/usr/lib/ocf' }: Command['environment'],
-): boolean =>
-  ['list-ocf-providers', 'list-ocf-alternatives'].includes(option) &&
-  others.length === 0 &&
-  OCF_ROOT === '/usr/lib/ocf';
-
-const PARAMETER_OPTIONS: ReadonlySet<string> = new Set([
-  'get-parameter',
-  'meta',
-  'utilization',
-  'resource',
-  'quiet',
-]);
-
-const isParameterQuery = (options: readonly string[]): boolean =>
-  options.includes('get-parameter') && options.every(option => PARAMETER_OPTIONS.has(option));
-
-/** `packaging/run-in-pacemakerd.c` sends no other calls of `crm_mon`. */
-const isXmlStatusQuery = ({ args }: Command): boolean =>
-  args.every(word => /^(?:-[1rX]+|--(?:one-shot|inactive|as-xml|output-as=xml))$/.test(word)) &&
-  args.some(word => /X|xml/.test(word));
-
 type ToolOptions = typeof COMMON_OPTIONS & OptionDefinitions;
 
-const createRun =
-  <Options extends ToolOptions>(tool: Tool<Options>): Run =>
-  (command, client) => {
-    const options = parseOptions(tool, command.args);
-    if (options === undefined || options.some(option => CALLER_OPTIONS.has(option))) return undefined;
-    return execute(tool, command, client);
-  };
-
-function runQuery<Options extends ToolOptions>(
+function createRun<Options extends ToolOptions>(
   tool: Tool<Options>,
-  command: Command,
-  client: LocalClient,
-): CommandRun {
-  if (!sharesTimeZone(command.environment)) return undefined;
-  return prepareQuery(command, client).then(daemon => daemon && execute(tool, command, client, daemon));
+  findPlace: FindPlace = placePlainTool,
+): Run {
+  return (command, client) => {
+    const commandLine = parseValidLine(tool.definition, command.args);
+    const place = commandLine === undefined ? 'process' : findPlace(commandLine, command);
+
+    if (place === 'process') return undefined;
+    if (place === 'daemon') return execute(tool, command, client);
+    if (!sharesTimeZone(command.environment)) return undefined;
+    if (place === 'daemon-in-zone') return execute(tool, command, client);
+
+    const prepared = prepareQuery(command, client, { needsSmallCib: place === 'daemon-if-small' });
+    return prepared.then(daemon => daemon && execute(tool, command, client, daemon));
+  };
 }
 
 function execute<Options extends ToolOptions>(
@@ -108,23 +84,16 @@ function execute<Options extends ToolOptions>(
 }
 
 /** Returns `undefined` for an invalid command line. */
-function parseOptions<Options extends OptionDefinitions>(
-  { definition }: Tool<Options>,
+function parseValidLine(
+  definition: CommandDefinition,
   args: readonly string[],
-): readonly string[] | undefined {
+): CommandLine<OptionDefinitions> | undefined {
   try {
-    return parseCommandLine(definition, args).givenOptions;
+    return parseCommandLine(definition, args);
   } catch (error) {
     if (error instanceof UsageError) return undefined;
     throw error;
   }
-}
-
-function runResourceCommand(command: Command, client: LocalClient): CommandRun {
-  const options = parseOptions(crmResource, command.args) ?? [];
-  if (isParameterQuery(options)) return runQuery(crmResource, command, client);
-  const isShort = isShortResourceCommand(options) || isProviderQuery(options, command.environment);
-  return isShort ? execute(crmResource, command, client) : undefined;
 }
 
 const RUNS: ReadonlyMap<string, Run> = new Map<string, Run>([
@@ -133,13 +102,12 @@ const RUNS: ReadonlyMap<string, Run> = new Map<string, Run>([
   ['crm_attribute', createRun(crmAttribute)],
   ['crm_failcount', createRun(crmFailcount)],
   ['crm_master', createRun(crmMaster)],
-  [
-    'crm_mon',
-    (command, client) => (isXmlStatusQuery(command) ? runQuery(xmlTool, command, client) : undefined),
-  ],
+  ['crm_mon', createRun(crmMon, placeStatusCommand)],
   ['crm_node', createRun(crmNode)],
-  ['crm_resource', runResourceCommand],
+  ['crm_resource', createRun(crmResource, placeResourceCommand)],
   ['crm_standby', createRun(crmStandby)],
+  ['crmadmin', createRun(crmadmin, placeAdminCommand)],
+  ['stonith_admin', createRun(stonithAdmin, placeFencerCommand)],
 ]);
 
 export const COMMANDS_IN_PACEMAKERD: ReadonlySet<string> = new Set(RUNS.keys());

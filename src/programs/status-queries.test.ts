@@ -47,11 +47,17 @@ test('after a query of root, the output for another user lacks the resources and
   assert.deepEqual(await listStarted('root'), ['rsc0', 'rsc1']);
   assert.deepEqual(await listStarted('guest'), ['rsc1']);
   assert.deepEqual(await listStarted('root'), ['rsc0', 'rsc1']);
+  assert.deepEqual((await query('crm_mon -1', { cib, user: 'guest' })).match(/rsc\d(?=.*Started)/g), [
+    'rsc1',
+  ]);
   assert.match(await query('crm_resource -r rsc0 -g fake', { cib, user: 'guest' }), /not found/);
 });
 
 test('a query needs a process after a change of the time zone of the host', async () => {
-  assert.equal(await query('crm_mon -1X', { zone_offset: String(localNow().zoneOffset + 60) }), undefined);
+  for (const line of ['crm_mon -1X', 'crm_mon -1', 'crm_resource -O', 'crmadmin -P', 'stonith_admin -H *']) {
+    assert.notEqual(await query(line), undefined, line);
+    assert.equal(await query(line, { zone_offset: String(localNow().zoneOffset + 60) }), undefined, line);
+  }
 });
 
 test('the output follows the schema that the caller has sent', async () => {
@@ -66,10 +72,21 @@ test('a clone or a bundle with very many instances is left to a process', async 
     '<bundle id="b"><podman image="i" replicas="300"/></bundle>',
     '<clone id="c"><meta_attributes id="m"><nvpair id="n" name="clone-max" value="INFINITY"/></meta_attributes></clone>',
   ])
-    assert.equal(
-      await query('crm_mon -1X', { cib: configure(`<resources>${resource}</resources>`) }),
-      undefined,
-    );
+    for (const line of ['crm_mon -1X', 'crm_mon -1', 'crm_resource -r rsc0 --locate', 'crm_resource -C'])
+      assert.equal(await query(line, { cib: configure(`<resources>${resource}</resources>`) }), undefined);
+});
+
+test('with a large CIB, pacemakerd answers only the calls of agents', async () => {
+  const cib = configure(`<resources><group id="large" description="${'x'.repeat(600_000)}"/></resources>`);
+  for (const line of [
+    'crm_mon -1',
+    'crm_mon -1X -n',
+    'crm_resource --list',
+    'crm_resource -r rsc0 -m -p a -v 1',
+  ])
+    assert.equal(await query(line, { cib }), undefined, line);
+  for (const line of ['crm_mon -1X', 'crm_resource -r rsc0 -g fake', 'crm_resource -r rsc0 -W'])
+    assert.match(await query(line, { cib }), /rsc0/, line);
 });
 
 test('other commands of crm_resource cannot hide behind --get-parameter', async () => {

@@ -13,6 +13,9 @@ import type { DaemonServices } from '../tools/shared/tool.ts';
 /** Longer than the usual interval of a monitor. */
 const KEEP_HISTORIES_MS = 65_000;
 
+/** The CIB of about 200 resources on three nodes. For it, the longest step of a command takes about 20 ms. */
+const SMALL_CIB_LENGTH = 512 * 1024;
+
 /** Rules and printed times depend on the zone. Node.js keeps that of its start, also if the host gets another one. */
 export const sharesTimeZone = ({ TZ, zone_offset: offset }: Command['environment']): boolean =>
   TZ === process.env.TZ && Number(offset) === localNow().zoneOffset;
@@ -21,10 +24,13 @@ export const sharesTimeZone = ({ TZ, zone_offset: offset }: Command['environment
 export async function prepareQuery(
   { environment }: Command,
   client: LocalClient,
+  { needsSmallCib }: { readonly needsSmallCib: boolean },
 ): Promise<DaemonServices | undefined> {
   await takeTurn('last');
   const { ok, output: cib } = await client.request({ kind: 'cib', operation: 'query', local: true });
   if (!ok || cib === undefined || hasManyInstances(cib)) return undefined;
+  if (needsSmallCib && estimateLength(cib) > SMALL_CIB_LENGTH) return undefined;
+
   const { piped_cib: text } = environment;
   const cibFile = text === undefined ? undefined : recognizeCopy(cib, text);
   if (text !== undefined && cibFile === undefined) return undefined;

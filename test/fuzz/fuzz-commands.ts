@@ -3,6 +3,7 @@ import type { Random } from '../../src/core/base/random.ts';
 import { type ClientReply, parseClientRequest } from '../../src/core/messages/client.ts';
 import { parseCommand } from '../../src/host/ipc/command-listener.ts';
 import { runTool } from '../../src/programs/run-tool.ts';
+import { localNow } from '../../src/system/clock.ts';
 import { createFuzzCluster } from './fuzz-cluster.ts';
 import { mutateBytes, ODD_TEXTS } from './mutation.ts';
 import { watch } from './watch.ts';
@@ -26,9 +27,18 @@ const COMMANDS: readonly (readonly string[])[] = [
   ['attrd_updater', '-P', '^p', '-Q', '-A'],
   ['crm_node', '-l'],
   ['crm_node', '-N', '1'],
+  ['crm_mon', '-1', '-Arf', '--include', 'bans:cli', '--node', 'a'],
+  ['crm_resource', '--list-operations', '-N', 'a'],
+  ['crm_resource', '--cleanup', '-N', 'a', '-n', 'monitor', '-I', '10s'],
+  ['crmadmin', '--nodes=cluster', '-B'],
+  ['stonith_admin', '-H', 'a', '-V'],
 ];
 
 const IDENTITY = { user: 'root', groups: [], name: 'fuzz' };
+const TIME_ZONE = [
+  `zone_offset=${localNow().zoneOffset}`,
+  ...(process.env.TZ === undefined ? [] : [`TZ=${process.env.TZ}`]),
+];
 const COMMANDS_PER_CLUSTER = 500;
 
 export async function fuzzCommands(count: number, random: Random, problems: string[]): Promise<void> {
@@ -48,7 +58,7 @@ export async function fuzzCommands(count: number, random: Random, problems: stri
     if (i % COMMANDS_PER_CLUSTER === 0) ({ cluster } = createFuzzCluster(problems));
     const [name = '', ...args] = random.pick(COMMANDS);
     for (let changes = random.below(4); changes > 0; changes -= 1) changeArguments(args, random);
-    const request = [name, args.length, ...args].join('\0');
+    const request = [name, args.length, ...args, ...TIME_ZONE].join('\0');
     const command = parseCommand(random.chance(0.05) ? mutateBytes(request, random) : request, IDENTITY);
     const start = performance.now();
     const result = await watch(

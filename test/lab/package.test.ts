@@ -64,7 +64,8 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
         'node1',
         `systemd-run --quiet --pipe -p MemoryDenyWriteExecute=yes ${command} 2>&1 </dev/null || true`,
       );
-    assert.match(await runConfined('crm_mon -1'), /Current DC/);
+    // With --output-to, the command runs in a process of its own.
+    assert.match(await runConfined('crm_mon -1 --output-to=-'), /Current DC/);
     assert.match(
       await runConfined(`crm_verify -V -X '<cib validate-with="pacemaker-3.9"/>'`),
       /Relax-NG validity error/,

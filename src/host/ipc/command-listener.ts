@@ -8,6 +8,8 @@
  * Three variables carry what only the client can read: `zone_offset` (minutes east of UTC), `output_grammar` (the host's schema for
  * XML output) and `piped_cib` (the content of a pipe in `CIB_file`).
  *
+ * For `crm_mon`, `crmadmin` and `stonith_admin`, the client can give up after a moment and start a process. Only their queries may run here.
+ *
  * If `pacemakerd` ends before `exit`, the empty parts after `started` show how far the command had come:
  *
  * - `repeat 0`, or no reply at all: it has only queried. The client runs it again.
@@ -57,7 +59,7 @@ export type CommandRun = Promise<CommandResult | undefined> | undefined;
 
 export type RunCommand = (
   command: Command,
-  /** Called before each request of the command. */
+  /** Called before each request of the command. It throws if that request is a write whose client has ended. */
   announce: (repetition: Repetition) => void,
 ) => CommandRun;
 
@@ -113,6 +115,8 @@ export class CommandListener {
       if (repetition === 'query' || repetition === announced || announced === 'once') return;
       // The buffer of the socket is empty, so the kernel has the lines when `write` returns.
       socket.write(`${announced === 'query' ? 'started\n' : ''}${MARKS[repetition]}`);
+      // A person can interrupt a command while the daemon hangs. Its change must not take effect minutes later.
+      if (!socket.writable) throw new Error('the client has ended');
       announced = repetition;
     };
     try {

@@ -1,5 +1,6 @@
 /** Reads the data for one display of `crm_mon`: the CIB and the fencing history. */
 
+import type { Connection } from '../../client/connection.ts';
 import { type OpenResult, openConnection } from '../../client/open.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import { type Failure, isExpectedFailure } from '../../core/base/failure.ts';
@@ -25,6 +26,26 @@ export interface SnapshotSource {
   readonly close: () => void;
 }
 
+/** Returns `undefined` if the query of the CIB is refused. */
+export async function requestSnapshot(
+  connection: Connection,
+  { isLive }: Pick<Snapshot, 'isLive'>,
+): Promise<Snapshot | undefined> {
+  const requestOutput = async (request: ClientRequest) => {
+    const reply = await connection.request(request);
+    return reply.ok ? reply.output : undefined;
+  };
+  const [cib, history, controller] = await Promise.all([
+    requestOutput({ kind: 'cib', operation: 'query', local: true }),
+    isLive ? requestOutput({ kind: 'fencer', operation: 'history' }) : undefined,
+    isLive ? requestOutput({ kind: 'controller', operation: 'who-am-i' }) : undefined,
+  ]);
+
+  if (cib === undefined) return undefined;
+  const daemonState = isLive ? readDaemonState(controller) : undefined;
+  return { cib, fencing: readFencingHistory(history), isLive, daemonState };
+}
+
 /** Connects to the cluster, or opens the file in `CIB_file`. */
 export async function openSnapshotSource(
   invocation: Invocation,
@@ -41,23 +62,8 @@ export async function openSnapshotSource(
       : { ok: true, connection: invocation.connection, target: 'cluster' };
   if (!opened.ok) return opened;
   const { connection, target } = opened;
-  const isLive = target === 'cluster';
-  const requestOutput = async (request: ClientRequest) => {
-    const reply = await connection.request(request);
-    return reply.ok ? reply.output : undefined;
-  };
   return {
-    read: async () => {
-      const [cib, history, controller] = await Promise.all([
-        requestOutput({ kind: 'cib', operation: 'query', local: true }),
-        isLive ? requestOutput({ kind: 'fencer', operation: 'history' }) : undefined,
-        isLive ? requestOutput({ kind: 'controller', operation: 'who-am-i' }) : undefined,
-      ]);
-      const daemonState = isLive ? readDaemonState(controller) : undefined;
-      return cib === undefined
-        ? undefined
-        : { cib, fencing: readFencingHistory(history), isLive, daemonState };
-    },
+    read: () => requestSnapshot(connection, { isLive: target === 'cluster' }),
     onChange: listener => {
       connection.onNotification(listener);
       void connection.request({ kind: 'subscribe', topics: ['cib', 'fencing', 'membership'] });

@@ -1,4 +1,5 @@
 /** `--set-parameter`, `--delete-parameter` and `--delete`: change the configuration of resources. */
+import { memoize } from '../../core/base/memoize.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { parseScore } from '../../core/model/score.ts';
@@ -20,9 +21,16 @@ import type { Values } from './definition.ts';
 const getSetTag = ({ meta, utilization }: Values): string =>
   meta ? 'meta_attributes' : utilization ? 'utilization' : 'instance_attributes';
 
-function findResourceElement(cib: XmlElement, id: string): XmlElement | undefined {
-  return [...walk(cib)].find(element => idOf(element) === id && RESOURCE_TAGS.has(element.name));
-}
+/** A change of a group looks up each member, also inside `pacemakerd`. A search for each would take a second in a large group. */
+const groupResourcesById = memoize((cib: XmlElement) =>
+  Map.groupBy(
+    walk(cib).filter(({ name }) => RESOURCE_TAGS.has(name)),
+    resource => idOf(resource),
+  ),
+);
+
+const findResourceElement = (cib: XmlElement, id: string): XmlElement | undefined =>
+  groupResourcesById(cib).get(id)?.[0];
 
 const RESOURCE_TAGS: ReadonlySet<string> = new Set([
   'primitive',
