@@ -120,6 +120,14 @@ const LINEAGES = [
     changedAt: 47,
     savedAt: 48,
   },
+  {
+    commit: '653a6678',
+    cluster: '18ffce3f3986976f',
+    term: 1799075281751,
+    writes: 47,
+    changedAt: 45,
+    savedAt: 46,
+  },
 ];
 
 for (const { commit, cluster, term, writes, changedAt, savedAt = changedAt } of LINEAGES) {
@@ -161,6 +169,7 @@ for (const [commit, server, isMain] of [
   ['c8cba41c', { pid: 5964, startTime: '5214378', image: '7626752 140735486948576 494051328' }],
   ['5eadc349', { pid: 8454, startTime: '2658981', image: '7626752 140731545736048 350965760' }, true],
   ['810fda9e', { pid: 18886, startTime: '1686181', image: '7626752 140726851221520 991977472' }, true],
+  ['653a6678', { pid: 5444, startTime: '198928', image: '7626752 140733084058656 753586176' }, true],
 ])
   test(
     `${commit}: the processes of a service open`,
