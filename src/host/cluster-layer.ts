@@ -1,6 +1,7 @@
 /** Connection of `pacemakerd` to the cluster: implemented by the local bus and by Corosync. */
 import type { NamesById } from '../core/cluster/node-identity.ts';
 import type { HostProperties, Member, SupervisorEvent } from '../core/daemons/contract.ts';
+import type { DownLink } from '../core/model/down-links.ts';
 import type { NodeName } from '../core/model/names.ts';
 
 export interface ClusterLayer {
@@ -28,6 +29,7 @@ export interface NodeHandlers extends ClusterHandlers {
   readonly ringChange: (isPending: boolean) => void;
   readonly quorumRules: (text: string | undefined) => void;
   readonly deviceVote: (isMissing: boolean) => void;
+  readonly downLinks: (links: readonly DownLink[]) => void;
   /** The names that the CIB has for the ids of nodes. */
   readonly listKnownNames: () => NamesById;
   /** The host has become another node. `pacemakerd` must start again. */

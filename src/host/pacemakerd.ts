@@ -206,6 +206,7 @@ export class Pacemakerd {
       },
       quorumRules: text => this.#loop.post({ kind: 'quorum-rules', text }),
       deviceVote: isMissing => this.#loop.post({ kind: 'device-vote', isMissing }),
+      downLinks: links => this.#loop.post({ kind: 'down-links', links }),
       ringChange: isPending => this.#loop.post({ kind: 'ring-change', isPending }),
       message: (from, payload) => this.#handleMessage(from, payload),
       listKnownNames: () =>

@@ -22,6 +22,7 @@ import type { AttributeState } from '../messages/attributes.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, Notification } from '../messages/client.ts';
 import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages/executor.ts';
 import type { PeerMessage } from '../messages/peer.ts';
+import type { DownLink } from '../model/down-links.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
 import type { UrlAnswer, UrlRequest } from '../model/url-check.ts';
@@ -115,6 +116,8 @@ export type SupervisorEvent =
   | { readonly kind: 'device-vote'; readonly isMissing: boolean }
   /** After each reading of Corosync's configuration: see `model/quorum-rules.ts`. */
   | { readonly kind: 'quorum-rules'; readonly text: string | undefined }
+  /** After each change of the links that count as down: see `host/corosync/link-watch.ts`. */
+  | { readonly kind: 'down-links'; readonly links: readonly DownLink[] }
   /** A message from a peer, or a multicast of this node, which arrives at its place in the total order, too. */
   | { readonly kind: 'message'; readonly from: NodeName; readonly message: PeerMessage }
   | { readonly kind: 'executor-connected' }

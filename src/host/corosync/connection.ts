@@ -13,6 +13,8 @@ import {
   type ProcessAddress,
   quorum,
 } from './libraries.ts';
+import { LinkStatistics } from './link-statistics.ts';
+import type { LinkState } from './link-watch.ts';
 
 const GROUP = 'pacemaker-ts';
 const CPG_MODEL_V1 = 1;
@@ -40,6 +42,7 @@ const TRACKED_PREFIXES = [
   'runtime.votequorum.two_node',
   'runtime.config.totem.',
 ];
+const STATISTICS_MAP = 1;
 /** `corosync-cfgtool -H` without `--force`. */
 const SHUTDOWN_REQUEST = 0;
 const SHUTDOWN_REPLY = { no: 0, yes: 1 } as const;
@@ -56,6 +59,8 @@ export interface ConnectionHandlers {
   readonly processes: (change: ProcessGroupChange) => void;
   readonly ring: (ring: number, nodeIds: readonly number[]) => void;
   readonly quorum: (report: { readonly ring: number; readonly quorate: boolean }) => void;
+  /** A link of `trackLinks` has changed. */
+  readonly link: (state: LinkState) => void;
   /** The node list or a timeout has changed, as after a reload of corosync.conf. Called for each key. */
   readonly reconfigured: () => void;
   /** An administrator stops Corosync. Unless the stop is forced, it is refused. */
@@ -79,6 +84,7 @@ export class CorosyncConnection {
   readonly #handlers: ConnectionHandlers;
   readonly #cleanups: (() => void)[] = [];
   #cpgHandle: unknown;
+  #statistics: LinkStatistics | undefined;
   #isClosed = false;
 
   /** Joins the process group. Throws if Corosync is not ready. */
@@ -103,6 +109,12 @@ export class CorosyncConnection {
     return status === CS_OK;
   }
 
+  /** Returns the states of the links to these nodes, and reports their changes from now on. Throws if Corosync refuses that. */
+  trackLinks(nodeIds: readonly string[]): readonly LinkState[] {
+    this.#statistics ??= this.#openStatistics();
+    return this.#statistics.track(nodeIds);
+  }
+
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -121,6 +133,22 @@ export class CorosyncConnection {
     for (const prefix of TRACKED_PREFIXES)
       check('cmap_track_add', library.track(handle[0], prefix, TRACK_PREFIX_CHANGES, changed, null, [0]));
     this.#poll(handle[0], library);
+  }
+
+  #openStatistics(): LinkStatistics {
+    const library = cmap();
+    const handle = [0];
+    const changed = this.#register(
+      library.callbacks.valueChanged,
+      (_handle: unknown, _track: unknown, _event: number, key: string, value: { readonly data: unknown }) => {
+        const state = this.#statistics?.readChange(key, value.data);
+        if (state !== undefined) this.#handlers.link(state);
+      },
+    );
+    check('cmap_initialize_map', library.initializeMap(handle, STATISTICS_MAP));
+    this.#cleanups.push(() => library.finalize(handle[0]));
+    this.#poll(handle[0], library);
+    return new LinkStatistics(handle[0], changed);
   }
 
   #openQuorum(): void {

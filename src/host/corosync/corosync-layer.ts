@@ -27,6 +27,7 @@ import { CorosyncConnection } from './connection.ts';
 import { DeviceVoteWatch } from './device-vote.ts';
 import { encodeFrame, FrameAssembler } from './frame-codec.ts';
 import type { ProcessAddress } from './libraries.ts';
+import { LinkWatch } from './link-watch.ts';
 import { type CorosyncConfiguration, readCorosyncConfiguration } from './node-list.ts';
 
 const RECONNECT_INTERVAL_MS = 200;
@@ -51,6 +52,7 @@ export class CorosyncLayer implements ClusterLayer {
   readonly #options: CorosyncLayerOptions;
   readonly #loop: Loop<State<string>, Event<string>, Effect<string>, Env>;
   readonly #deviceVote = new DeviceVoteWatch(isMissing => this.#options.handlers.deviceVote(isMissing));
+  readonly #links = new LinkWatch(links => this.#options.handlers.downLinks(links));
   #configuration: CorosyncConfiguration;
   #connection: CorosyncConnection | undefined;
   #assembler = new FrameAssembler();
@@ -118,6 +120,7 @@ export class CorosyncLayer implements ClusterLayer {
     clearTimeout(this.#reconnectTimer);
     clearTimeout(this.#resendTimer);
     this.#deviceVote.close();
+    this.#links.pause();
     this.#loop.stop();
     this.#connection?.close();
     this.#connection = undefined;
@@ -145,6 +148,7 @@ export class CorosyncLayer implements ClusterLayer {
         ring: (ring, nodeIds) =>
           this.#loop.post({ kind: 'ring', ring, members: nodeIds.map(id => this.#findNode(id)) }),
         quorum: report => this.#loop.post({ kind: 'quorum', ...report }),
+        link: state => this.#links.update(state),
         reconfigured: () => this.#handleReconfiguration(),
         shutdown: ({ isForced }) => this.#logShutdown(isForced),
         notTracked: reason =>
@@ -185,6 +189,7 @@ export class CorosyncLayer implements ClusterLayer {
     if (this.#restartAt === undefined)
       this.#options.log.write('err', `cluster layer: no connection to Corosync: ${reason}`);
     this.#restartCorosyncIfDue();
+    this.#links.pause();
     this.#connection?.close();
     this.#connection = undefined;
     clearTimeout(this.#resendTimer);
@@ -234,6 +239,7 @@ export class CorosyncLayer implements ClusterLayer {
         const reason = describeError(error);
         log.write('warning', `cluster layer: keeping the previous node list: ${reason}`);
       }
+      this.#trackLinks();
       const { nodes } = this.#configuration;
       if (isDeepStrictEqual(nodes, previousNodes)) return;
       log.write(
@@ -242,6 +248,17 @@ export class CorosyncLayer implements ClusterLayer {
       );
       this.#loop.post({ kind: 'reconfigured' });
     });
+  }
+
+  /** The membership does not depend on it, so a failure keeps the connection. */
+  #trackLinks(): void {
+    try {
+      const nodeIds = this.#configuration.nodes.map(({ id }) => id);
+      this.#links.replace(this.#connection?.trackLinks(nodeIds) ?? []);
+    } catch (error) {
+      this.#options.log.write('warning', `cluster layer: the links are not watched: ${describeError(error)}`);
+      this.#links.replace([]);
+    }
   }
 
   #listNodes(): CorosyncConfiguration['nodes'] {

@@ -113,15 +113,21 @@ function loadCmap() {
   const text = koffi.disposable('cmap_text', 'char *', koffi.free);
   // Corosync passes further parameters: the key, and its old and new value.
   const changed = koffi.proto('void cmap_notify(uint64_t handle, uint64_t track, int32_t event)');
+  koffi.struct('cmap_notify_value', { type: 'int', length: 'size_t', data: 'const void *' });
+  const valueChanged = koffi.proto(
+    'void cmap_notify_with_value(uint64_t handle, uint64_t track, int32_t event, const char *key, cmap_notify_value value)',
+  );
   return {
     text,
-    callbacks: { changed },
+    callbacks: { changed, valueChanged },
     getDescriptor: library.func('int cmap_fd_get(uint64_t handle, _Out_ int *descriptor)'),
     dispatch: library.func('int cmap_dispatch(uint64_t handle, int mode)'),
     track: library.func(
-      'int cmap_track_add(uint64_t handle, const char *key, int32_t type, cmap_notify *callback, void *context, _Out_ uint64_t *track)',
+      'int cmap_track_add(uint64_t handle, const char *key, int32_t type, void *callback, void *context, _Out_ uint64_t *track)',
     ),
+    untrack: library.func('int cmap_track_delete(uint64_t handle, uint64_t track)'),
     initialize: library.func('int cmap_initialize(_Out_ uint64_t *handle)'),
+    initializeMap: library.func('int cmap_initialize_map(_Out_ uint64_t *handle, int map)'),
     finalize: library.func('int cmap_finalize(uint64_t handle)'),
     getText: library.func('int cmap_get_string(uint64_t handle, const char *key, _Out_ cmap_text *value)'),
     getNumber: library.func('int cmap_get_uint32(uint64_t handle, const char *key, _Out_ uint32_t *value)'),

@@ -64,6 +64,7 @@ import { checkExecutor, handleAnswer } from './node/executor-check.ts';
 import { updateExecutorOptions } from './node/executor-options.ts';
 import { executeHistoryRequests } from './node/history-requests.ts';
 import { handleHistoryWrite, rewriteHistory, scheduleRewrite } from './node/history-writes.ts';
+import { recordDownLinks } from './node/links.ts';
 import { reportLoad } from './node/load.ts';
 import { addUnrecordedResource, probeUnrecordedResources } from './node/local-probes.ts';
 import { handleMetadata } from './node/metadata.ts';
@@ -114,6 +115,7 @@ export type Event =
       | 'membership'
       | 'ring-change'
       | 'device-vote'
+      | 'down-links'
       | 'quorum-rules'
       | 'executor-connected'
       | 'executor-disconnected'
@@ -194,10 +196,9 @@ function handleEvent(turn: Turn, event: Event): void {
       handleMembership(turn, event);
       return;
     case 'quorum-rules':
-      recordQuorumRules(turn, event);
-      return;
+    case 'down-links':
     case 'device-vote':
-      recordDeviceVote(turn, event);
+      recordCorosyncFact(turn, event);
       return;
     case 'ring-change':
       updateState(turn, { isRingChanging: event.isPending });
@@ -486,4 +487,11 @@ function handleOrder(turn: Turn, from: NodeName, order: ResourceOrder): void {
 function clearNodeCaches(turn: Turn, node: NodeName): void {
   const body = { kind: 'clear-node', node, reason: 'removed' } as const;
   turn.effects.push({ kind: 'send-to-attributes', body }, { kind: 'send-to-fencer', body });
+}
+
+/** The health reads these from node attributes. */
+function recordCorosyncFact(turn: Turn, event: EventOf<'quorum-rules' | 'down-links' | 'device-vote'>): void {
+  if (event.kind === 'quorum-rules') recordQuorumRules(turn, event);
+  else if (event.kind === 'down-links') recordDownLinks(turn, event);
+  else recordDeviceVote(turn, event);
 }

@@ -5,6 +5,7 @@ import type { NodeName } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
 import { deleteOldErrorAttribute } from './crash-loop.ts';
 import { scheduleRewrite } from './node/history-writes.ts';
+import { publishDownLinks } from './node/links.ts';
 import { restoreOrder } from './node/local-probes.ts';
 import { onAllNodes } from './node/served-node.ts';
 import { applyStartState } from './node/start-state.ts';
@@ -66,6 +67,7 @@ export function handleJoinAnswer(turn: Turn, from: NodeName, answer: JoinAnswer)
   onAllNodes(turn, scheduleRewrite);
   writeNodeAttribute(turn, turn.env.node.name, '#feature-set', FEATURE_SET);
   publishQuorumRules(turn);
+  publishDownLinks(turn);
   updateStorageAttributes(turn);
   deleteOldErrorAttribute(turn);
 }

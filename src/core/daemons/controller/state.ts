@@ -14,6 +14,7 @@ import type {
 } from '../../messages/controller.ts';
 import type { ExecutorAction, ExecutorReply } from '../../messages/executor.ts';
 import type { RemoteDaemon } from '../../messages/remote.ts';
+import type { DownLink } from '../../model/down-links.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { CheckNote, CheckVerdict } from '../../model/url-check.ts';
@@ -30,6 +31,8 @@ export interface ControllerState {
   readonly view: View;
   readonly configuredNodes: readonly ConfiguredNode[];
   readonly quorumRules: string | undefined;
+  /** As the cluster layer has last reported them. */
+  readonly downLinks: readonly DownLink[];
   /** Since the start of this controller. */
   readonly hasHadQuorum: boolean;
   /**
@@ -349,6 +352,7 @@ export const INITIAL_STATE: ControllerState = {
   view: EMPTY_VIEW,
   configuredNodes: [],
   quorumRules: undefined,
+  downLinks: [],
   hasHadQuorum: false,
   quorumMembers: new Set(),
   options: DEFAULT_OPTIONS,

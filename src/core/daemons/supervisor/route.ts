@@ -41,6 +41,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
     case 'cib-not-stored':
       return [{ to: 'cib', event }];
     case 'device-vote':
+    case 'down-links':
     case 'quorum-rules':
       return [{ to: 'controller', event }];
     case 'ring-change':
