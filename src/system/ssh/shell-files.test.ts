@@ -25,6 +25,12 @@ test('a script that a host gets needs no other file of the project', () => {
   for (const file of FILES) assert.doesNotMatch(readShellFile(file), /^\s*\. \.\S+\.sh/m, file);
 });
 
+test('no script relies on the GNU forms of timeout and sync', () => {
+  // uutils kills only the first process, and flushes all file systems. See system/time-limit.ts.
+  for (const file of FILES)
+    assert.doesNotMatch(readShellFile(file), /\btimeout -[sk] |(?<!-)\bsync (?!-[df] )/, file);
+});
+
 test('each script is used, and each one that is named exists', () => {
   const texts = [...globSync('**/*.ts', { cwd: SOURCE }), ...FILES]
     .filter(file => !file.endsWith('.test.ts'))
