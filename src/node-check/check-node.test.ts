@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { withObstacle } from '../../test/support/clusters/checked-nodes.ts';
-import { inject } from '../../test/support/clusters/paper-cluster.ts';
+import { withCheck, withObstacle } from '../../test/support/clusters/checked-nodes.ts';
+import { inject, load } from '../../test/support/clusters/paper-cluster.ts';
 import {
   AGENT,
   createCluster,
@@ -16,6 +16,9 @@ import {
   UNIT,
   VIP,
 } from '../../test/support/hosts/checked-spare.ts';
+import { readNodeChecks } from '../core/cib/node-checks.ts';
+import { settle } from '../core/rehearsal/settle.ts';
+import { element } from '../core/xml/element.ts';
 import { listRejections } from '../crmsh/agents/before-write.ts';
 import { checkHealth } from '../crmsh/commands/cluster-health.ts';
 import { checkNodes } from '../crmsh/commands/node-checks.ts';
@@ -89,6 +92,37 @@ test('an agent is only asked for its metadata, once for all its resources', OPTI
   assert.equal(await check(), '');
   assert.equal(readFileSync(`${root}/calls`, 'utf8'), 'meta-data\n');
   assert.equal(writes.length, 1);
+});
+
+const HOUR_MS = 3_600_000;
+
+test(
+  'a service that moves during the check keeps its old result with its old time',
+  OPTIONS,
+  async context => {
+    const { session, status, writes, read } = createCluster(context, UNIT, '');
+    const time = Math.floor(status.now) - HOUR_MS;
+    const services = [{ id: 'shop', findings: [{ level: 'warning', text: 'shop.service is enabled' }] }];
+    const before = withCheck(status, 'node2', { time, services });
+    const after = settle({ cib: load(before.cib, 'location go shop inf: node2'), now: status.now }).status;
+    session.request = async ({ input }) => {
+      if (input !== undefined) writes.push(input);
+      return { ok: true, output: after.cib };
+    };
+
+    await checkNodes(session, before, [SPARE]);
+    assert.equal(read(), 'WARNING: node2: shop.service is enabled (checked 60 min ago)\n');
+    const stored = readNodeChecks(element('cib', {}, writes)).get('node2');
+    assert.deepEqual([stored.time, stored.services[0].time], [time + HOUR_MS, time]);
+  },
+);
+
+test('a disconnected link is printed, and not stored', OPTIONS, async context => {
+  const brokenLinks = 'LINK ID 0\nnodeid: 1: connected\nLINK ID 1\nnodeid: 1: disconnected';
+  const votes = 'Total votes: 2\nQuorum: 1\n 1 1 node1\n 2 1 node2 (local)';
+  const { check, writes } = createCluster(context, UNIT, '', { outputs: { brokenLinks, votes } });
+  assert.equal(await check(), 'WARNING: node2: link 1 to node1 was disconnected\n');
+  assert.deepEqual(readNodeChecks(element('cib', {}, writes)).get('node2').findings, []);
 });
 
 test('the second look waits for the package manager', OPTIONS, async context => {

@@ -3,7 +3,7 @@
  * A false alarm would stay for an hour, so:
  *
  * 1. A finding counts only if a second look, some seconds later, has it too.
- * 2. A service that has started or stopped anywhere meanwhile keeps its previous result.
+ * 2. A service that has started or stopped anywhere meanwhile keeps its previous result, with the time of that result.
  * 3. A peer that has left meanwhile is no finding.
  * 4. A service in maintenance gets no new finding about its start. An earlier one stays until its repair.
  */
@@ -108,7 +108,7 @@ export async function checkNode(session: CheckSession, target: CheckTarget): Pro
   }
   const later = (await queryStatus(session)) ?? status;
   const moving = listMovingServices(status, later);
-  const previous = readNodeChecks(later.cib).get(node.name)?.services ?? [];
+  const previous = readNodeChecks(later.cib).get(node.name);
   const check = {
     time: Math.floor(status.now),
     incarnation: readIncarnation(status, node),
@@ -119,7 +119,7 @@ export async function checkNode(session: CheckSession, target: CheckTarget): Pro
     findings: [...look.findings, ...(gap === undefined ? [] : [describeGap(gap)])].map(cleanFinding),
     services: [
       ...look.services.filter(({ id }) => !moving.has(id)),
-      ...previous.filter(({ id }) => moving.has(id)).map(keepLasting),
+      ...(previous === undefined ? [] : keepResults(previous, moving)),
     ].map(service => ({
       ...service,
       findings: service.findings.filter(finding => !hasPeerLeft(later, finding)),
@@ -279,11 +279,15 @@ function confirm(first: Look, second: Look): Look {
 }
 
 /** A second copy and a digest are true only with the time and the key of their own check. */
-const keepLasting = (service: ServiceCheck): ServiceCheck => ({
-  ...service,
-  findings: service.findings.filter(({ isStray }) => !isStray),
-  facts: service.facts.filter(({ kind }) => kind !== 'file'),
-});
+const keepResults = ({ services, time }: NodeCheck, ids: ReadonlySet<string>): readonly ServiceCheck[] =>
+  services
+    .filter(({ id }) => ids.has(id))
+    .map(service => ({
+      ...service,
+      time: service.time ?? time,
+      findings: service.findings.filter(({ isStray }) => !isStray),
+      facts: service.facts.filter(({ kind }) => kind !== 'file'),
+    }));
 
 /** Those with a running or a new action. A probe changes nothing, and a failure alone neither. */
 function listMovingServices(before: ClusterStatus, after: ClusterStatus): ReadonlySet<string> {
@@ -337,7 +341,8 @@ export async function storeCheck(
   { name }: NodeStatus,
   check: NodeCheck,
 ): Promise<string | undefined> {
-  const input = element('status', {}, [formatNodeCheck(name, check)]);
+  const findings = check.findings.filter(({ isWatched }) => !isWatched);
+  const input = element('status', {}, [formatNodeCheck(name, { ...check, findings })]);
   const reply = await requestAcrossRestart(session, {
     kind: 'cib',
     operation: 'modify',

@@ -128,20 +128,6 @@ testFindings(
       'rm srv/shop/run.log',
       warning('/srv/shop/run.log'),
     ],
-    [
-      'a declared path that no node has',
-      declare('/etc/shop/typo'),
-      FILES,
-      ':',
-      /^INFO: .*typo is in same-files of shop, but is missing on node1/,
-    ],
-    [
-      'a declared word that is no path',
-      declare('etc/shop'),
-      FILES,
-      ':',
-      /^INFO: .*etc\/shop in same-files is no absolute path/,
-    ],
     ['a declared folder', declare('/srv/shop/'), FILES, 'rm -r srv/shop', warning('/srv/shop')],
     [
       'the entries of a declared folder',

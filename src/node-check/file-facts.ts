@@ -40,7 +40,6 @@ export async function readFileFacts(
 ): Promise<FileFacts> {
   const { path: name, need, isGuess } = named;
   const { key, publicPaths } = comparison;
-  if (!name.startsWith('/')) return { note: `${name} in same-files is no absolute path` };
   const location = await locate(inquiry, name);
   if (location === undefined)
     return need === 'declared'

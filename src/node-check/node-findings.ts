@@ -79,6 +79,8 @@ interface NodeRule {
   readonly text: string;
   /** A procedure of the set-up changes the files first, and reloads or restarts afterwards. */
   readonly pausesDuringSetup?: true;
+  /** See that field of `HostFinding`. */
+  readonly isWatched?: true;
   readonly find: (facts: NodeFacts, status: ClusterStatus | undefined) => readonly string[];
 }
 
@@ -108,6 +110,7 @@ export const NODE_RULES: readonly NodeRule[] = [
     level: 'warning',
     text: 'a disconnected link to a member that another link reaches',
     pausesDuringSetup: true,
+    isWatched: true,
     find: (facts, status) => describeBrokenLinks(facts.brokenLinks, link => findMember(facts, status, link)),
   },
   {
@@ -149,6 +152,7 @@ export function judgeNode(facts: NodeFacts, status: ClusterStatus | undefined): 
     status !== undefined &&
     listProcedures(status.cib, status.now).some(({ kind, state }) => kind === 'other' && state === 'running');
   return NODE_RULES.filter(({ pausesDuringSetup }) => !(pausesDuringSetup && isChanging)).flatMap(
-    ({ level, find }) => find(facts, status).map(text => ({ level, text })),
+    ({ level, isWatched, find }) =>
+      find(facts, status).map(text => ({ level, text, ...(isWatched && { isWatched }) })),
   );
 }

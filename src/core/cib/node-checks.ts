@@ -26,6 +26,8 @@ const FINDING = record(
     allowsStart: optional(BOOLEAN),
     /** The service is active here without the cluster. */
     isStray: optional(BOOLEAN),
+    /** `pacemakerd` watches this fault, so it is not stored: the result would outlast a repair. */
+    isWatched: optional(BOOLEAN),
     /** The path of the alert agent that it is about. */
     alert: optional(TEXT),
     /** The other node that this one has not reached. */
@@ -67,6 +69,8 @@ const SERVICE = record(
     definition: TEXT,
     findings: list(FINDING),
     facts: list(FACT),
+    /** Of an earlier check, whose result was kept because the service has moved during this one. */
+    time: optional(COUNT),
     /** The parts of its check that were skipped. */
     notes: optional(list(TEXT)),
   },

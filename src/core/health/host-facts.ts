@@ -10,6 +10,8 @@ import {
   PASSED,
   type ServiceCheck,
 } from '../cib/node-checks.ts';
+import { stripInstanceNumber } from '../model/names.ts';
+import { findPathMistake, parseSameFiles, SAME_FILES } from '../model/same-files.ts';
 import type { ResourceStatus } from '../status/cluster-status.ts';
 
 export interface CheckedNode {
@@ -17,6 +19,8 @@ export interface CheckedNode {
   readonly check: Pick<NodeCheck, 'time' | 'keyId' | 'contentKeyId'>;
   readonly facts: readonly HostFact[];
   readonly folders?: ServiceCheck['folders'];
+  /** See `findDeclarer`. */
+  readonly declarer?: string;
 }
 
 export type Difference = Omit<HostFinding, 'level'> & { readonly level: HostFinding['level'] | 'note' };
@@ -27,9 +31,15 @@ export const describeObstacle = (id: string, obstacle: string): HostFinding => (
   obstacle,
 });
 
-/** The words of `same-files`, which should be absolute paths. */
+/** The paths of `same-files`. `same-files.ts` reports its other words. */
 export const listSameFiles = ({ meta }: ResourceStatus): readonly string[] =>
-  (meta.get('same-files')?.match(/\S+/g) ?? []).map(path => path.replace(/(?<=.)\/+$/, ''));
+  parseSameFiles(meta.get(SAME_FILES)).filter(path => findPathMistake(path) === undefined);
+
+/** The id of a primitive, or that of its group if it has the `same-files` of that group. */
+export function findDeclarer({ id, meta, parent }: ResourceStatus): string {
+  const isInherited = parent?.kind === 'group' && parent.meta.get(SAME_FILES) === meta.get(SAME_FILES);
+  return stripInstanceNumber(isInherited && meta.has(SAME_FILES) ? parent.id : id);
+}
 
 /** Elsewhere, the service may have created the file itself. */
 const INSTALLED_FILE = /^\/(?:etc|usr)\//;
@@ -79,7 +89,11 @@ const compareCommonFacts = (id: string, spare: CheckedNode, active: CheckedNode)
         return { level: 'warning', text };
       }
       case 'file':
-        return compareFile(id, { ...spare, fact }, { ...active, fact: model });
+        return compareFile(
+          (model.need === 'declared' && active.declarer) || id,
+          { ...spare, fact },
+          { ...active, fact: model },
+        );
       default:
         return unreachable(kind);
     }
@@ -89,13 +103,6 @@ type CheckedFile = CheckedNode & { readonly fact: HostFact };
 
 function compareFile(id: string, spare: CheckedFile, active: CheckedFile): readonly Difference[] {
   const { name, access, value, need = spare.fact.need } = active.fact;
-  if (value === MISSING && need === 'declared')
-    return [
-      {
-        level: 'note',
-        text: `${name} is in same-files of ${id}, but is missing on ${active.name}, where it runs`,
-      },
-    ];
   // A file that has changed after the check of the other node may have changed there, too.
   if (value === MISSING || isChangedAfter(spare.fact, active) || isChangedAfter(active.fact, spare))
     return [];

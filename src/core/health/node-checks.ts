@@ -10,12 +10,13 @@ import { hideValue } from '../model/secrets.ts';
 import { isConnectionTest, readConnectionTest } from '../scheduler/explain/connectivity.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { readParameters } from '../status/configuration/attribute-sets.ts';
+import { getServiceId } from '../status/healing-settings.ts';
 import { listRecords } from '../status/history/doubts.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { findAcceptance } from './acceptance.ts';
 import { findBarredPrimitives } from './barred-primitives.ts';
 import { isStoppedOnPurpose } from './expectations.ts';
-import { compareFacts, type Difference, listSameFiles } from './host-facts.ts';
+import { compareFacts, type Difference, findDeclarer, listSameFiles } from './host-facts.ts';
 import type { FinderContext, Finding } from './problems.ts';
 import {
   getPrimitiveId,
@@ -94,18 +95,28 @@ export function listNodeFindings(
       const facts = service.facts.filter(
         ({ name, need }) => need !== 'declared' || listSameFiles(resource).includes(name),
       );
-      return { ...service, facts, node, name: node.name, check };
+      return { ...service, facts, node, name: node.name, check, resource, declarer: findDeclarer(resource) };
     }),
   );
   const active = new Map(
     services.flatMap(service => (listActiveIds(service.node).has(service.id) ? [[service.id, service]] : [])),
   );
+
+  // Each member of a group has the `same-files` of that group, and would repeat the sentence.
+  const sentences = new Set<string>();
+  const isNew = ({ node, resource }: (typeof services)[number], { text }: Difference): boolean => {
+    const sentence = `${node.name} ${getServiceId(resource)} ${text}`;
+    const isKnown = sentences.has(sentence);
+    sentences.add(sentence);
+    return !isKnown;
+  };
+
   return [
     ...[...checks].flatMap(([node, { findings, time }]) =>
       findings.map(finding => ({ ...finding, node, time })),
     ),
     ...services.flatMap(service => {
-      const { id, node, check, findings } = service;
+      const { id, node, check, findings, declarer } = service;
       const model = active.get(id);
       const isSpare = model !== undefined && !listActiveIds(node).has(id) && !isBarred(status, id, node);
       // A missing program also fails its test.
@@ -113,13 +124,14 @@ export function listNodeFindings(
       const differences = isSpare && !isExplained ? compareFacts(id, service, model) : [];
       const notes = (isSpare ? (service.notes ?? []) : []).map(text => ({
         level: 'note' as const,
-        text: `for ${id}, ${text}`,
+        text: `for ${declarer}, ${text}`,
       }));
-      return [...findings, ...differences, ...notes].map(finding => ({
+      const comparisons = [...differences, ...notes].filter(difference => isNew(service, difference));
+      return [...findings, ...comparisons].map(finding => ({
         ...finding,
         node,
         resource: id,
-        time: check.time,
+        time: service.time ?? check.time,
       }));
     }),
   ];

@@ -2,9 +2,19 @@
 
 import { findFencingSettings, findForgottenSettings } from './cluster-settings.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
+import { findIneffectiveSameFiles } from './same-files.ts';
 import { findUnverifiedStops } from './unverified-stops.ts';
 
 export const SETTING_KINDS = {
+  'ineffective-value': {
+    finders: [findIneffectiveSameFiles],
+    severities: ['attention'],
+    meaning:
+      'A declared value can never work: `same-files` has commas, a wildcard, a relative path, or a path that the active node lacks.',
+    page: 'operating/health.md#files-that-only-your-program-names',
+    warns: 'yes',
+    alerts: { no: 'configuration' },
+  },
   'node-ignores-options': {
     finders: [findIgnoredOptions],
     severities: ['note'],

@@ -1,3 +1,4 @@
+import { findDownLinks, listNodesWithLateLinks } from './down-links.ts';
 import { findFailedUnfencings } from './fencing-attempts.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './node-checks.ts';
@@ -119,6 +120,16 @@ export const WEAKNESS_KINDS = {
     page: 'operating/nodes.md#a-quorum-device',
     warns: 'yes',
     alerts: { afterSeconds: 30 },
+  },
+  'link-down': {
+    finders: [findDownLinks],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning:
+      'A link of Corosync between two members has been down for 20 s, while another one connects them.',
+    page: 'operating/nodes.md#links',
+    warns: 'yes',
+    alerts: { afterSeconds: 30, listUnknown: listNodesWithLateLinks },
   },
   'running-procedure': {
     finders: [findProcedures],

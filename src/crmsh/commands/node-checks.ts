@@ -7,6 +7,7 @@ import {
   listCurrentChecks,
   listHostNodes,
   listNodeFindings,
+  type NodeFinding,
   stillHolds,
 } from '../../core/health/node-checks.ts';
 import { findNodeByName } from '../../core/model/names.ts';
@@ -48,11 +49,14 @@ export async function checkNodes(
 }
 
 function listLines(status: ClusterStatus, fresh: ReadonlyMap<NodeStatus, NodeCheck>) {
+  // A fresh check can keep the earlier result of a service.
+  const isFresh = ({ node, time }: NodeFinding): boolean => fresh.get(node)?.time === time;
+
   return listNodeFindings(status, new Map([...listCurrentChecks(status), ...fresh]))
-    .filter(finding => fresh.has(finding.node) || stillHolds(status, finding))
+    .filter(finding => isFresh(finding) || stillHolds(status, finding))
     .map(finding => {
-      const { node, resource, time } = finding;
-      const text = fresh.has(node) ? finding.text : `${finding.text} (checked ${formatAge(status, time)})`;
+      const { resource, time } = finding;
+      const text = isFresh(finding) ? finding.text : `${finding.text} (checked ${formatAge(status, time)})`;
       const reason = resource && findAcceptance(status, 'service-check', resource);
       return reason
         ? { ...finding, level: 'note' as const, text: `${text}. Accepted: ${reason}` }
