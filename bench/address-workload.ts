@@ -1,4 +1,4 @@
-/** The faults of an active proxy, and what its client sees of them. Each fault hits node2, because node1 wins a tie. */
+/** The faults of an active proxy, and their effects on its client. Each fault hits node2, because node1 wins a tie. */
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Outcome } from '../test/lab/proxy-client.ts';
 import {

@@ -1,5 +1,5 @@
 /**
- * Compares the recipe `stateless` with keepalived on lab hosts, by what a client sees. The two are measured in turn, each on new hosts.
+ * Compares the recipe `stateless` with keepalived on lab hosts, by the outcomes of a client. The two are measured in turn, each on new hosts.
  * It needs root. Without a fault, it measures all; `overload` counts the moves of the address in a minute.
  *
  *   node bench/beside-keepalived.ts [--rounds 3] [--only keepalived|pacemaker-ts] [FAULT…]
@@ -39,7 +39,7 @@ if (obstacle !== undefined) throw new Error(obstacle);
 
 const formatSeconds = (milliseconds: number): string => `${(milliseconds / 1000).toFixed(1)} s`;
 
-/** The medians, but the worst of what should never happen. */
+/** Refusals and a doubled address should never occur, so they show their worst round. */
 function formatHarms(harms: readonly Harm[]): string {
   const list = (field: keyof Harm): readonly number[] => harms.map(harm => harm[field]);
   return [

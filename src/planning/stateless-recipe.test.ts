@@ -128,6 +128,14 @@ test('a check of the address itself is refused, in each spelling', () => {
   assert.equal(refuse({ 'check-url': 'http://192.0.2.9/', 'check-address': '127.0.0.1' }), undefined);
 });
 
+test('a unit that a resource has already is refused', () => {
+  const planner = new Planner({ cib: startProxy(), now });
+  const fillSecond = unit => planner.recipe({ name: 'stateless', values: { ...VALUES, id: 'second', unit } });
+
+  assert.match(fillSecond('haproxy.service').message, /^the resource proxy-unit has that unit already/);
+  assert.ok(fillSecond('nginx').ok);
+});
+
 test('the shell reads the number of nodes from its cluster', async context => {
   const { crm, takeOutput } = createBench(context);
   const words = Object.entries(VALUES).map(pair => pair.join('='));

@@ -30,7 +30,10 @@ const services = SERVICES.map(service => ({
   ),
 })).filter(({ faults }) => Object.keys(faults).length > 0);
 
-const RECIPE_LINES = Object.values(TEMPLATES).flatMap(({ text }) => text.replaceAll('\\\n', '').split('\n'));
+/** The options of `stateless` are unsafe for a service with data. */
+const RECIPE_LINES = Object.values(TEMPLATES)
+  .filter(template => template !== TEMPLATES.stateless)
+  .flatMap(({ text }) => text.replaceAll('\\\n', '').split('\n'));
 
 /** The meta attributes that the recipes give to the agent. One without a recipe gets what the manual advises. */
 function findRecipeOptions({ definition }: Service): string {

@@ -1,4 +1,4 @@
-/** HAProxy on node1 and node2 under one address, whatever program moves it. node3 has the client, and a backend that both proxies share. */
+/** HAProxy on node1 and node2 under one address, for the cluster or keepalived. node3 has the client, and a backend that both proxies share. */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Hosts, waitUntil } from './hosts.ts';

@@ -1,4 +1,4 @@
-/** The recipe `stateless` with a real HAProxy and a client: what must not move its address, and what must move it without a refusal. */
+/** The recipe `stateless` with a real HAProxy and a client: harmless work must not move the address, and a planned move must refuse no connection. */
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { formatCrash } from './cluster.ts';

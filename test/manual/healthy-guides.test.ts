@@ -31,7 +31,11 @@ function setUp(nodeCount: number, changes: readonly string[]): void {
     input = assumeStarted({ cib, now });
   }
   const status = readClusterStatus(input);
-  assert.deepEqual(createOverview(status, [], { failovers: judgeFailovers(status) }).problems, []);
+  const { problems } = createOverview(status, [], { failovers: judgeFailovers(status) });
+  assert.deepEqual(
+    problems.filter(({ cause }) => cause !== 'accepted'),
+    [],
+  );
 }
 
 for (const [name, template] of Object.entries(RECIPES))

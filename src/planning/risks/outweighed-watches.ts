@@ -22,7 +22,7 @@ interface Watch {
   readonly constraint: string;
   /** The top-level resource. */
   readonly service: string;
-  /** What a node loses when its test fails. */
+  /** The score that a node loses when its test fails. */
   readonly weight: number;
   /** Continues "a node that". */
   readonly fault: string;

@@ -8,6 +8,8 @@ import type { TemplateParameter } from './values.ts';
 export interface TargetCluster {
   /** Whether at most one side of a broken network has quorum. */
   readonly hasOneQuorum: boolean;
+  /** Returns the id of the resource that has this systemd unit. */
+  readonly findUnitOwner: (unit: string) => string | undefined;
   readonly findGatePlace: (service: string) => GatePlace | Failure;
 }
 
@@ -21,7 +23,7 @@ export interface Template {
   readonly category: string;
   readonly summary: string;
   /**
-   * What the administrator must do or accept, and the cluster cannot check. Each is plain text in whole sentences, which can be followed to
+   * Steps and limits for the administrator, which the cluster cannot check. Each is plain text in whole sentences, which can be followed to
    * the letter on a server with data. The help, the output, the forms and the reference show them.
    */
   readonly conditions?: readonly string[];

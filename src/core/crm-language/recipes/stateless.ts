@@ -43,6 +43,13 @@ function derive(
       `stateless cannot send its check to ${ip}, because a spare node does not have that address; use one that each node has, such as check-address=${isIpv4(ip) ? '127.0.0.1' : '::1'}`,
     );
 
+  // With two resources for one unit, the stop of either would be a failure of the other.
+  const owner = cluster?.findUnitOwner(values.get('unit') ?? '');
+  if (owner !== undefined)
+    return failWith(
+      `the resource ${owner} has that unit already; for a further address, run the recipe virtual-ip, and colocate it with the first address`,
+    );
+
   const familyValues = isIpv4(ip) ? IPV4_VALUES : IPV6_VALUES;
 
   // After a cut between two nodes without a witness, each would take the address.

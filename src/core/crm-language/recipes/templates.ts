@@ -10,6 +10,7 @@ import {
   type TargetCluster,
   type Template,
 } from './definition.ts';
+import { GATE } from './gate.ts';
 import * as types from './parameter-types.ts';
 import { STATELESS } from './stateless.ts';
 import { readValues } from './values.ts';
@@ -298,6 +299,7 @@ ${formatOwnAddress('reset-connections=true')}
 colocation {id}-ip-with-primary inf: {id}-ip {id}:Promoted
 order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   },
+  gate: GATE,
   libvirt: {
     category: 'Server',
     summary: 'a virtual machine of libvirt, with live migration',
