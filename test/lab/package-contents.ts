@@ -26,6 +26,7 @@ const OF_ALL = [
   `${OWN}/{alerts/${ALERTS},sbom.cdx.json,selinux/pacemaker-ts.cil,node_modules/node/bin/node}`,
   `${UNITS}/pacemaker-{check.service,check.timer,first-check.timer}`,
   `/usr/share/man/{man1/crm.1,man7/pacemaker-options.7,man8/${TOOLS}.8}.gz /usr/share/bash-completion/completions/${TOOLS}`,
+  '/usr/share/bash-completion/completions/crm.bash',
 ];
 
 const OF_ROLE: Readonly<Record<Role, readonly string[]>> = {
@@ -61,6 +62,7 @@ function listExpectedFiles(role: Role, format: Format): readonly string[] {
     ...OF_ALL,
     ...OF_ROLE[role],
     ...(format === 'rpm' ? OF_RPM : []),
+    `/usr/share/zsh/${format === 'rpm' ? 'site-functions' : 'vendor-completions'}/_crm`,
     `${documents}/{{README,ARCHITECTURE,CHANGELOG}.md,LICENSE,copyright,third-party-licenses}`,
   ];
   return [
