@@ -3,9 +3,16 @@ import type { ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import { type NodeName, stripInstanceNumber } from '../../core/model/names.ts';
-import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { findPrimitive, listFailedStops, listFailures, listPrimitives } from '../checkers/failures.ts';
+import { isAddressOf } from '../checkers/coverage.ts';
+import {
+  type Failure,
+  findPrimitive,
+  listFailedStops,
+  listFailures,
+  listPrimitives,
+} from '../checkers/failures.ts';
 import { isFailedResult } from '../checkers/operations.ts';
 import { isWorking } from '../checkers/outages.ts';
 import { compareWithGroundTruth } from '../checkers/settled.ts';
@@ -25,7 +32,18 @@ export interface Rest {
   readonly status: ClusterStatus;
   /** `SERVICE NODE` of each running service. */
   readonly copies: ReadonlySet<string>;
+  /** The addresses whose application, which has its own setting, does not run. */
+  readonly unusedAddresses: ReadonlySet<string>;
+  /**
+   * A failed stop suspends the work of an attempt or a recovery, which continues when that stop succeeds. Each service that this work has
+   * started has the rest in which the work began, or `undefined` if a fault or a request began it.
+   */
+  readonly suspended: ReadonlyMap<string, Rest | undefined>;
 }
+
+/** Returns the rest in which the present work on a service has begun. */
+export const findOrigin = (rest: Rest | undefined, service: string): Rest | undefined =>
+  rest?.suspended.has(service) ? rest.suspended.get(service) : rest;
 
 const isStaying = (node: SimNode): boolean =>
   isWorking(node) && node.supervisor?.process.state.controller.shutdown === undefined;
@@ -37,6 +55,9 @@ const isBlocked = (status: ClusterStatus, resource: string): boolean =>
   listPrimitives(status).some(
     ({ id, flags }) => flags.blocked && stripInstanceNumber(id) === stripInstanceNumber(resource),
   );
+
+const hasFailedStop = (failedStops: readonly Failure[], id: string): boolean =>
+  failedStops.some(({ resource }) => resource === stripInstanceNumber(id));
 
 /**
  * Separates the work of the healing from other work. The cluster is at rest when it has dealt with all faults and requests. Whatever it does
@@ -105,25 +126,38 @@ export class Rests extends Checker {
     );
     // After a failed stop, a service counts as active, whether it is or not. It does not count as running.
     const stuck = listFailedStops(status);
-    const isCertain = (id: string): boolean =>
-      stuck.every(({ resource }) => resource !== stripInstanceNumber(id));
+    const isCertain = (id: string): boolean => !hasFailedStop(stuck, id);
     if (awaitsExpiry || compareWithGroundTruth(world, status, isCertain).length > 0) return undefined;
-    const { truth } = world;
-    const isRunning = (id: string, name: string): boolean => {
-      const local = stuck.filter(({ node }) => node === name);
-      if (local.some(({ resource }) => resource === stripInstanceNumber(id))) return false;
-      return local.length === 0 || this.#settledCopies.includes(`${id} ${name}`);
-    };
-    const copies = truth
-      .services()
-      .flatMap(id =>
-        [...truth.activeOn(id).keys()].flatMap(name => (isRunning(id, name) ? `${id} ${name}` : [])),
-      );
-    if (stuck.length === 0) this.#settledCopies = copies;
-    // The attempt has not ended then. The members of a group that it has started may be stopped again.
-    const earlier = stuck.length > 0 ? this.#rest?.copies : undefined;
+
     world.note('the cluster is at rest');
-    return { since: world.now, status, copies: new Set(copies.filter(copy => earlier?.has(copy) ?? true)) };
+    return this.#describe(status, stuck);
+  }
+
+  #describe(status: ClusterStatus, stuck: readonly Failure[]): Rest {
+    const { truth, now } = this.#world;
+    const active = truth
+      .services()
+      .flatMap(id => [...truth.activeOn(id).keys()].map(node => ({ id, node, copy: `${id} ${node}` })));
+    if (stuck.length === 0) this.#settledCopies = active.map(({ copy }) => copy);
+
+    // Until a failed stop succeeds, the attempt has not ended. The members of a group that it has started may be stopped again.
+    const earlier = stuck.length > 0 ? this.#rest?.copies : undefined;
+    const running = active.filter(({ id, node, copy }) => {
+      const localStops = stuck.filter(failure => failure.node === node);
+      const isSettled = localStops.length === 0 || this.#settledCopies.includes(copy);
+      return !hasFailedStop(localStops, id) && isSettled && (earlier?.has(copy) ?? true);
+    });
+    const suspended = active.filter(entry => !running.includes(entry) && !hasFailedStop(stuck, entry.id));
+
+    const isDown = ({ id, activeOn }: ResourceStatus): boolean =>
+      activeOn.length === 0 || hasFailedStop(stuck, id);
+    return {
+      since: now,
+      status,
+      copies: new Set(running.map(({ copy }) => copy)),
+      unusedAddresses: new Set(truth.services().filter(id => isAddressOf(status, id, isDown))),
+      suspended: new Map(suspended.map(({ id }) => [id, findOrigin(this.#rest, id)])),
+    };
   }
 
   #disturb(): void {

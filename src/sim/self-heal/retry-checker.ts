@@ -1,16 +1,16 @@
 import { stripInstanceNumber } from '../../core/model/names.ts';
-import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status.ts';
+import type { NodeStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { Families } from '../../core/transition/families.ts';
 import { childrenNamed } from '../../core/xml/element.ts';
-import { isAddressOfDownService, isCovered } from '../checkers/coverage.ts';
+import { isCovered } from '../checkers/coverage.ts';
 import { findPrimitive, listFailures, listFinalFailures, listPrimitives } from '../checkers/failures.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import { readCibOfDc } from '../world/dc.ts';
 import { GUEST_BUNDLE } from '../world/remote/settings.ts';
 import type { World } from '../world/world.ts';
-import type { Rest, Rests } from './rests.ts';
+import { findOrigin, type Rest, type Rests } from './rests.ts';
 
 const INTERRUPTIONS = ['stop', 'demote', 'migrate_to'];
 
@@ -22,8 +22,7 @@ const isProbe = ({ action, parameters }: AgentRun): boolean =>
  *
  * 1. `healing-stop`: it stops, demotes or migrates no service that was running, and fences no node. An address does not run a
  *    service while the application of its group, which has its own setting, is down.
- * 2. `retry-probe`: it starts a failed service only after new probes on all nodes that do not run it. The move of a running
- *    service is no such start: the first rule judges it.
+ * 2. `retry-probe`: it starts a failed service only after new probes on all nodes that do not run it.
  * 3. `forbidden-retry`: it does not touch a service that a person has stopped or unmanaged, and starts none whose failure is final,
  *    or that `self-heal` does not cover.
  */
@@ -53,13 +52,13 @@ export class RetryChecker extends Checker {
     const rest = this.#rests.last;
     if (rest === undefined) return;
     if (action === 'start' || action === 'promote' || isProbe(run)) this.#checkPermission(run, rest);
-    if (action === 'start') this.#checkProbes(run, rest);
+    const origin = findOrigin(rest, service);
+    if (action === 'start' && origin !== undefined) this.#checkProbes(run, origin);
     if (!INTERRUPTIONS.includes(action)) return;
     const world = this.#world;
     const isRunning =
       rest.copies.has(`${service} ${node}`) && world.truth.roleOn(service, node) !== undefined;
-    if (!isRunning || isAddressOfDownService(this.#readPresentStatus(rest), service))
-      world.verdicts.judge('healing-stop');
+    if (!isRunning || rest.unusedAddresses.has(service)) world.verdicts.judge('healing-stop');
     else if (this.#isPrimaryOutscored(service, rest)) world.verdicts.excuse('outscored-primary');
     else
       world.fail(
@@ -68,15 +67,9 @@ export class RetryChecker extends Checker {
       );
   }
 
-  /** The status of the rest has an application as active whose failed stop has succeeded since. */
-  #readPresentStatus({ status }: Rest): ClusterStatus {
-    return readClusterStatus({ cib: readCibOfDc(this.#world) ?? status.cib, now: status.now });
-  }
-
   /** In the family of the service, an agent has given a replica its first promotion score, and that is above the primary's. */
-  #isPrimaryOutscored(service: string, rest: Rest): boolean {
-    const { status } = rest;
-    const { nodes } = this.#readPresentStatus(rest);
+  #isPrimaryOutscored(service: string, { status }: Rest): boolean {
+    const { nodes } = readClusterStatus({ cib: readCibOfDc(this.#world) ?? status.cib, now: status.now });
     const families = new Families(childrenNamed(status.cib, 'configuration'));
     return listPrimitives(status).some(({ id, role, activeOn: [primary] }) => {
       if (role !== 'Promoted' || families.of(id) !== families.of(service)) return false;
@@ -120,11 +113,6 @@ export class RetryChecker extends Checker {
     );
     if (!hasFailed) return;
     const primitive = findPrimitive(status, service);
-    const hosts = new Set<string>(this.#world.truth.activeOn(service).keys());
-    const isMoving =
-      primitive?.flags.failed === false &&
-      primitive.activeOn.some(({ name }) => name !== node && !hosts.has(name));
-    if (isMoving) return;
     // The service of a bundle exists only in its containers. A machine runs only on members, and the scheduler probes no other guest.
     const isMachine = primitive?.launched.length !== 0;
     const canRun = ({ kind, name }: NodeStatus): boolean => {
