@@ -93,7 +93,9 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/rpm-managers': { needs: [RPM] },
   'lab/spare-node': { minutes: 12, runsAlone: true },
   'lab/stalls': { minutes: 15 },
+  'lab/stateless': { minutes: 10 },
   'lab/two-sites': { needs: [DEBIAN_13], minutes: 15 },
+  'lab/uutils': { needs: [DEBIAN_13], minutes: 8 },
 };
 
 function createLabJob(
@@ -225,6 +227,7 @@ export function listReleaseJobs(firstSeed: number): readonly ReleaseJob[] {
     createFigure('outages', 'beside-pacemaker.ts --outages', 36),
     createFigure('commands', 'beside-pacemaker.ts --small --rest 35', 4),
     createFigure('costs', 'beside-pacemaker.ts --costs --hosts 4 --resources 400 --rounds 3', 4),
+    createFigure('keepalived', 'beside-keepalived.ts', 60),
     // With 100 resources on two slow cores, Pacemaker kills its own busy CIB manager, and the node is fenced.
     createFigure('eight-hosts', 'beside-pacemaker.ts --hosts 8 --resources 50', 10),
   ];
