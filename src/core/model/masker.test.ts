@@ -22,6 +22,9 @@ for (const [text, expected] of [
   ['with passwd=&quot;plum pie&quot; a=1', 'with passwd=****** a=1'],
   ['<nvpair name="passwd" value="plum pie"/>', '<nvpair name="passwd" value="******"/>'],
   ['<nvpair value="plum pie" name="passwd"/>', '<nvpair value="******" name="passwd"/>'],
+  ['got http://shop/up?key=plum&full=1', 'got http://shop/up?key=******&full=1'],
+  ['GET /up?full=1&amp;X-Amz-Signature=plum', 'GET /up?full=1&amp;X-Amz-Signature=******'],
+  ['got https://shop/up?code=plum&sig=pie', 'got https://shop/up?code=******&sig=******'],
   ['pg://shop:plum@db is down', 'pg://shop:******@db is down'],
 ])
   test(`the masker hides the secret in ${JSON.stringify(text)}`, () => {
@@ -34,6 +37,7 @@ for (const text of [
   'cannot load certificate key "/etc/ssl/shop.key": No such file or directory',
   'cannot read the password file /etc/shop/login',
   'cp: /etc/passwd: Permission denied',
+  'GET /up?monkey=1&zip_code=2 fails',
   'password authentication failed for user shop',
 ])
   test(`the masker keeps "${text}"`, () => {

@@ -15,9 +15,13 @@ const SECRET_ENDINGS = 'pass|pwd|psk|kg';
 const KEY =
   '(pass|password|passwd|passphrase|requirepass|masterauth|pwd|psk|secret|token|(api|access|private|auth|shared|secret)[_-]?key)';
 
+/** In the query of a URL, these short names are secrets, too: `?key=`, `&sig=`, `?X-Amz-Signature=`. */
+const QUERY_KEY = '[?&](amp;)?(auth|code|([A-Za-z0-9_.-]*[_.-])?(key|sig|signature|credential|jwt|hmac))=';
+
 /** The text before a password inside another value: in mount options, connection strings, arguments and HTTP headers. */
 const SECRET_PREFIXES = [
   `${KEY}=`,
+  QUERY_KEY,
   `--${KEY} +`,
   'authorization: *((bearer|basic|token|apikey|splunk|geniekey|digest|negotiate|oauth) +(token=)?)?',
   '(-token|-secret|api-?key): +',
@@ -130,7 +134,7 @@ function createNameRules(otherNames: readonly string[]): { anyName: RegExp; rule
   const words = [SECRET_WORDS, ...otherNames].join('|');
   const part = String.raw`[\w.#-]{0,80}`;
   return {
-    anyName: new RegExp(`${words}|${SECRET_ENDINGS}|bearer|://`, 'i'),
+    anyName: new RegExp(`${words}|${SECRET_ENDINGS}|bearer|://|${QUERY_KEY}`, 'i'),
     rules: listNameRules(`(?:${part}(?:${words})${part}|(?:${part}[_.#-])?(?:${SECRET_ENDINGS}))`),
   };
 }
