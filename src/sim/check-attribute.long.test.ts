@@ -104,7 +104,12 @@ const DISTURBANCES: Readonly<Record<string, (cluster: HealingCluster, node: stri
       cluster.run(15_000);
       assert.equal(readValues(cluster)[NODES.indexOf(node)], undefined);
       cluster.node(node).endExecutor();
+      // On a real host, pacemakerd is ready before Corosync has found the other nodes.
+      cluster.world.network.partition(NODES.map(name => Number(name === node)));
+      cluster.run(10_000);
       cluster.node(node).startSupervisor();
+      cluster.run(1000);
+      cluster.world.network.heal();
       cluster.run(MINUTE, hasJoined);
       cluster.run(1000);
     }),

@@ -139,8 +139,8 @@ export interface LocalState {
   readonly sentOptions: ExecutorOptionTable | undefined;
   /** By resource; see `node/check-attributes.ts`. */
   readonly checkVerdicts: ReadonlyMap<string, CheckVerdict>;
-  /** By attribute: the verdict that was last sent to the attribute manager, and when the CIB should have it. */
-  readonly sentVerdicts: ReadonlyMap<string, CheckVerdict & { readonly dueAt: Instant }>;
+  /** By attribute. */
+  readonly sentVerdicts: ReadonlyMap<string, SentVerdict>;
   /** The entries of `running` for which the executor has had the request `interrupt-start`. */
   readonly interruptedStarts: readonly ExecutorAction[];
   /** Absent until the first listing was compared with the CIB. */
@@ -179,6 +179,14 @@ export interface LocalState {
   readonly unsavedResults: readonly number[];
   /** When to compare the history in the CIB with `history`, and to rewrite it if they differ. */
   readonly rewriteAt: Instant | undefined;
+}
+
+/** The verdict that the attribute manager has got last. */
+interface SentVerdict extends CheckVerdict {
+  /** The join of this node at that time. */
+  readonly join: LocalJoin | undefined;
+  /** When the CIB should have the value. */
+  readonly dueAt: Instant;
 }
 
 interface MetadataRequest {

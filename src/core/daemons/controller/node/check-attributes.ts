@@ -2,7 +2,7 @@
  * Writes the verdicts of the executor (`executor/check-verdicts.ts`) as the node attributes of `check-attribute`. Invariants:
  *
  * 1. An attribute is 1 if a resource that names it serves on the node. Without any verdict, it keeps its value.
- * 2. A value that does not reach the CIB, or is deleted there, is sent again.
+ * 2. A value that does not reach the CIB, or is deleted there, is sent again: after a time, and at each step of a join.
  * 3. An attribute that no resource names any more is deleted.
  */
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
@@ -77,16 +77,19 @@ function updateAttributesOfNode(turn: Turn): void {
 
 function sendVerdict(turn: Turn, verdict: CheckVerdict): void {
   const { attribute: name, serves, dampeningMs } = verdict;
-  const { sentVerdicts } = turn.state.local;
+  const { join, local } = turn.state;
+  const { sentVerdicts } = local;
   const value = serves ? '1' : '0';
 
   const sent = sentVerdicts.get(name);
   const isSent = sent?.serves === serves && sent.dampeningMs === dampeningMs;
-  if (isSent && (readValue(turn, name) === value || turn.env.now < sent.dueAt)) return;
+  // A `pacemakerd` that has just started is alone at first. What it has sent then is dropped when it meets its peers.
+  const isInFlight = isSent && sent.join === join && turn.env.now < sent.dueAt;
+  if (isInFlight || (isSent && readValue(turn, name) === value)) return;
 
   sendValue(turn, { name, value, dampeningMs });
   const dueAt = addDuration(turn.env.now, milliseconds(dampeningMs + WRITE_TIME));
-  updateLocal(turn, { sentVerdicts: withEntry(sentVerdicts, name, { ...verdict, dueAt }) });
+  updateLocal(turn, { sentVerdicts: withEntry(sentVerdicts, name, { ...verdict, join, dueAt }) });
 }
 
 function sendValue({ effects, env }: Turn, fields: Omit<CheckValue, 'kind' | 'node'>): void {
