@@ -13,7 +13,7 @@
 import type { Random } from '../../core/base/random.ts';
 import { createOverview } from '../../core/health/overview.ts';
 import { type CheckedCopy, listCheckedCopies } from '../../core/health/serving.ts';
-import type { ExecutorReply, ExecutorResult } from '../../core/messages/executor.ts';
+import type { ExecutorListing, ExecutorReply, ExecutorResult } from '../../core/messages/executor.ts';
 import { type NodeName, nodeName, stripInstanceNumber } from '../../core/model/names.ts';
 import { type CheckVerdict, MAX_BAD_OUTCOMES, type UrlAnswer } from '../../core/model/url-check.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -78,6 +78,7 @@ export class UrlChecker extends Checker {
 
   override executorReplied(sender: NodeName, reply: ExecutorReply): void {
     if (reply.kind === 'result' && isFailedByCheck(reply.result)) this.#judgeRestart(sender, reply.result);
+    if (reply.kind === 'listed') this.#adoptListing(sender, reply);
     if (reply.kind !== 'check') return;
 
     const [service, node] = [this.#world.serviceOf(reply.resource), nodeName(reply.node ?? sender)];
@@ -93,6 +94,19 @@ export class UrlChecker extends Checker {
     if (badCount < MAX_BAD_OUTCOMES)
       this.#fail(`${place} is reported as not serving after ${badCount} bad outcomes`);
     this.#world.verdicts.judge('url-check');
+  }
+
+  /** An executor sends no changes while `pacemakerd` is absent. */
+  #adoptListing(sender: NodeName, listing: ExecutorListing): void {
+    for (const { node, verdicts = [], checks = [] } of [
+      { ...listing, node: sender },
+      ...(listing.connections ?? []),
+    ]) {
+      const formatPlace = (resource: string): string => `${this.#world.serviceOf(resource)} ${node}`;
+      for (const [resource, { serves }] of verdicts) this.#verdicts.set(formatPlace(resource), serves);
+      for (const [resource, { state }] of checks)
+        if (state === 'not-serving') this.#notServing.add(formatPlace(resource));
+    }
   }
 
   /** Counts the good or the bad ones among the last outcomes. */

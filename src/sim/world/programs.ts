@@ -35,6 +35,7 @@ export class Programs {
     readonly until: number;
     readonly processes: ReadonlyMap<NodeName, number>;
   })[] = [];
+  readonly #lastRequests = new Map<string, object>();
 
   constructor(world: World) {
     this.#world = world;
@@ -51,10 +52,15 @@ export class Programs {
 
   /** Returns the outcomes of the request, as `host/executor/request-url.ts` would report them. */
   request(service: string, node: NodeName, { timeoutMs, waitMs }: UrlRequest): readonly Outcome[] {
+    // An executor ignores the outcomes of a request that it has replaced, so the checkers must not count them.
+    const [place, token] = [`${service} ${node}`, {}];
+    this.#lastRequests.set(place, token);
+
     const createOutcome = (delay: number, answer: UrlAnswer, isLate = false): Outcome => ({
       delay,
       deliver: () => {
-        this.#world.notifyCheckers(checker => checker.urlAnswered(service, node, answer, isLate));
+        if (this.#lastRequests.get(place) === token)
+          this.#world.notifyCheckers(checker => checker.urlAnswered(service, node, answer, isLate));
         return answer;
       },
     });
