@@ -1,4 +1,4 @@
-/** A cluster of 0.6.0 is upgraded in the middle of attempts and with a brake, and goes back. */
+/** A cluster of 0.7.0 is upgraded in the middle of attempts and with a brake, and goes back. */
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
@@ -30,6 +30,8 @@ primitive broken ocf:heartbeat:Broken
 location broken-home broken rule -inf: #uname ne node3`;
 
 const BRAKE = /broken does not start on node3/;
+const ATTEMPTS = /site is tried again/;
+const NO_ATTEMPTS = /wiki is not tried again, because wiki may hold data/;
 
 const awaitStatus = (hosts: Hosts, pattern: RegExp): Promise<void> =>
   waitUntil(
@@ -38,8 +40,8 @@ const awaitStatus = (hosts: Hosts, pattern: RegExp): Promise<void> =>
     SLOW_MS,
   );
 
-testOnHosts('attempts and a brake outlast an upgrade from 0.6.0, and the way back', 3, async hosts => {
-  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.6.0'));
+testOnHosts('attempts and a brake outlast an upgrade from 0.7.0, and the way back', 3, async hosts => {
+  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.7.0'));
   const newPackage = buildPresentPackage(hosts);
   const cluster = new Cluster(hosts);
   await cluster.start(oldPackage);
@@ -49,8 +51,7 @@ testOnHosts('attempts and a brake outlast an upgrade from 0.6.0, and the way bac
     'chmod +x /usr/lib/ocf/resource.d/heartbeat/Broken; touch /etc/refuse; systemctl daemon-reload',
   );
   await hosts.execute('node1', `/usr/bin/crm -F configure load update - <<'END'\n${CONFIGURATION}\nEND`);
-  for (const pattern of [BRAKE, /site is tried again/, /wiki is tried again/])
-    await awaitStatus(hosts, pattern);
+  for (const pattern of [BRAKE, ATTEMPTS, NO_ATTEMPTS]) await awaitStatus(hosts, pattern);
   await cluster.waitUntilOnline();
   const readSteadyRun = () => hosts.execute('node1', 'systemctl show -P InvocationID steady');
   const steadyRun = await readSteadyRun();
@@ -65,9 +66,8 @@ testOnHosts('attempts and a brake outlast an upgrade from 0.6.0, and the way bac
     return output;
   };
 
-  assert.match(await install(newPackage), /no self-heal of their own:\n\n {2}steady\n {2}wiki\n\n/);
-  await awaitStatus(hosts, /wiki is not tried again, because wiki may hold data/);
-  await awaitStatus(hosts, /site is tried again/);
+  assert.doesNotMatch(await install(newPackage), /no self-heal of their own/);
+  for (const pattern of [ATTEMPTS, NO_ATTEMPTS]) await awaitStatus(hosts, pattern);
 
   await install(oldPackage);
   await hosts.executeOnAll('rm /etc/refuse');

@@ -1,4 +1,4 @@
-/** Upgrades from the package 0.6.0, which is built from git, to the package of this tree. */
+/** Upgrades from the package 0.7.0, which is built from git, to the package of this tree. */
 
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
@@ -10,9 +10,16 @@ import { ScriptedServices } from './scripted-services.ts';
 import { settle, upgradeHost } from './upgrade-host.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
-/** The web server runs on node1, `db` on node2. */
+const CHECK_URL = 'http://localhost:8080/';
+
+const waitUntilServing = (hosts: Hosts): Promise<void> =>
+  waitUntil('the URL check serves', () =>
+    hosts.succeeds('node1', `cibadmin -Q -o status | grep -q 'check="serves"'`),
+  );
+
+/** The web server runs on node1 with a URL check, `db` on node2. */
 async function startOldCluster(hosts: Hosts) {
-  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.6.0'));
+  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.7.0'));
   const newPackage = buildPresentPackage(hosts);
   const cluster = new Cluster(hosts);
   await cluster.start(oldPackage);
@@ -22,6 +29,7 @@ async function startOldCluster(hosts: Hosts) {
   await hosts.execute(
     'node1',
     `cibadmin -C -o constraints -X '<rsc_location id="web-location" rsc="web" node="node1" score="INFINITY"/>' &&
+     crm_resource -r web --meta -p check-url -v ${CHECK_URL} && crm_resource -r web --meta -p check-restart -v 20s &&
      crm_attribute -t rsc_defaults -n self-heal -v true &&
      crm_attribute -t rsc_defaults -n resource-stickiness -v 1000 && attrd_updater -n pingd -U 100`,
   );
@@ -29,6 +37,7 @@ async function startOldCluster(hosts: Hosts) {
   await services.waitUntilActive('db', { on: 'node2' });
   await settle(hosts, 'node1');
   assert.equal(await cluster.findNodeOf('web'), 'node1');
+  await waitUntilServing(hosts);
   return { cluster, services, oldPackage, upgrade: (host: string) => upgradeHost(hosts, host, newPackage) };
 }
 
@@ -52,6 +61,7 @@ for (const count of [3, 2]) {
         const before = [services.readOperations(), await readConfiguration(hosts, host)];
         await upgrade(host);
         await cluster.waitUntilOnline();
+        await waitUntilServing(hosts);
         assert.deepEqual([services.readOperations(), await readConfiguration(hosts, host)], before);
       };
 
@@ -120,27 +130,34 @@ testOnHosts('an upgrade during a live migration lets it complete', 2, async host
 });
 
 testOnHosts(
-  'two hosts go back to 0.6.0 without a restart of a service, and can still fail over',
+  'two hosts go back to 0.7.0 without a restart of a service, and can still fail over',
   2,
   async hosts => {
     const { cluster, services, oldPackage, upgrade } = await startOldCluster(hosts);
+    const readWebProcess = () => hosts.execute('node1', 'systemctl show -P InvocationID web');
+    const webProcess = await readWebProcess();
     for (const host of hosts.names) await upgrade(host);
     // This release writes all kinds of its files.
     await services.add('new', { host: 'node2' });
     await services.waitUntilActive('new');
     await hosts.execute(
       'node1',
-      'crm export /root/cluster.crm && crm apply /root/cluster.crm && attrd_updater -n pingd -U 200',
+      'crm resource meta web set check-attribute web-serves && crm export /root/cluster.crm && crm apply /root/cluster.crm && attrd_updater -n pingd -U 200',
+    );
+    await waitUntil('web has its attribute', () =>
+      hosts.succeeds('node1', `attrd_updater -Q -n web-serves | grep -q 'value="1"'`),
     );
     await settle(hosts, 'node1');
     const before = [services.readOperations(), await readConfiguration(hosts, 'node1')];
     for (const host of hosts.names) {
       await upgradeHost(hosts, host, oldPackage);
       await cluster.waitUntilOnline();
+      await waitUntilServing(hosts);
       assert.deepEqual([services.readOperations(), await readConfiguration(hosts, host)], before);
       assert.equal(await hosts.execute(host, 'find /run/crm /run/resource-agents -path "*+refused/*"'), '');
     }
     assert.match(await hosts.execute('node2', 'attrd_updater -Q -n pingd -N node1'), /value="200"/);
+    assert.equal(await readWebProcess(), webProcess);
     await hosts.execute('node1', 'crm apply --check /root/cluster.crm && crm history story');
     await hosts.control('kill', 'node2');
     await services.waitUntilActive('new', { on: 'node1' });
@@ -160,7 +177,7 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
   await services.waitUntilActive('db', { on: 'node1' });
   await settle(hosts, 'node1');
   const operations = services.readOperations();
-  // From 0.6.0, and then from this release.
+  // From 0.7.0, and then from this release.
   for (let round = 0; round < 2; round += 1) {
     await upgrade('node1');
     assert.equal(await hosts.execute('node1', 'crm_ticket -t site -G granted'), 'true\n');
@@ -189,7 +206,7 @@ testOnHosts(
 
 testWithRemotes(
   'the service of a remote node continues through the upgrades of its holders, and handovers between the releases',
-  { kind: 'ours', members: 2, remotes: 1, release: '0.6.0' },
+  { kind: 'ours', members: 2, remotes: 1, release: '0.7.0' },
   async cluster => {
     const { hosts, services } = cluster;
     const packageFile = buildPresentPackage(hosts);
@@ -197,11 +214,17 @@ testWithRemotes(
       await cluster.run(`crm resource move node3 ${holder}`);
       await cluster.settle();
       assert.equal(await cluster.findNodeOf('node3'), holder);
+      await waitUntilServing(hosts);
     };
     await cluster.configure(`primitive node3 ocf:pacemaker:remote op monitor interval=10s
 location holder node3 100: node1
 ${cluster.formatService('db', 'node3')}`);
     await services.waitUntilActive('db', { on: 'node3' });
+    await hosts.execute('node3', 'systemd-run python3 -m http.server --directory /srv 8080');
+    await cluster.run(
+      `crm resource meta db set check-url ${CHECK_URL}; crm resource meta db set check-restart 20s`,
+    );
+    await waitUntilServing(hosts);
     await cluster.settle();
     const events = cluster.watch();
     await upgradeHost(hosts, 'node1', packageFile);
