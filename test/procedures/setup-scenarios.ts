@@ -83,7 +83,7 @@ const isNew = (cluster: ModelCluster) =>
 /** Two nodes and a witness, which fence by watchdog. */
 const WITNESS = { count: 2, options: { hasDevice: true, ...WATCHDOG } };
 const hasFastTimes = (cluster: ModelCluster) =>
-  allHave(cluster, 'sync_timeout: 5000') && hasSbd(/TIMEOUT=10/)(cluster) && areAllOnline(cluster);
+  allHave(cluster, 'sync_timeout: 5000') && hasSbd(/TIMEOUT=10/)(cluster);
 
 function useFastTimes(cluster: ModelCluster): void {
   for (const host of cluster.members) {

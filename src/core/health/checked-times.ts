@@ -1,4 +1,4 @@
-/** The unsafe times among those that the nodes have stored with their checks. The wait for a watchdog is that of the present CIB. */
+/** Judges the times in the stored checks of the nodes. The present CIB gives the wait for a watchdog. */
 
 import { isFencedByWatchdog, readWatchdogOption } from '../scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';

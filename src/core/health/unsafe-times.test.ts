@@ -37,7 +37,7 @@ test('a longer wait, or none, makes up for a short watchdog', () => {
   assert.equal(judge({ ...FAST, watchdogMs: 6000 }, 0), '');
 });
 
-test('the watchdog must outlast sync_timeout, whatever the wait is', () => {
+test('the watchdog must outlast sync_timeout, with any wait', () => {
   for (const waitMs of [0, 300_000])
     assert.match(judge({ ...DEFAULT, watchdogMs: 30_000 }, waitMs), /can reset itself while it waits/);
 });

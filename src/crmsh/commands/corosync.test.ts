@@ -96,6 +96,13 @@ test('add-node needs an address for each link; del-node accepts a name or an add
   assert.equal(read('node2'), TEXT);
 });
 
+test('add-node deletes a consensus that is too short for three nodes', async () => {
+  const { crm, read } = createBench();
+  assert.ok(await crm('set', 'totem.consensus', '600'));
+  assert.ok(await crm('add-node', '10.0.0.3', '10.0.1.3', 'node3'));
+  assert.doesNotMatch(read('node2') ?? '', /consensus/);
+});
+
 test('push copies the file to the other nodes, and reports those that fail', async () => {
   const { crm, hosts, read, takeErrors } = createBench((_, { operation }) => (operation ? undefined : ''));
   assert.ok(await crm('push'), takeErrors());

@@ -16,6 +16,7 @@ import {
   formatDocument,
   type Section,
 } from '../../core/corosync/document.ts';
+import { deleteShortConsensus } from '../../core/corosync/timing.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { readHostFile, writeHostFile } from '../../system/ssh/host-files.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
@@ -247,7 +248,7 @@ async function addNodeEntry(session: Session, words: readonly string[]): Promise
     name,
     addresses: new Map(linkNumbers.map((link, index) => [link, addresses[index] ?? ''])),
   };
-  return saveConfiguration(session, addNode(document, node));
+  return saveConfiguration(session, deleteShortConsensus(addNode(document, node)));
 }
 
 async function removeNodeEntry(session: Session, words: readonly string[]): Promise<boolean> {
