@@ -44,6 +44,7 @@ import {
 } from './server.ts';
 import { HANG_REASON, isHung, recordSilence } from './silence.ts';
 import { observeStandby, setSource, tendStandby } from './standby.ts';
+import { listCandidates } from './standby-choice.ts';
 import { describeLostTablespace, rememberTablespaces } from './tablespaces.ts';
 
 /** An announced stop that has not happened by then was cancelled. */
@@ -63,6 +64,10 @@ function findDiskFault({ instance }: Context): string | undefined {
   const folder = findFullFolder(instance);
   return folder === undefined ? describeLostTablespace(instance) : `the disk of ${folder} is full`;
 }
+
+/** The nodes on which the present transition performs this operation. */
+const listPlannedNodes = ({ readMeta }: Context, operation: string): readonly string[] =>
+  readMeta(`notify_${operation}_uname`).match(/\S+/g) ?? [];
 
 const isPromoted = ({ run }: Context): boolean => run.state?.generation !== undefined;
 
@@ -222,11 +227,37 @@ async function promote(context: Context): Promise<number> {
   return OCF.ok;
 }
 
+/** Whether a demotion may leave the restart of the server, for which the clients would wait, to the next monitor. */
+async function mayStartLater(context: Context): Promise<boolean> {
+  const { instance, cluster, node } = context;
+  // After work by hand, only the start finds commits that the successor can lack.
+  if (!isPromoted(context) || !usesAgentSettings(context)) return false;
+  if (listPlannedNodes(context, 'stop').includes(node)) return true;
+
+  // Any other node is refused, and this one is then promoted again.
+  const reading = await cluster.read();
+  const [successor] = listPlannedNodes(context, 'promote');
+  if (successor === undefined || successor !== reading.record?.standby) return false;
+
+  // Without a further standby, the successor would commit to one disk for longer.
+  return listCandidates(context, reading, readServerFacts(instance, 2000)).some(name => name !== successor);
+}
+
+async function stopUntilMonitor(context: Context): Promise<number> {
+  await shutDown(context);
+  // The successor reads from the report whether this copy owes WAL to the archive.
+  await attempt(() => setAsideUnarchived(context.instance));
+  context.run.update({ expectsServer: false });
+  await publishStop(context);
+  return OCF.ok;
+}
+
 /** A primary becomes a standby only by a restart. After a failure, a stop follows in its place. */
 async function demote(context: Context): Promise<number> {
   const { instance } = context;
   await killIfHung(context);
   if (findPostmaster(instance) === undefined || findDiskFault(context) !== undefined) return stop(context);
+  if (await mayStartLater(context).catch(() => false)) return stopUntilMonitor(context);
   if (isPromoted(context) || !hasStandbySignal(instance)) await shutDown(context);
   return start(context);
 }
@@ -273,7 +304,7 @@ async function tendInMonitor(context: Context, { isProbe }: { readonly isProbe: 
   return isPromoted(context) ? OCF.runningPromoted : OCF.ok;
 }
 
-/** After a repair, with or without success. */
+/** After a repair, with or without success, and after a demotion that has started no server. */
 async function resume(context: Context): Promise<void> {
   const { run, instance, cluster } = context;
   await endRepair(context);
@@ -297,8 +328,7 @@ async function findFailure(context: Context, isPrimary: boolean): Promise<string
 async function notify(context: Context): Promise<number> {
   const { run, instance, readMeta } = context;
   const event = `${readMeta('notify_type')}-${readMeta('notify_operation')}`;
-  const listNodes = (operation: string): readonly string[] =>
-    readMeta(`notify_${operation}_uname`).match(/\S+/g) ?? [];
+  const listNodes = (operation: string): readonly string[] => listPlannedNodes(context, operation);
   const postmaster = findPostmaster(instance);
   if (!run.state?.expectsServer || postmaster === undefined || !usesAgentSettings(context)) return OCF.ok;
   if (!isPromoted(context)) {

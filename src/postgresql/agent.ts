@@ -163,7 +163,8 @@ async function runCommand(name: string, environment: Environment): Promise<numbe
   } else if (name === 'setup') {
     const { performSetup } = await import('./setup.ts');
     process.stdout.write(JSON.stringify(await performSetup(JSON.parse(readFileSync(0, 'utf8')))));
-  } else if (name === 'resident') await serveMonitors(variables => performAction('monitor', variables));
+  } else if (name === 'resident')
+    await serveMonitors((variables, action) => performAction(action, variables));
   else return performInOwnProcess(name, environment);
   return OCF.ok;
 }

@@ -122,7 +122,7 @@ const isSocket = ({ host }: Place): boolean => host.startsWith('/');
 
 const openSocket = ({ host, port }: Place) => connect(join(host, `.s.PGSQL.${port}`)).on('error', () => {});
 
-/** The server takes the effective user of this process for the one who logs in. */
+/** The server authenticates the effective user of this process. */
 function runStatements(login: Login, statements: readonly string[], deadline: number): string {
   // Node.js connects a local socket before it returns, but has no public name for its descriptor.
   const socket = openSocket(login);

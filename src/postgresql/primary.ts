@@ -26,7 +26,7 @@ import { claimTimeline } from './outside-run.ts';
 import { findOwnAddress } from './own-address.ts';
 import { waitUntil } from './programs.ts';
 import { endRecovery } from './promotion.ts';
-import { dropCopySlots, query, readServerFacts, type ServerFacts } from './queries.ts';
+import { dropCopySlots, query, readRows, readServerFacts, type ServerFacts } from './queries.ts';
 import { moveMark } from './reports.ts';
 import { findPostmaster, reloadServer } from './server.ts';
 import {
@@ -86,7 +86,7 @@ async function setAwaited(context: Context, awaited: string | undefined): Promis
   writeSettings(context, { awaited });
   reloadServer(instance);
   const isApplied = () =>
-    query(instance, 'SHOW synchronous_standby_names').trim() === formatStandbyNames(context, awaited);
+    readRows(instance, 'SHOW synchronous_standby_names').trim() === formatStandbyNames(context, awaited);
   if (findPostmaster(instance)?.isReady && !(await waitUntil(isApplied, 2000)))
     throw new Error('PostgreSQL does not reload its settings, so commits can wait: correct postgresql.conf');
 }

@@ -6,7 +6,7 @@ import type { Instance } from './instance.ts';
 import { attempt, log } from './log.ts';
 import { addAccepted, createStamp } from './manual-work.ts';
 import { runProgram, waitUntil } from './programs.ts';
-import { query, readServerFacts } from './queries.ts';
+import { query, readRows, readServerFacts } from './queries.ts';
 import { findPostmaster } from './server.ts';
 import { takeOverArchive } from './wal-consumers.ts';
 
@@ -43,7 +43,7 @@ export async function endRecovery(context: Context): Promise<void> {
     if (findPostmaster(instance)?.isReady === false) return false;
     if (performance.now() > endOfPatience) endBlockingQueries(instance, timeoutMs);
     // `IDENTIFY_SYSTEM` has no valid timeline in a connection from before the promotion.
-    return query(instance, 'SELECT pg_is_in_recovery()', timeoutMs).trim() === 'f';
+    return readRows(instance, 'SELECT pg_is_in_recovery()', timeoutMs).trim() === 'f';
   };
   if (!(await waitUntil(isPromoted, timeoutMs))) throw new Error('PostgreSQL has not ended its recovery');
   run.delete('stamp');

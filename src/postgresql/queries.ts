@@ -122,7 +122,7 @@ export interface ServerFacts {
   readonly pageBytes: number;
 }
 
-/** Only `IDENTIFY_SYSTEM` has the present timeline of a standby. */
+/** Only `IDENTIFY_SYSTEM` has the present timeline of a standby. A view costs a new session more than its functions do. */
 const FACTS = `SELECT jsonb_build_object(
   'isStandby', pg_is_in_recovery(),
   'replayed', pg_last_wal_replay_lsn() - '0/0',
@@ -131,8 +131,8 @@ const FACTS = `SELECT jsonb_build_object(
   'received', coalesce(pg_last_wal_receive_lsn() - '0/0', 0),
   'recoveryWait', (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'),
   'checkpointer', (SELECT jsonb_build_object('pid', pid, 'wait', wait_event) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'),
-  'senders', ARRAY(SELECT jsonb_build_object('name', application_name, 'state', state, 'flushed', flush_lsn - '0/0',
-    'isSynchronous', sync_priority > 0) FROM pg_stat_replication),
+  'senders', ARRAY(SELECT jsonb_build_object('name', (pg_stat_get_activity(pid)).application_name, 'state', state,
+    'flushed', flush_lsn - '0/0', 'isSynchronous', sync_priority > 0) FROM pg_stat_get_wal_senders()),
   'idleSlots', ARRAY(SELECT jsonb_build_object('name', slot_name, 'holdsWal', restart_lsn IS NOT NULL,
     'holdsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)
     FROM pg_get_replication_slots() WHERE NOT active),
@@ -149,12 +149,17 @@ const FACTS = `SELECT jsonb_build_object(
   'pageBytes', current_setting('wal_block_size')::int);
 IDENTIFY_SYSTEM;`;
 
-export function readServerFacts(instance: Instance, timeoutMs = QUERY_TIMEOUT_MS): ServerFacts {
+/** For statements that change nothing, with a semicolon and a newline between them. It usually starts no program. */
+export function readRows(instance: Instance, input: string, timeoutMs = QUERY_TIMEOUT_MS): string {
   const direct =
     process.geteuid?.() === instance.account.uid
-      ? queryDirectly(findLocalLogin(instance, timeoutMs), FACTS.split(';\n'), timeoutMs)
+      ? queryDirectly(findLocalLogin(instance, timeoutMs), input.split(';\n'), timeoutMs)
       : undefined;
-  const [json = '', identity = ''] = (direct ?? query(instance, FACTS, timeoutMs)).split('\n');
+  return direct ?? query(instance, input, timeoutMs);
+}
+
+export function readServerFacts(instance: Instance, timeoutMs = QUERY_TIMEOUT_MS): ServerFacts {
+  const [json = '', identity = ''] = readRows(instance, FACTS, timeoutMs).split('\n');
   const [system = '', timeline, end = ''] = identity.split('|');
   const facts: Omit<ServerFacts, 'position' | 'flushed'> & { readonly replayed: number } = JSON.parse(json);
   const flushed = parseLsn(end);

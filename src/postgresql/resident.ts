@@ -1,6 +1,7 @@
 /**
  * Most of the cost of a monitor is the start of Node.js. So a monitor that leaves nothing to do starts the resident, a process that
- * performs the next recurring monitors for the agent's script. docs/internals/postgresql.md describes their exchange. Invariants:
+ * performs the next recurring monitors and notifications for the agent's script.
+ * docs/internals/postgresql.md describes their exchange. Invariants:
  *
  * 1. Its absence is no failure. If it is missing, does not begin within a second, ends without a result or is of another
  *    installation, the script runs the monitor in a process of its own.
@@ -32,7 +33,7 @@ export interface Outcome {
   readonly isSettled: boolean;
 }
 
-type Monitor = (environment: Environment) => Promise<Outcome>;
+type Perform = (environment: Environment, action: 'monitor' | 'notify') => Promise<Outcome>;
 
 const locateFolder = (runFolder: string): string => join(runFolder, 'resident');
 
@@ -106,7 +107,7 @@ async function performMonitor(
 }
 
 /** Returns how long the resident waits for the next request, or nothing if it must end. */
-async function answerRequest(request: string, monitor: Monitor): Promise<number | undefined> {
+async function answerRequest(request: string, perform: Perform): Promise<number | undefined> {
   const { RESIDENT_FOLDER: folder = '', RESIDENT_INSTALLATION: installation } = process.env;
   const [, pid, root = ''] = /^(\d+) (.*)/.exec(request) ?? [];
   // Fails if the script no longer waits.
@@ -114,13 +115,20 @@ async function answerRequest(request: string, monitor: Monitor): Promise<number 
   const send = (text: string): void => writeFileSync(answer, text);
   try {
     const environment = readVariables(Number(pid));
-    if (identifyInstallation(root) !== installation || !readInterval(environment)) {
+    const isNotification = readProcessFile(Number(pid), 'cmdline')?.endsWith('\0notify\0') === true;
+    if (identifyInstallation(root) !== installation || !(isNotification || readInterval(environment))) {
       send('refused\n');
       return undefined;
     }
     send(`begun ${pid}\n`);
-    const outcome = await performMonitor(() => monitor(environment), send);
+    const outcome = await performMonitor(
+      () => perform(environment, isNotification ? 'notify' : 'monitor'),
+      send,
+    );
     send(`exit ${pid} ${outcome.status}\n`);
+
+    // A switchover has several rounds of notifications.
+    if (isNotification) return PATIENCE_MS;
     return mayStay(outcome, environment) ? readInterval(environment) + PATIENCE_MS : undefined;
   } finally {
     closeSync(answer);
@@ -128,13 +136,13 @@ async function answerRequest(request: string, monitor: Monitor): Promise<number 
 }
 
 /** The life of the resident. Each line of the standard input is a request. */
-export async function serveMonitors(monitor: Monitor): Promise<void> {
+export async function serveMonitors(perform: Perform): Promise<void> {
   // No other action loads this module.
   const { createInterface } = process.getBuiltinModule('node:readline');
   const requests = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
   let waitMs: number | undefined = readInterval(process.env) + PATIENCE_MS;
   for (let count = 0; count < MAX_MONITORS && waitMs !== undefined; count += 1) {
     const request: string | undefined = (await waitAtMost(requests.next(), waitMs))?.value;
-    waitMs = request === undefined ? undefined : await answerRequest(request, monitor);
+    waitMs = request === undefined ? undefined : await answerRequest(request, perform);
   }
 }

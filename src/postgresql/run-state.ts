@@ -13,7 +13,7 @@ export interface Leader {
 
 /** Times are seconds since the boot. */
 interface RunState {
-  /** False while the copy has no usable data, or is being repaired. */
+  /** False while the copy has no usable data, is being repaired, or awaits the monitor after its demotion. */
   readonly expectsServer: boolean;
   readonly hasCrashed?: boolean;
   /** It stays if the action fails, because the server can still complete the promotion. */

@@ -20,7 +20,7 @@ export const findFlushed = ({ senders }: ServerFacts, standby: string): number =
   );
 
 /** The standbys that stream close behind the primary, the closest first. */
-function listCandidates({ run }: Context, { peers }: Reading, facts: ServerFacts): readonly string[] {
+export function listCandidates({ run }: Context, { peers }: Reading, facts: ServerFacts): readonly string[] {
   const { leaving } = run.state ?? {};
   const awaited = parseStandbyNames(facts.standbyNames);
   return peers

@@ -13,6 +13,8 @@ import { endResident, listResidentProcesses, startResident } from '../../src/pos
 import { readProcess, sendSignal } from '../../src/system/process-table.ts';
 
 const OWN_PROCESS = 99;
+/** The status of scripted-resident.ts for a notification. */
+const NOTIFIED = 5;
 const ON_LINUX = { skip: process.platform !== 'linux' && 'the agent needs /proc' };
 
 type Variables = Readonly<Record<string, string>>;
@@ -61,8 +63,8 @@ class Installation {
   }
 
   /** In a process group of its own, as under an executor. */
-  spawnMonitor(variables: Variables = {}, root = this.root) {
-    return spawn(join(root, 'agents/ocf/pacemaker/PostgreSQL'), ['monitor'], {
+  spawnMonitor(variables: Variables = {}, root = this.root, action = 'monitor') {
+    return spawn(join(root, 'agents/ocf/pacemaker/PostgreSQL'), [action], {
       detached: true,
       env: {
         PATH: `${this.root}/patient:${process.env.PATH}`,
@@ -122,6 +124,30 @@ test('a probe, and the monitor of another database, have a process of their own'
   assert.equal(await runAgent('stop', { HA_RSCTMP: host.root, OCF_RESOURCE_INSTANCE: 'other:1' }), 0);
   assert.equal(await host.monitor(), 0);
 });
+
+test(
+  'the resident performs a notification and stays; without a server, none is needed',
+  ON_LINUX,
+  async context => {
+    const host = await new Installation(context).start();
+    const { processes } = host;
+    const variables = {
+      OCF_RESKEY_CRM_meta_interval: '0',
+      OCF_RESKEY_CRM_meta_on_node: 'a',
+      OCF_RESKEY_CRM_meta_notify_type: 'pre',
+      OCF_RESKEY_CRM_meta_notify_operation: 'promote',
+    };
+    const run = async (action: string) =>
+      (await once(host.spawnMonitor(variables, host.root, action), 'close'))[0];
+    assert.equal(await run('notify'), 0);
+
+    host.write('PostgreSQL-db/postgresql.conf', '');
+    assert.equal(await run('notify'), NOTIFIED);
+    assert.equal(await run('promote'), OWN_PROCESS);
+    assert.equal(await host.monitor(), 0);
+    assert.deepEqual(host.processes, processes);
+  },
+);
 
 const signalAll = (pids: readonly number[], signal: NodeJS.Signals): void => {
   for (const pid of pids) sendSignal(pid, signal);
