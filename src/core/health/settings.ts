@@ -14,6 +14,7 @@ import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts'
 import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';
 import { needsNoMonitor } from './agent-designs.ts';
+import { listUnsafeTimes } from './checked-times.ts';
 import { isCopy } from './postgresql.ts';
 import { indexResources, listPrimitiveIds } from './ties.ts';
 
@@ -63,6 +64,7 @@ export const listMissingMonitors = (status: ClusterStatus): readonly Flaw[] =>
 
 export const listUnsafeSettings = (status: ClusterStatus): readonly Flaw[] => [
   ...listUnsafeOptions(status),
+  ...listUnsafeTimes(status),
   ...listIgnoredEntries(status),
   ...listIgnoredFailures(status),
   ...listEarlyStarts(status),
