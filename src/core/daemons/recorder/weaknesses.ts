@@ -77,13 +77,16 @@ export function watchWeaknesses(turn: Turn, before: State): void {
 
 function noteChange(turn: Turn, before: State): WeaknessWatch {
   const { state, env } = turn;
-  const hasChanged = (['cib', 'record', 'isSettled', 'computation'] as const).some(
+  const hasChanged = (['cib', 'membership', 'record', 'isSettled', 'computation'] as const).some(
     key => state[key] !== before[key],
   );
   if (state.weaknesses !== undefined && !hasChanged) return state.weaknesses;
 
   const watch = state.weaknesses ?? NEW_WATCH;
-  const weaknesses = { ...watch, change: { firstAt: watch.change?.firstAt ?? env.now, lastAt: env.now } };
+  const change = { firstAt: watch.change?.firstAt ?? env.now, lastAt: env.now };
+  // A daemon can restart between two assessments. Its reports are then missing for a moment, which is no repair.
+  const times = state.membership !== before.membership && { presentSince: new Map(), absentSince: new Map() };
+  const weaknesses = { ...watch, change, ...times };
   updateState(turn, { weaknesses });
   return weaknesses;
 }
