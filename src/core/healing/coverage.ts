@@ -37,8 +37,10 @@ export function findMissingSetting(plan: Schedule, places: readonly Place[]): Ob
   const uncovered = places.map(place => place.resource).filter(id => !isCovered(plan, id));
   const ids = uncovered.map(id => {
     const resource = findPlacedResource(status, id);
-    // A setting on the group would not replace `self-heal=false` on a member.
-    return resource === undefined ? id : (findSettingOwner(status, resource)?.id ?? getServiceId(resource));
+    if (resource === undefined) return id;
+    // A setting on the group would also cover its file system, and would not replace `self-heal=false` on a member.
+    const place = resource.parent?.kind === 'group' ? resource.id : getServiceId(resource);
+    return findSettingOwner(status, resource)?.id ?? place;
   });
   return ids.length === 0
     ? undefined

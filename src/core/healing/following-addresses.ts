@@ -5,10 +5,9 @@
 
 import type { Place } from '../cib/note-fields.ts';
 import { getPrimitiveId, indexResources, listTies, traceDependents } from '../health/ties.ts';
-import { isServiceAddress } from '../model/known-agents.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { findSettingOwner, hasOwnSetting, healsItself } from '../status/healing-settings.ts';
+import { hasOwnSetting, mayFollowAttempt } from '../status/healing-settings.ts';
 import type { Consent } from './holds.ts';
 import { listLostConnections } from './lost-connections.ts';
 import { isWorking, listObstacles, type Service } from './services.ts';
@@ -22,16 +21,9 @@ export function listFollowingAddresses(
   if (service.top.kind !== 'group') return [];
   const isDeclared = listObstacles(service).some(({ instances }) => hasOwnSetting(status, instances[0]));
   if (!isDeclared && !isRequested) return [];
-  const addresses = service.primitives.filter(
-    part =>
-      part.agent !== undefined && isServiceAddress(part.agent) && isWorking(part) && !mustStay(status, part),
-  );
+  const addresses = service.primitives.filter(part => mayFollowAttempt(status, part) && isWorking(part));
   return isInUse(status, addresses) ? [] : addresses;
 }
-
-/** A person has set `self-heal=false` on it. */
-const mustStay = (status: ClusterStatus, address: ResourceStatus): boolean =>
-  !healsItself(address) && findSettingOwner(status, address) !== undefined;
 
 /** A rehearsal shows no interruption of an unmanaged resource, although it loses its address. */
 function isInUse(status: ClusterStatus, addresses: readonly ResourceStatus[]): boolean {

@@ -8,6 +8,7 @@ import type { AlertRule } from './problem-row.ts';
 import { PROBLEM_TABLE, type ProblemKind } from './problem-table.ts';
 import { type Finding, type Problem, runFinders } from './problems.ts';
 import { listRows } from './rows.ts';
+import { formatAdvice } from './summary.ts';
 import { listAbsentNodes } from './unknown-subjects.ts';
 
 /** The id of a weakness begins with its kind and its cause. These words are from earlier releases, whose events stay in the history. */
@@ -42,7 +43,7 @@ function toWeakness({
   weakness,
 }: Problem & Finding): Weakness {
   const subjects = [...resources, ...nodes];
-  const advice = [details, command && `After the repair, run "${command}".`].filter(Boolean).join(' ');
+  const advice = formatAdvice({ details, command });
   return { id: [kind, cause, ...subjects].filter(Boolean).join(' '), text, subjects, advice, ...weakness };
 }
 

@@ -28,7 +28,7 @@ export const findRollFailures = (status: ClusterStatus): readonly Finding[] =>
       ),
     ];
     if (ids.length === 0) return [];
-    const command = ids.map(id => `crm resource cleanup ${id} ${node}`).join('; ');
+    const cleanups = ids.map(id => `crm resource cleanup ${id} ${node}`);
     return {
       kind: 'unfinished-procedure',
       severity: 'attention',
@@ -38,6 +38,7 @@ export const findRollFailures = (status: ClusterStatus): readonly Finding[] =>
       cause: 'bad-release',
       weakness: { id: `roll ${node}`, subjects: [node] },
       text: `${formatList(ids)} failed on ${node} in a roll that was given up`,
-      details: `The roll has changed that host, so a failover to it can fail. Repair it, then run "${command}".`,
+      details: `The roll has changed that host, so a failover to it can fail. Repair it, then run "${cleanups.join('; ')}".`,
+      command: cleanups.length === 1 ? cleanups.join() : '',
     };
   });

@@ -5,6 +5,7 @@ import { formatList } from '../base/text.ts';
 import { isRunOn, readServiceNotes } from '../cib/service-notes.ts';
 import { formatTime } from '../report/status/operation-text.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
+import { listAvoidedNodes } from '../status/avoided-nodes.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getServiceId } from '../status/healing-settings.ts';
 import { listCutOffAddresses } from './carriers.ts';
@@ -12,7 +13,7 @@ import { listCopies, listLeaves, mayOutlastStop } from './copies.ts';
 import { listMissingMembers } from './expectations.ts';
 import { listUnreachable } from './node-problems.ts';
 import { hasCurrentNotes, indexUnstable, listCopiesOn } from './probations.ts';
-import type { FinderContext, Finding } from './problems.ts';
+import type { FinderContext, Finding, Problem } from './problems.ts';
 import type { RowService } from './rows.ts';
 import { listTroubledRows, type TroubledRow } from './service-rows.ts';
 import {
@@ -61,7 +62,7 @@ export function findServiceProblems(status: ClusterStatus, { rows }: FinderConte
         ...common,
         kind: 'unstable',
         text: `${id} is unstable`,
-        details: UNSTABLE_REASON + suggestMove(status, id),
+        ...adviseOnCrashLoop(status, id),
       };
     const inaction = describeInaction(indexResources(status).get(id));
     const [mark, cause] = inaction === '' ? ['', ''] : [LAST_KNOWN, UNMANAGED];
@@ -84,18 +85,28 @@ export function findServiceProblems(status: ClusterStatus, { rows }: FinderConte
   });
 }
 
-function suggestMove(status: ClusterStatus, id: string): string {
+/** A move to a node that the service avoids would do nothing. A cleanup gives each node a new turn. */
+function adviseOnCrashLoop(status: ClusterStatus, id: string): Pick<Problem, 'details' | 'command'> {
+  const withoutAdvice = { details: UNSTABLE_REASON, command: '' };
   const resource = indexResources(status).get(id);
   const service = resource && status.resourceById.get(getServiceId(resource));
-  if (!service?.flags.managed || service.kind === 'clone' || service.kind === 'bundle') return '';
-  if (status.nodes.filter(({ online }) => online).length < 2) return '';
+  if (!service?.flags.managed || service.kind === 'clone' || service.kind === 'bundle') return withoutAdvice;
+
+  const avoided = [...new Set(listLeaves(service).flatMap(leaf => listAvoidedNodes(status, leaf)))];
+  if (avoided.length > 0) {
+    const command = `crm resource cleanup ${service.id}`;
+    const details = `${UNSTABLE_REASON} It avoids ${formatList(avoided)}, where it has failed likewise. After a repair there, run "${command}".`;
+    return { details, command };
+  }
+
   const runsWhereItFailed = indexUnstable(status)
     .get(service.id)
     ?.some(probation =>
       listCopiesOn(status, probation).some(({ node }) => isRunOn(probation.run, node.name)),
     );
-  if (!runsWhereItFailed) return '';
-  return ` If its host is the cause, run "crm resource move ${service.id} NODE", and "crm resource clear ${service.id}" after the repair.`;
+  if (!runsWhereItFailed || status.nodes.filter(({ online }) => online).length < 2) return withoutAdvice;
+  const move = `If its host is the cause, run "crm resource move ${service.id} NODE", and "crm resource clear ${service.id}" after the repair.`;
+  return { details: `${UNSTABLE_REASON} ${move}`, command: '' };
 }
 
 function describeDoubt(status: ClusterStatus, id: string, { state }: RowService): string | undefined {

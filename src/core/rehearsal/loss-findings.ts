@@ -70,8 +70,9 @@ export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] 
     }
     if (retried !== undefined) {
       const text = `After ${loss}, ${formatList(retried)} would need a new attempt on a node where it has failed`;
-      const commands = formatList(retried.map(id => `"crm resource cleanup ${id}"`));
-      const details = `Repair that node, then run ${commands}.`;
+      const cleanups = retried.map(id => `crm resource cleanup ${id}`);
+      const details = `Repair that node, then run ${formatList(cleanups.map(cleanup => `"${cleanup}"`))}.`;
+      const command = cleanups.length === 1 ? cleanups.join() : '';
       findings.push({
         ...common,
         kind: 'last-resort',
@@ -79,6 +80,7 @@ export function describeLosses(losses: readonly NodeLoss[]): readonly Finding[] 
         resources: retried,
         text,
         details,
+        command,
       });
     }
     return findings;

@@ -1,6 +1,7 @@
 /** `self-heal` of a resource, and the ids under which the notes have that resource. */
 
 import { isTrue } from '../model/boolean.ts';
+import { isServiceAddress } from '../model/known-agents.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { ClusterStatus, ResourceStatus } from './cluster-status.ts';
 import { readAttributeSets } from './configuration/attribute-sets.ts';
@@ -30,6 +31,12 @@ export function findSettingOwner(
 /** `self-heal` is true, and not only by `rsc_defaults`. */
 export const hasOwnSetting = (status: ClusterStatus, resource: ResourceStatus): boolean =>
   healsItself(resource) && findSettingOwner(status, resource) !== undefined;
+
+/** An attempt for its group can take an address along, unless a person has set `self-heal=false` on it. */
+export const mayFollowAttempt = (status: ClusterStatus, part: ResourceStatus): boolean =>
+  part.agent !== undefined &&
+  isServiceAddress(part.agent) &&
+  (healsItself(part) || findSettingOwner(status, part) === undefined);
 
 /** The top-level resource that is retried for this one. */
 export function getServiceId(resource: ResourceStatus): string {

@@ -6,6 +6,7 @@ import { listObjects } from '../../core/crm-language/objects.ts';
 import { classifyId, isMoveId } from '../../core/model/command-ids.ts';
 import { formatAvoidance } from '../../core/report/status/retries.ts';
 import { attribute, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
+import { localTimeZone, systemTime } from '../../system/clock.ts';
 import type { Session } from '../session/session.ts';
 
 /** Converts a lifetime to ISO 8601. Returns nothing for other words, such as the name of a node. */
@@ -25,6 +26,12 @@ function findAvoider(cib: XmlElement, { resource, node }: Place): string | undef
     ?.resource;
 }
 
+/** The scheduler is loaded only for a move. */
+async function findObstacle(cib: XmlElement, place: Place): Promise<string | undefined> {
+  const { explainIdleMove } = await import('../../planning/risks/idle-moves.ts');
+  return explainIdleMove({ cib, now: systemTime(), timeZone: localTimeZone }, place);
+}
+
 /** Prints the effect and the end of each such constraint of a resource. */
 export async function reportMoveConstraints(session: Session, resource: string): Promise<void> {
   const cib = await session.queryCib();
@@ -37,6 +44,13 @@ export async function reportMoveConstraints(session: Session, resource: string):
     if (avoider !== undefined) {
       session.warn(
         `${formatAvoidance({ resource: avoider, node })}: ${id} takes effect after "crm resource cleanup ${avoider} ${node}"`,
+      );
+      continue;
+    }
+    const obstacle = classifyId(id) === 'ban' ? undefined : await findObstacle(cib, { resource, node });
+    if (obstacle !== undefined) {
+      session.warn(
+        `${resource} ${obstacle}. The constraint ${id} takes effect when that ends; "crm resource clear ${resource}" deletes it`,
       );
       continue;
     }

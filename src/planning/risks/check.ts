@@ -17,6 +17,7 @@ import { getConfiguration } from '../change.ts';
 import type { Step, Verb } from '../steps.ts';
 import { compareConfigurations } from './comparison.ts';
 import { listEscapedStates } from './effective-state.ts';
+import { listIdleMoves } from './idle-moves.ts';
 import type { Outlook } from './new-findings.ts';
 import { listLostProtections } from './protections.ts';
 import { dropIntended, type Risk } from './risk.ts';
@@ -50,7 +51,7 @@ export function judgeChange(
   if (getConfiguration(input.cib) !== getConfiguration(changed)) {
     const comparison = compareConfigurations(input, changed);
     const ended = listEndedStates(comparison);
-    warnings = listWarnings(comparison);
+    warnings = [...listWarnings(comparison), ...listIdleMoves({ ...input, cib: changed }, steps)];
     risks.push(
       // On paper a fenced node never returns, so the outlook would have too few nodes.
       ...listLostProtections(comparison, fencedNodes.length > 0 ? undefined : outlook),

@@ -21,7 +21,12 @@ import { stripInstanceNumber } from '../../model/names.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
 import type { ClusterStatus, ResourceStatus } from '../../status/cluster-status.ts';
 import { isBraked, listFencedFailures } from '../../status/fenced-failures.ts';
-import { findPlacedResource, getPlaceId, getServiceId } from '../../status/healing-settings.ts';
+import {
+  findPlacedResource,
+  getPlaceId,
+  getServiceId,
+  mayFollowAttempt,
+} from '../../status/healing-settings.ts';
 import { listRecordsAt } from '../../status/place-records.ts';
 import { readFamilies } from '../../transition/families.ts';
 import { type Outline, section } from '../outline.ts';
@@ -52,7 +57,7 @@ export function formatHold(hold: Hold): string {
     case 'procedure':
       return `"${hold.command}" is running`;
     case 'no-setting':
-      return `${formatList(hold.resources)} may hold data or need a ticket, and self-heal=true is not set there`;
+      return `${formatList(hold.resources)} may hold data or need a ticket, and self-heal=true is not set there (the default does not cover that)`;
     case 'interruption':
       return `that would interrupt ${hold.victimList}`;
     default:
@@ -115,13 +120,19 @@ export function formatOutlook(
 
 export const formatSettingCommand = (id: string): string => `crm resource meta ${id} set self-heal true`;
 
-/** An attempt moves no running resource. So if an address stays on node3, only a cleanup takes its database to the repaired node1. */
+/**
+ * An attempt moves no running resource, except the addresses of its group. So if a file system stays on node3, only a cleanup takes its
+ * database to the repaired node1.
+ */
 export function isTiedToNode(status: ClusterStatus, { id }: Retry): boolean {
-  const kind = status.resourceById.get(id)?.kind;
-  if (kind === 'clone' || kind === 'bundle') return false;
+  const service = status.resourceById.get(id);
+  if (service?.kind === 'clone' || service?.kind === 'bundle') return false;
+
   const families = readFamilies(status.cib);
+  const follows = (part: ResourceStatus): boolean =>
+    part.parent === service && mayFollowAttempt(status, part);
   return status.nodes.some(({ activeResources }) =>
-    activeResources.some(part => families.of(part.id) === families.of(id)),
+    activeResources.some(part => families.of(part.id) === families.of(id) && !follows(part)),
   );
 }
 
