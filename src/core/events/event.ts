@@ -43,6 +43,8 @@ const DECISION = open({
   isWithdrawn: FLAG,
   /** The node `from` has lost a carrier or a gateway. */
   isCutOff: FLAG,
+  /** The resource is active on several nodes. The first reason names them. */
+  isSecondCopy: FLAG,
   reasons: NAMES,
 });
 export type Decision = TypeOf<typeof DECISION>;

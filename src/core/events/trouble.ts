@@ -4,7 +4,7 @@ import { formatElapsed } from '../base/duration-text.ts';
 import { memoize } from '../base/memoize.ts';
 import { formatList } from '../base/text.ts';
 import { listAllAbsences, type Precision, type RecordedAbsence } from './absences.ts';
-import type { ClusterEvent, EventOfKind } from './event.ts';
+import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
 import { isCause, isScore, type RecordedIncident } from './incidents.ts';
 import { endsLoss, isNodeLoss } from './node-losses.ts';
 import { describeEvent, formatPrecision, isProblem } from './sentences.ts';
@@ -31,11 +31,13 @@ function isIntended(event: ClusterEvent): boolean {
 function describeSecondCopy(events: readonly ClusterEvent[]): string | undefined {
   // A live migration that a request cuts short is active on two nodes, too, but no probe finds that.
   if (!events.some(event => event.kind === 'result' && event.outcome === 'active')) return undefined;
-  return events
-    .flatMap(event => (event.kind === 'decision' ? event.decisions : []))
-    .flatMap(({ reasons }) => reasons)
-    .find(reason => reason.includes(' is active on several nodes: '));
+  const decisions = events.flatMap(event => (event.kind === 'decision' ? event.decisions : []));
+  return decisions.find(isAboutSecondCopy)?.reasons[0];
 }
+
+/** The stored events of 0.7.0 and earlier have no flag, but always these words. */
+const isAboutSecondCopy = ({ isSecondCopy, reasons: [reason = ''] }: Decision): boolean =>
+  (isSecondCopy && reason !== '') || reason.includes(' is active on several nodes: ');
 
 const listInterruptions = ({ absences }: RecordedIncident): readonly RecordedAbsence[] =>
   absences.filter(({ isMigration, hasUnknownBegin }) => !isMigration && !hasUnknownBegin);

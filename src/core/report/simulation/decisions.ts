@@ -151,6 +151,7 @@ function describeChange(cluster: Cluster, change: Change, isExplained: boolean):
     ...common,
     ...places,
     ...(listCutOffNodes(cluster).includes(from ?? '') && { isCutOff: true }),
+    ...(endsSecondCopy(resource, change) && { isSecondCopy: true }),
     reasons: isPlainStart ? ['configured to run, and not running'] : reasons,
   };
   if (toRole !== 'Promoted' || to === undefined || blocked || /^(?:promote|reload|migrate)$/.test(action))
@@ -158,11 +159,14 @@ function describeChange(cluster: Cluster, change: Change, isExplained: boolean):
   return [decision, { action: 'promote', ...common, to, reasons: explain(() => explainPromotion(resource)) }];
 }
 
+const endsSecondCopy = (resource: Resource, { kind, blocked }: Change): boolean =>
+  (kind === 'Move' || kind === 'Restart') && !blocked && isActiveTwice(resource);
+
 function explainChange(resource: Resource, change: Change): readonly Reason[] {
   const { kind, from, to, blocked } = change;
   const { cluster, assignedNode } = resource;
   if (blocked || (kind === 'Stop' && assignedNode !== undefined)) return explainObstacle(resource);
-  if ((kind === 'Move' || kind === 'Restart') && isActiveTwice(resource)) {
+  if (endsSecondCopy(resource, change)) {
     const nodes = resource.activeOn.map(({ name }) => name);
     return [{ kind: 'multiply-active', resource: resource.id, nodes, undo: [] }];
   }
