@@ -40,8 +40,9 @@ groups:
       - alert: PacemakerSinglePointOfFailure
         expr: max without (instance) (pacemaker_problem{kind="no-failover",severity!="note"}) == 1
         for: 1h
+      # Each other warning of "crm_mon -s".
       - alert: PacemakerWeakness
-        expr: max without (instance) (pacemaker_problem{kind=~"replica-not-ready|missing-vote|lost-carrier|failure-standby|unfinished-procedure|no-monitor|unsafe-setting|unfencing-failed|unchecked|service-check|node-check|node-unchecked",severity!="note"}) == 1
+        expr: max without (instance) (pacemaker_warning{severity="attention",kind!~"no-failover|node-offline"}) == 1
         for: 5m
       - alert: PacemakerFencingDisabled
         expr: max without (instance) (pacemaker_problem{kind="fencing-disabled"}) == 1

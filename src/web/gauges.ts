@@ -2,7 +2,7 @@
 
 import { NODE_STATES } from '../core/health/overview.ts';
 import { listStalledDatabases } from '../core/health/postgresql.ts';
-import { selectFailures } from '../core/health/problems.ts';
+import { selectFailures, selectWarnings } from '../core/health/problems.ts';
 import { listCheckedCopies } from '../core/health/serving.ts';
 import { INFINITY } from '../core/model/score.ts';
 import { hideEmbedded, isSecret } from '../core/model/secrets.ts';
@@ -92,6 +92,10 @@ export function listGauges(
     ownGauge(
       'pacemaker_problem',
       problems.map(({ kind, severity, subject }): Sample => [{ kind, severity, subject }, 1]),
+    ),
+    ownGauge(
+      'pacemaker_warning',
+      selectWarnings(problems).map(({ kind, severity, subject }): Sample => [{ kind, severity, subject }, 1]),
     ),
     ownGauge('pacemaker_single_point_of_failure', weakPoints),
   ];

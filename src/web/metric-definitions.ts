@@ -20,6 +20,11 @@ export const METRICS = {
     labels: ['kind', 'severity', 'subject'],
     help: 'Each present problem, with its resource or node',
   },
+  pacemaker_warning: {
+    type: 'gauge',
+    labels: ['kind', 'severity', 'subject'],
+    help: 'Each present problem of which crm_mon -s warns',
+  },
   pacemaker_node_check_timestamp_seconds: {
     type: 'gauge',
     labels: ['node'],

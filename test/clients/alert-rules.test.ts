@@ -41,9 +41,15 @@ const SITUATIONS: Readonly<Record<string, readonly [hosts: readonly Metrics[], .
   'a service is pinned': [[{ ...WELL, pacemaker_single_point_of_failure: 1 }]],
   'no node is spare': [[{ ...WELL, 'pacemaker_problem kind="no-failover"': 1 }], 'SinglePointOfFailure'],
   'fencing is disabled': [[{ ...WELL, 'pacemaker_problem kind="fencing-disabled"': 1 }], 'FencingDisabled'],
-  'a check has not run': [[{ ...WELL, 'pacemaker_problem kind="unchecked"': 1 }], 'Weakness'],
+  'a check has not run': [
+    [{ ...WELL, 'pacemaker_warning kind="unchecked",severity="attention"': 1 }],
+    'Weakness',
+  ],
   'a weakness is a note': [[{ ...WELL, 'pacemaker_problem kind="no-monitor",severity="note"': 1 }]],
-  'a vote is missing': [[{ ...WELL, 'pacemaker_problem kind="missing-vote"': 1 }], 'Weakness'],
+  'a vote is missing': [
+    [{ ...WELL, 'pacemaker_warning kind="missing-vote",severity="attention"': 1 }],
+    'Weakness',
+  ],
 };
 
 /** Each two hosts are a cluster. */
