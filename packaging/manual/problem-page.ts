@@ -52,17 +52,21 @@ const UNSAFE_SETTINGS = [
     'different values for the older and the newer name of one option',
     'a preference for the gateway that does not outweigh the stickiness',
     'a clone that is [ordered after a group on a guest](../concepts/safety.md#known-limits)',
+    'with `sbd` and no disk: a `fencing-watchdog-timeout` within the sum of the watchdog timeout, `sync_timeout` of the quorum device, and 4 s',
+    'with `sbd` and no disk: a watchdog timeout within `sync_timeout`',
+    'a `sync_timeout` within 1.2 times the `timeout` of the quorum device',
+    '`totem.consensus` within the token timeout, with three nodes or more',
   ]),
+  'The last four use the times that each node has stored with its latest check.',
 ];
 
 const FAILOVER_TIMES = [
   '## Failover times',
-  '`crm cluster health` predicts two times for each service. The usual one adds the time in which Corosync notices the loss, `transition-delay`, and the last durations of the starts. The worst one counts the whole timeout of each step, and one attempt of the slowest fence device or level.',
+  '`crm cluster health` predicts two times for each service. The usual one adds the time in which Corosync and a quorum device notice the loss, `transition-delay`, the wait for the watchdog of a node without a fence device, and the last durations of the starts. The worst one counts the whole timeout of each step, and one attempt of the slowest fence device or level.',
   'The command also warns of timeouts that do not fit together, without a change of its exit status:',
   formatBullets([
     '`totem.consensus` below 1.2 times the token timeout, with three nodes or more',
     '`fencing-watchdog-timeout` below twice the watchdog timeout of `sbd`',
-    'a watchdog timeout within `sync_timeout` of the quorum device',
     '`msgwait` of `sbd` within the watchdog timeout, or a fencing timeout within `msgwait`',
     'two nodes without a fencing delay, or a `priority-fencing-delay` within the delay of a device',
   ]),

@@ -1,6 +1,7 @@
-/** Requests to run the configured alert agents for an event. The agents run in the executor; there is no result. */
+/** Requests to run the configured alert agents for an event. The agents run in the executor; `controller/node/alert-results.ts` gets their results. */
 
 import type { Duration } from '../base/time.ts';
+import { identifyAlert } from '../cib/alert-failures.ts';
 import { type Alert, readAlerts } from '../cib/alerts.ts';
 import type { AlertCall, ExecutorResult } from '../messages/executor.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
@@ -68,9 +69,18 @@ export function createAlerts(
   const alerts = cib === undefined ? [] : readAlerts(cib, context).filter(alert => isSelected(alert, event));
   if (alerts.length === 0 || isExpectedProbeResult(event)) return [];
   const variables = { kind: event.kind, version: PACEMAKER_VERSION, ...describeEvent(event) };
-  return alerts.map(({ id, path, timeout, timestampFormat, recipient = '', parameters }) => {
+  return alerts.map(configured => {
+    const { id, path, timeout, timestampFormat, recipient = '', parameters } = configured;
     const environment = { ...addPrefix({ ...variables, recipient }), ...Object.fromEntries(parameters) };
-    const alert = { id, path, timeout, time: context.now, timestampFormat, environment };
+    const alert = {
+      id,
+      key: identifyAlert(configured),
+      path,
+      timeout,
+      time: context.now,
+      timestampFormat,
+      environment,
+    };
     return { kind: 'send-to-executor', request: { kind: 'alert', alert } };
   });
 }

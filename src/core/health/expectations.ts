@@ -99,3 +99,7 @@ export function lacksPrimary(status: ClusterStatus, resource: ResourceStatus): b
     needsPrimary(status, resource) && !listInstances(resource).some(instance => hasPart(instance, isPrimary))
   );
 }
+
+/** The node may run resources. */
+export const isServing = ({ online, standby, shutdown }: NodeStatus): boolean =>
+  online && !standby && !shutdown;

@@ -15,7 +15,7 @@ import { listRecords } from '../status/history/doubts.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { findAcceptance } from './acceptance.ts';
 import { findBarredPrimitives } from './barred-primitives.ts';
-import { isStoppedOnPurpose } from './expectations.ts';
+import { isServing, isStoppedOnPurpose } from './expectations.ts';
 import { compareFacts, type Difference, findDeclarer, listSameFiles } from './host-facts.ts';
 import type { FinderContext, Finding } from './problems.ts';
 import {
@@ -27,7 +27,6 @@ import {
   reverseTie,
   traceDependents,
 } from './ties.ts';
-import { isServing } from './unknown-subjects.ts';
 
 /** Two checks in a row are missing. */
 const MAX_AGE_MS = 130 * 60_000;

@@ -9,10 +9,9 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluste
 import { getFailCount } from '../status/history/fail-counts.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { describeLostCarrier } from './carriers.ts';
-import { isStoppedOnPurpose } from './expectations.ts';
+import { isServing, isStoppedOnPurpose } from './expectations.ts';
 import { listUnreachable } from './node-problems.ts';
 import type { FinderContext, Finding } from './problems.ts';
-import { isServing } from './unknown-subjects.ts';
 import { identifyReplica } from './weaknesses.ts';
 
 /** A clone with fewer instances than its maximum is well if the other nodes are not meant to run it. */

@@ -2,15 +2,16 @@
 
 import { findFencingSettings, findForgottenSettings } from './cluster-settings.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
+import { findIneffectiveOptions } from './ineffective-options.ts';
 import { findIneffectiveSameFiles } from './same-files.ts';
 import { findUnverifiedStops } from './unverified-stops.ts';
 
 export const SETTING_KINDS = {
   'ineffective-value': {
-    finders: [findIneffectiveSameFiles],
+    finders: [findIneffectiveOptions, findIneffectiveSameFiles],
     severities: ['attention'],
     meaning:
-      'A declared value can never work: `same-files` has commas, a wildcard, a relative path, or a path that the active node lacks.',
+      'A declared value can never work, whichever tool has written it. An option such as `check-url` is not valid, or is set on a group. Or `same-files` has commas, a wildcard, a relative path, or a path that the active node lacks.',
     page: 'operating/health.md#files-that-only-your-program-names',
     warns: 'yes',
     alerts: { no: 'configuration' },

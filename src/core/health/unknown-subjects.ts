@@ -2,9 +2,9 @@
 
 import { memoize } from '../base/memoize.ts';
 import { isConnectionTest } from '../scheduler/explain/connectivity.ts';
-import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
 import { isWorkingCopy } from './copies.ts';
-import { lacksPrimary } from './expectations.ts';
+import { isServing, lacksPrimary } from './expectations.ts';
 import { findGap, listSupplies } from './service-states.ts';
 import { indexResources } from './ties.ts';
 
@@ -15,9 +15,6 @@ export const listAbsentNodes = ({ nodes, options }: ClusterStatus): readonly str
       node => !node.online || node.unclean || node.shutdown || node.maintenance || options.maintenanceMode,
     )
     .map(({ name }) => name);
-
-export const isServing = ({ online, standby, shutdown }: NodeStatus): boolean =>
-  online && !standby && !shutdown;
 
 export const listInterruptedServices = memoize((status: ClusterStatus): readonly string[] =>
   listSupplies(status)

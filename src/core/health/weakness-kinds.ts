@@ -1,4 +1,6 @@
+import { findClosedGates } from './closed-gates.ts';
 import { findDownLinks, listNodesWithLateLinks } from './down-links.ts';
+import { findFailedAlerts } from './failed-alerts.ts';
 import { findFailedUnfencings } from './fencing-attempts.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './node-checks.ts';
@@ -239,5 +241,25 @@ export const WEAKNESS_KINDS = {
     page: 'operating/troubleshooting.md#why-does-it-not-run',
     warns: 'yes',
     alerts: { afterSeconds: 120 },
+  },
+  'failed-alert': {
+    finders: [findFailedAlerts],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning:
+      'The last run of an alert agent on a node has failed. That ends when a run or a test succeeds there, or the alert is changed.',
+    page: 'operating/monitoring.md#alerts',
+    warns: 'yes',
+    alerts: { no: 'circular' },
+  },
+  'gate-not-open': {
+    finders: [findClosedGates],
+    isLiveOnly: true,
+    severities: ['attention'],
+    meaning:
+      'The command `open` of a gate fails, so a pooler may still hold its clients back. The gate repeats it.',
+    page: 'operating/replicated-database.md#daily-work',
+    warns: 'yes',
+    alerts: { afterSeconds: 30 },
   },
 } as const;

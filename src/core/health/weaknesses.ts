@@ -12,13 +12,12 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluste
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { findAcceptance } from './acceptance.ts';
 import { isNoCandidate, isScoredAfterLoss } from './agent-designs.ts';
-import { isStoppedOnPurpose } from './expectations.ts';
+import { isServing, isStoppedOnPurpose } from './expectations.ts';
 import { isHindered } from './postgresql.ts';
 import type { Finding } from './problems.ts';
 import { countVotesWithout } from './quorum.ts';
 import { type Flaw, listMissingMonitors, listUnsafeSettings } from './settings.ts';
 import { indexResources } from './ties.ts';
-import { isServing } from './unknown-subjects.ts';
 import { listWarmingInstances } from './warming-up.ts';
 
 /** An active instance of a promotable clone or bundle. */

@@ -94,7 +94,7 @@ export type ExecutorRequest =
   | { readonly kind: 'set-options'; readonly options: ExecutorOptionTable }
   /** From `crm_resource --hint`. There is no reply. */
   | { readonly kind: 'hint'; readonly resource: string }
-  /** Runs an alert agent. There is no reply. */
+  /** Runs an alert agent. The reply `alert-ended` follows, if the call has a `key`. */
   | { readonly kind: 'alert'; readonly alert: AlertCall }
   /** Deletes the records of a resource. There is only a reply, `forgotten`, if the resource may be active. */
   | { readonly kind: 'forget'; readonly node?: string; readonly resource: string };
@@ -102,6 +102,8 @@ export type ExecutorRequest =
 /** One run of an alert agent for an event. */
 export interface AlertCall {
   readonly id: string;
+  /** See `identifyAlert`. A `pacemakerd` up to 0.7.0 sends none. */
+  readonly key?: string;
   readonly path: string;
   readonly timeout: Duration;
   /** When the event occurred. */
@@ -159,6 +161,8 @@ export type ExecutorReply =
       readonly verdict?: CheckVerdict;
     }
   | ConnectionReply
+  /** `failure` is the outcome of an agent that has not succeeded. */
+  | { readonly kind: 'alert-ended'; readonly key: string; readonly failure?: string }
   | { readonly kind: 'pong' }
   | { readonly kind: 'result'; readonly result: ExecutorResult }
   | {

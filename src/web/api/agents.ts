@@ -1,8 +1,10 @@
 /** Resource agents and alert agents. */
 
 import { z } from 'zod';
+import type { Trial } from '../../core/api/inventory.ts';
 import { AGENT_KINDS } from '../../core/api/inventory.ts';
-import { readAlerts } from '../../core/cib/alerts.ts';
+import { findFailedOutcome, identifyAlert, xpathOfAlertFailure } from '../../core/cib/alert-failures.ts';
+import { type Alert, readAlerts } from '../../core/cib/alerts.ts';
 import { hideInText } from '../../core/model/secrets.ts';
 import type { Change } from '../../planning/change.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
@@ -72,10 +74,7 @@ export const AGENT_ROUTES = [
           other.id === id &&
           (!recipient || [other.recipient, hideInText(other.recipient ?? '')].includes(recipient)),
       );
-      return caller.agents.sendAlert(
-        alert ?? reportMissing(`alert ${id}`),
-        (await caller.cluster.readLocalNode())?.name ?? '',
-      );
+      return testAlert(caller, alert ?? reportMissing(`alert ${id}`));
     },
   }),
 ];
@@ -94,6 +93,17 @@ export function createCatalogueRoute({ agents }: Services): Route {
 }
 
 const listAlerts = (caller: Caller) => readAlerts(readState(caller).cib, caller.cluster.clock());
+
+/** A good test ends the warning about a failed run on this node. */
+async function testAlert(caller: Caller, alert: Alert): Promise<Trial> {
+  const node = (await caller.cluster.readLocalNode())?.name ?? '';
+  const trial = await caller.agents.sendAlert(alert, node);
+
+  const place = { node, key: identifyAlert(alert) };
+  if (trial.ok && findFailedOutcome(readState(caller).cib, place) !== undefined)
+    await caller.cluster.query({ kind: 'cib', operation: 'delete', xpath: xpathOfAlertFailure(place) });
+  return trial;
+}
 
 /** An agent can execute its parameters, so the user needs the permission to configure any resource. */
 async function validateChange(caller: Caller, change: Change) {

@@ -16,8 +16,6 @@ import * as election from '../../cluster/election.ts';
 import { hasMajority } from '../../cluster/votes.ts';
 import type { ControllerRequest } from '../../messages/client.ts';
 import type { ControllerMessage, ResourceOrder } from '../../messages/controller.ts';
-import type { ExecutorReply, ExecutorResult } from '../../messages/executor.ts';
-import { EMPTY_OPTION_TABLE } from '../../model/executor-options.ts';
 import type { NodeName } from '../../model/names.ts';
 import type {
   Announcement,
@@ -56,23 +54,21 @@ import {
   startElectionIfDue,
   stepElection,
 } from './dc-election.ts';
+import { handleExecutorReply } from './executor-replies.ts';
 import { continueJoin, handleJoinAnswer } from './join.ts';
 import { handleMembership } from './membership.ts';
 import { endBurstIfDue } from './node/burst.ts';
-import { handleCheckNote } from './node/check-notes.ts';
-import { checkExecutor, handleAnswer } from './node/executor-check.ts';
+import { checkExecutor } from './node/executor-check.ts';
 import { updateExecutorOptions } from './node/executor-options.ts';
 import { executeHistoryRequests } from './node/history-requests.ts';
 import { handleHistoryWrite, rewriteHistory, scheduleRewrite } from './node/history-writes.ts';
 import { recordDownLinks } from './node/links.ts';
 import { reportLoad } from './node/load.ts';
-import { addUnrecordedResource, probeUnrecordedResources } from './node/local-probes.ts';
-import { handleMetadata } from './node/metadata.ts';
+import { probeUnrecordedResources } from './node/local-probes.ts';
 import { trackIncomingMigrations } from './node/migration-target.ts';
 import { addQueuedOrders, continueOrderQueue, handleRecall } from './node/order-queue.ts';
 import { checkWatchdog } from './node/own-fencing.ts';
 import { handleExecutorConnection, reconcileHistory } from './node/reconciliation.ts';
-import { handleCancellation, handleResult } from './node/results.ts';
 import { loadSavedHistory, saveHistory } from './node/saved-history.ts';
 import { loadServedHistories, onAllNodes, onNodeOfWrite } from './node/served-node.ts';
 import {
@@ -96,16 +92,7 @@ import { routeExecutorReply } from './remote/connections.ts';
 import { continueRemoteNodes } from './remote/holder.ts';
 import { routeHistoryRequest, routeOrder } from './remote/routing.ts';
 import { type ControllerState, INITIAL_STATE } from './state.ts';
-import {
-  type Effect,
-  log,
-  send,
-  sendAlerts,
-  stopController,
-  type Turn,
-  updateDcState,
-  updateLocal,
-} from './turn.ts';
+import { type Effect, log, send, sendAlerts, stopController, type Turn, updateDcState } from './turn.ts';
 
 export type State = ControllerState;
 
@@ -347,51 +334,6 @@ function handleWriteOutcome(turn: Turn, { request, outcome }: CibWriteResult): v
       updateDcState(turn, { retryWriteAt: addDuration(turn.env.now, WRITE_RETRY_DELAY) });
     }
   }
-}
-
-function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
-  switch (reply.kind) {
-    case 'listed':
-      updateLocal(turn, { listing: reply, sentOptions: reply.options ? undefined : EMPTY_OPTION_TABLE });
-      handleAnswer(turn);
-      return;
-    case 'pong':
-      handleAnswer(turn);
-      return;
-    case 'result':
-      if (turn.state.local.executor === 'ready') handleResult(turn, reply.result);
-      else addResultToListing(turn, reply.result);
-      return;
-    case 'check':
-      handleCheckNote(turn, reply);
-      return;
-    case 'nothing-to-cancel':
-      handleCancellation(turn, reply);
-      return;
-    case 'forgotten':
-      addUnrecordedResource(turn, reply.action);
-      return;
-    case 'metadata':
-      handleMetadata(turn, reply);
-      return;
-    case 'connection':
-    case 'certificates':
-    case 'channel':
-    case 'near-miss':
-      return;
-    default:
-      unreachable(reply);
-  }
-}
-
-/** Keeps a result until the history is reconciled. A result from before the listing is part of it already. */
-function addResultToListing(turn: Turn, result: ExecutorResult): void {
-  const { listing } = turn.state.local;
-  if (listing === undefined) return;
-  const running = listing.running.filter(({ call }) => call !== result.action.call);
-  updateLocal(turn, {
-    listing: { ...listing, running, unacknowledged: [...listing.unacknowledged, result] },
-  });
 }
 
 function handleMessage(turn: Turn, from: NodeName, message: ControllerMessage): void {

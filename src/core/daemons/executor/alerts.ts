@@ -1,5 +1,5 @@
 /**
- * Runs alert agents. They never delay an action of a resource, and nobody gets their results: failures are logged.
+ * Runs alert agents. They never delay an action of a resource. Their results are logged, and sent to `pacemakerd`.
  * Agents start in the order of the events and run in parallel, up to a limit.
  */
 
@@ -23,7 +23,11 @@ export function submitAlert(turn: Turn, alert: AlertCall): void {
     if (droppedAlerts === 0) logError(turn, `dropping alerts: ${MAX_WAITING} are waiting for slow agents`);
     return;
   }
-  turn.state = { ...turn.state, waitingAlerts: [...waitingAlerts, alert] };
+  turn.state = {
+    ...turn.state,
+    waitingAlerts: [...waitingAlerts, alert],
+    reportsAlerts: alert.key !== undefined,
+  };
 }
 
 export function startAlerts(turn: Turn): void {
@@ -72,11 +76,17 @@ interface AlertReport {
 export function reportAlert(turn: Turn, run: AlertRun, report: AlertReport): void {
   const { succeeded, outcome, errorOutput = '' } = report;
   deleteRun(turn, run.effect);
-  const { id, environment } = run.alert;
+  const { id, key, environment } = run.alert;
   const recipient = hideInText(environment.CRM_alert_recipient ?? '');
   const subject = recipient === '' ? `alert ${id}` : `alert ${id} to ${recipient}`;
   const level = succeeded ? (errorOutput === '' ? 'debug' : 'info') : 'warning';
   logRun(turn, run, { level, subject, outcome, errorOutput });
+
+  if (key !== undefined && turn.state.reportsAlerts)
+    turn.effects.push({
+      kind: 'reply',
+      reply: { kind: 'alert-ended', key, ...(!succeeded && { failure: outcome }) },
+    });
 }
 
 const logError = ({ effects }: Turn, text: string): void => {

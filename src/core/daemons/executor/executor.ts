@@ -166,7 +166,14 @@ function handleEvent(turn: Turn, event: Event): void {
 }
 
 function changeClient(turn: Turn, { connected }: Pick<State, 'connected'>): void {
-  turn.state = { ...turn.state, connected, isListed: false, reportsNearMisses: false, reportsChecks: false };
+  turn.state = {
+    ...turn.state,
+    connected,
+    isListed: false,
+    reportsNearMisses: false,
+    reportsChecks: false,
+    reportsAlerts: false,
+  };
   endClientCheck(turn);
   updateChannels(turn);
 }

@@ -26,6 +26,8 @@ export interface ExecutorState {
   readonly reportsNearMisses: boolean;
   /** Whether it has sent `readsChecks`: one of an earlier release ends at a reply that it does not know. */
   readonly reportsChecks: boolean;
+  /** Whether it has sent an alert with a `key`, for the same reason. */
+  readonly reportsAlerts: boolean;
   readonly options: ExecutorOptionTable;
   /** By resource; see `url-checks.ts`. */
   readonly checks: ReadonlyMap<string, Check>;
@@ -223,6 +225,7 @@ export const INITIAL_STATE: ExecutorState = {
   isListed: false,
   reportsNearMisses: false,
   reportsChecks: false,
+  reportsAlerts: false,
   options: EMPTY_OPTION_TABLE,
   watched: new Set(),
   remoteNodes: new Map(),

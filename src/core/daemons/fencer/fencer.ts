@@ -262,6 +262,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'near-miss':
     case 'check':
     case 'pong':
+    case 'alert-ended':
     case 'connection':
     case 'certificates':
     case 'channel':

@@ -125,6 +125,7 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
     case 'nothing-to-cancel':
     case 'forgotten':
     case 'pong':
+    case 'alert-ended':
     case 'check':
     case 'connection':
     case 'certificates':

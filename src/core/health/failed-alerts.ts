@@ -1,0 +1,37 @@
+/** While its agent fails, each alert is lost, and the silence looks like a cluster that is well. */
+
+import {
+  findFailedOutcome,
+  identifyAlert,
+  listAlertFailures,
+  xpathOfAlertFailure,
+} from '../cib/alert-failures.ts';
+import { readAlerts } from '../cib/alerts.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import { createRuleContext } from '../status/configuration/attribute-sets.ts';
+import type { Finding } from './problems.ts';
+
+export function findFailedAlerts({ cib, nodes, rules }: ClusterStatus): readonly Finding[] {
+  if (listAlertFailures(cib).length === 0) return [];
+
+  return readAlerts(cib, createRuleContext(rules, {})).flatMap(alert =>
+    nodes.flatMap(({ name: node }): readonly Finding[] => {
+      const place = { node, key: identifyAlert(alert) };
+      const outcome = findFailedOutcome(cib, place);
+      if (outcome === undefined) return [];
+
+      const command = `cibadmin --delete --xpath "${xpathOfAlertFailure(place)}"`;
+      return [
+        {
+          kind: 'failed-alert',
+          severity: 'attention',
+          subject: node,
+          cause: alert.id,
+          text: `The agent of the alert ${alert.id} has failed on ${node}: ${outcome}`,
+          details: `That alert is lost. ${alert.path} runs as hacluster, and the log of ${node} has its output. After the repair, send a test from the web page of ${node}, or delete this note: ${command}`,
+          command,
+        },
+      ];
+    }),
+  );
+}
