@@ -14,8 +14,8 @@ import { CHECK_OPTION_NAMES, findCheckMistake } from './url-check.ts';
 
 type Agent = Parameters<typeof classifyAgent>[0];
 
-/** What `pacemaker-remoted` announces at a registration; see `RemoteDaemon`. */
-export type DaemonAbility = 'supportsOptions' | 'checksUrls' | 'takesCheckSettings';
+/** The abilities in the reply of `pacemaker-remoted` to a registration; see `RemoteDaemon`. */
+type DaemonAbility = 'supportsOptions' | 'checksUrls' | 'takesCheckSettings';
 
 interface OptionRow {
   /** The meta attribute. */

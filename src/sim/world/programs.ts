@@ -14,7 +14,7 @@ export interface Ailment {
 }
 
 const ANSWER_MS = 5;
-export const SLOW_ANSWER_MS = 12_000;
+const SLOW_ANSWER_MS = 12_000;
 
 /** The caller runs `deliver` after the delay, if its daemon still exists. */
 interface Outcome {

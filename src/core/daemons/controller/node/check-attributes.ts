@@ -83,7 +83,7 @@ function sendVerdict(turn: Turn, verdict: CheckVerdict): void {
 
   const sent = sentVerdicts.get(name);
   const isSent = sent?.serves === serves && sent.dampeningMs === dampeningMs;
-  // A `pacemakerd` that has just started is alone at first. What it has sent then is dropped when it meets its peers.
+  // A `pacemakerd` that has just started is alone at first. The merge with its peers drops the values of that time.
   const isInFlight = isSent && sent.join === join && turn.env.now < sent.dueAt;
   if (isInFlight || (isSent && readValue(turn, name) === value)) return;
 
