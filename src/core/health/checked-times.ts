@@ -1,13 +1,15 @@
 /** Judges the times in the stored checks of the nodes. The present CIB gives the wait for a watchdog. */
 
+import { readNodeChecks } from '../cib/node-checks.ts';
 import { isFencedByWatchdog, readWatchdogOption } from '../scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
-import { listCurrentChecks } from './node-checks.ts';
 import { type BrokenCondition, listBrokenConditions } from './unsafe-times.ts';
 
 export function listUnsafeTimes(status: ClusterStatus): readonly BrokenCondition[] {
-  const conditions = [...listCurrentChecks(status)].flatMap(([{ name }, { times }]) => {
-    if (times === undefined) return [];
+  const conditions = [...readNodeChecks(status.cib)].flatMap(([name, { times }]) => {
+    // An offline node cannot renew its result after a correction.
+    if (times === undefined || !status.nodes.some(node => node.name === name && node.online)) return [];
+
     const isAwaited = status.options.fencingEnabled && isFencedByWatchdog(status, name);
     return listBrokenConditions(times, isAwaited ? readWatchdogOption(status) : 0);
   });
