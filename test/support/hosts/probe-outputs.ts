@@ -44,6 +44,7 @@ export const NEW_HOST: ProbeOutputs = {
   folders: '',
   domains: '',
   runsReplacedProgram: '',
+  runsReplacedWeb: '',
   pauses: '',
   brokenLinks: '',
   fencing: 'tested',
