@@ -47,6 +47,7 @@ test('the playground works from a file, without a network', { skip, timeout: 900
     await waitForCell(/^dbs on node\d: promoted/);
     await goTo(page, 'Configuration');
     await press(page, /^nginx/);
+    await page.getByText('systemctl disable --now nginx').waitFor();
     await page.getByLabel('ip', { exact: true }).fill('192.0.2.80');
     await press(page, 'Add to draft');
     await press(page, 'Graph');
