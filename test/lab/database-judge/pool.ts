@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { waitUntil } from '../hosts.ts';
+import { AS_POSTGRES } from '../postgresql-site.ts';
 import { HEAL_MS, type Servers } from './servers.ts';
 
 export const PGBOUNCER = '/usr/sbin/pgbouncer';
@@ -175,7 +176,11 @@ export class Pool {
 
   async countMissing(primary: string): Promise<number> {
     const confirmed = this.#readOutcomes().flatMap(({ id }) => id ?? []);
-    const present = new Set(await this.#servers.query(primary, 'SELECT id FROM pooled'));
+
+    // The rows of ten minutes are too many for the output of a command.
+    const file = this.#servers.locate('pooled-rows');
+    await this.#servers.hosts.execute(primary, `${AS_POSTGRES} psql -XAtc 'TABLE pooled' >${file}`);
+    const present = new Set(readFileSync(file, 'utf8').split('\n'));
     return confirmed.filter(id => !present.has(id)).length;
   }
 }
