@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { nodeName } from '../core/model/names.ts';
+import { UrlChecker } from './self-heal/url-checker.ts';
 import type { Ailment } from './world/programs.ts';
 
 const MINUTE = 60_000;
@@ -168,4 +169,17 @@ location home proxy inf: r1
   afflict(cluster, 'frozen', MINUTE);
   cluster.run(10_000);
   assert.equal(readValue(), '0');
+});
+
+test('the checker notices a verdict that no outcomes justify', () => {
+  const cluster = createCluster();
+  cluster.world.addChecker(new UrlChecker(cluster.world));
+  afflict(cluster, 'erring', MINUTE, 'n1');
+  cluster.run(10_000);
+
+  const executor = cluster.node('n1').executor ?? assert.fail('no executor');
+  const handle = executor.handle.bind(executor);
+  executor.handle = event =>
+    handle(event.kind === 'url-answered' ? { ...event, answer: { kind: 'serves', text: '' } } : event);
+  assert.throws(() => cluster.run(10_000), /the verdict of proxy n1 is true after 0 such outcomes/);
 });

@@ -119,7 +119,8 @@ export class UrlChecker extends Checker {
   #judgeVerdict(place: string, { serves, dampeningMs }: CheckVerdict): void {
     const last = this.#verdicts.get(place);
     this.#verdicts.set(place, serves);
-    if (last === serves || dampeningMs === 0) return;
+    const isChange = last !== undefined && last !== serves;
+    if (!isChange || dampeningMs === 0) return;
 
     const needed = serves ? 2 : MAX_BAD_OUTCOMES;
     const count = this.#countLast(place, needed, { isGood: serves });
