@@ -51,11 +51,11 @@ class RunnerUnderTest {
     type: string,
     action: string,
     parameters = {},
-    more = {},
+    { before, ...more } = {},
   ): Promise<AgentEvent> {
     const event = new Promise<AgentEvent>(resolve => this.#callbacks.set(effect, resolve));
     const provider = standard === 'ocf' ? { provider: 'test' } : {};
-    this.agents.spawn({
+    const request = {
       kind: 'spawn',
       effect,
       agent: { standard, ...provider, type },
@@ -63,7 +63,8 @@ class RunnerUnderTest {
       parameters,
       resource: 'thing:1',
       ...more,
-    });
+    };
+    this.agents.spawn(request, undefined, before);
     return event;
   }
 }
@@ -284,4 +285,22 @@ test('the result of an agent counts as arrived while its service keeps the outpu
   clearInterval(timer);
   assert.ok(wasReading);
   assert.ok(!runner.agents.isReading);
+});
+
+test('an agent waits for the work before it, which is left out if the agent will not run', async () => {
+  script('ocf/resource.d/test/Second', `cat ${root}/first`);
+  const runner = new RunnerUnderTest();
+  let count = 0;
+  async function before(): Promise<void> {
+    count += 1;
+    await wait(100);
+    writeFileSync(`${root}/first`, 'done');
+  }
+
+  const killed = runner.run(1, 'ocf', 'Second', 'stop', {}, { before });
+  runner.agents.signal(1, 'TERM');
+  await killed;
+  await runner.run(2, 'ocf', 'Missing', 'stop', {}, { before });
+  assert.equal(await output(runner.run(3, 'ocf', 'Second', 'stop', {}, { before })), 'done');
+  assert.equal(count, 1);
 });
