@@ -1,4 +1,4 @@
-/** What the clients of a moving service notice: its gate, and the connections of its address. */
+/** The place of a service's gate, and the note on addresses that leave their connections open. */
 
 import { type Failure, failWith } from '../base/failure.ts';
 import type { GatePlace } from '../model/gate-agent.ts';

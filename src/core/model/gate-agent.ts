@@ -1,4 +1,4 @@
-/** What the recipe, the health and the CIB manager share about `agents/ocf/pacemaker/gate`. */
+/** Facts about `agents/ocf/pacemaker/gate`, for the recipe, the health and the CIB manager. */
 
 interface Agent {
   readonly provider?: string | undefined;
