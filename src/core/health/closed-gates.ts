@@ -5,15 +5,13 @@ import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { Finding } from './problems.ts';
 import { listServices } from './settings.ts';
 
-type ClosedGate = Omit<Finding, 'kind'> & { readonly kind: 'gate-not-open' };
-
-export const findClosedGates = (status: ClusterStatus): readonly ClosedGate[] =>
+export const findClosedGates = (status: ClusterStatus): readonly Finding[] =>
   listServices(status).flatMap(([id, gate]) => {
     if (!isGateAgent(gate.agent ?? {})) return [];
 
     // While the gate runs nowhere, the timer of its last host repeats the open.
     const nodes = gate.activeOn.length > 0 ? gate.activeOn : status.nodes.filter(({ online }) => online);
-    return nodes.flatMap(({ name, attributes }): ClosedGate | readonly ClosedGate[] => {
+    return nodes.flatMap(({ name, attributes }): Finding | readonly Finding[] => {
       const failure = attributes.get(nameOpenFailure(id));
       if (!failure) return [];
       return {
