@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startOnPaper } from '../../test/support/clusters/paper-cluster.ts';
-import { describeBrokenLinks, findMember, NODE_PROBES } from './node-findings.ts';
+import { describeBrokenLinks, findMember, NODE_PROBES, NODE_RULES } from './node-findings.ts';
 
 const STATUS = startOnPaper('node 1: node1\nnode 2: node2\nnode 3: node3', Date.UTC(2026, 0, 1));
 
@@ -30,3 +30,10 @@ test('the links to a lost host that still is a member are no finding', () =>
 
 test('a link to a host that has not joined yet is no finding', () =>
   assert.deepEqual(judge(['connected', 'disconnected'], [1, 3]), []));
+
+test('a web server that has not restarted after an upgrade gives a warning with its command', () => {
+  const { level, find } = NODE_RULES.find(({ text }) => text.includes('pacemaker-web'));
+  assert.equal(level, 'warning');
+  assert.match(find({ runsReplacedWeb: true }).join(), /run "systemctl restart pacemaker-web"/);
+  assert.deepEqual(find({ runsReplacedWeb: false }), []);
+});

@@ -12,6 +12,7 @@ import {
   findSbdProblems,
   judgeStartAtBoot,
   MAX_DISK_PERCENT,
+  probeReplacedProgram,
   SBD_PROBES,
 } from './node.ts';
 import { CHECK_DOMAINS } from './selinux.ts';
@@ -25,6 +26,8 @@ export const NODE_PROBES = {
   usedPercent: probeNumber('set -- $(df --output=pcent /var/lib/pacemaker); echo "$2"'),
   folders: CHECK_FOLDERS,
   domains: CHECK_DOMAINS,
+  /** The page and the metrics of an older server lack the problems that a release adds. */
+  runsReplacedWeb: probeReplacedProgram('pacemaker-web'),
   brokenLinks: { script: 'corosync-cfgtool -s', read: readBrokenLinks },
 };
 
@@ -126,6 +129,16 @@ export const NODE_RULES: readonly NodeRule[] = [
     find: ({ configuration, votes }) => findDoubleQuorum(configuration, votes?.quorum),
   },
   { level: 'warning', text: 'wrong labels or domains of SELinux', find: ({ domains }) => domains },
+  {
+    level: 'warning',
+    text: 'a `pacemaker-web` that still runs the program from before an upgrade',
+    find: ({ runsReplacedWeb }) =>
+      runsReplacedWeb
+        ? [
+            'pacemaker-web still runs the program from before the last upgrade; run "systemctl restart pacemaker-web" there',
+          ]
+        : [],
+  },
   {
     level: 'advice',
     text: 'a cluster that does not start at boot, or with the agent `pgsqlms` one that does',

@@ -3,7 +3,14 @@
 import { findSections, findValue, parseDocument } from '../core/corosync/document.ts';
 import { describeHiddenSbd } from '../core/model/sbd-settings.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
-import { type FactsOf, listValues, type Probe, probeLines, probeText } from '../observation/observe.ts';
+import {
+  type FactsOf,
+  listValues,
+  type Probe,
+  probeLines,
+  probeTest,
+  probeText,
+} from '../observation/observe.ts';
 import { selectProbes } from '../observation/probes.ts';
 import { getWatchdog } from '../observation/settings-file.ts';
 import { MEMBER_UNITS } from '../planning/procedures/setup/operations.ts';
@@ -31,6 +38,10 @@ export const CHECK_FOLDERS: Probe<readonly string[]> = {
     ].filter(text => text !== false);
   },
 };
+
+/** Whether an upgrade has replaced the program of a running unit. */
+export const probeReplacedProgram = (unit: string): Probe<boolean> =>
+  probeTest(`readlink /proc/"$(systemctl show --value -p MainPID ${unit})"/exe | grep -q " (deleted)$"`);
 
 export const SBD_PROBES = {
   ...selectProbes('units', 'sbd'),

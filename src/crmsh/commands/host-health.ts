@@ -7,7 +7,7 @@ import type { Pause } from '../../core/health/recommendations.ts';
 import { findNodeByName } from '../../core/model/names.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { queryStatus } from '../../node-check/check-node.ts';
-import { judgeStartAtBoot } from '../../node-check/node.ts';
+import { judgeStartAtBoot, probeReplacedProgram } from '../../node-check/node.ts';
 import { describeBrokenLinks, findMember, judgeNode, NODE_PROBES } from '../../node-check/node-findings.ts';
 import { findClockDifference } from '../../observation/clock-offset.ts';
 import {
@@ -15,7 +15,6 @@ import {
   observeHost,
   observeHosts,
   probeLines,
-  probeTest,
   probeText,
 } from '../../observation/observe.ts';
 import { selectProbes } from '../../observation/probes.ts';
@@ -34,9 +33,7 @@ const PROBES = {
   ...selectProbes('version', 'units', 'sbd', 'votes', 'configuration'),
   key: probeText('sha256sum </etc/corosync/authkey'),
   /** `policy-rc.d` can forbid the reload after an upgrade, and a reload can fail. */
-  runsReplacedProgram: probeTest(
-    'readlink /proc/"$(systemctl show --value -p MainPID pacemaker)"/exe | grep -q " (deleted)$"',
-  ),
+  runsReplacedProgram: probeReplacedProgram('pacemaker'),
   pauses: COROSYNC_PAUSES,
   brokenLinks: NODE_PROBES.brokenLinks,
 };
