@@ -99,7 +99,8 @@ testOnHosts(
       async () => {
         await run(`set -e; crm corosync set totem.consensus 600; crm corosync set quorum.device.timeout 3000
         crm corosync set quorum.device.sync_timeout 5000; crm corosync push; crm corosync reload`);
-        assert.match(await run(checkHealth), /node2: corosync-qdevice runs with other times/);
+        // Corosync now expects a poll every 3 s and gets one every 5 s, so the health can also fail for a missing vote.
+        assert.match(await run(`${checkHealth} || true`), /node2: corosync-qdevice runs with other times/);
 
         await run(makeFast);
         await assertTimes(FAST);
