@@ -36,6 +36,7 @@ frontend site
   http-request return status 200 content-type text/plain lf-string %H unless { path /shared }
   default_backend shared
 backend shared
+  http-request set-path /alive
   server ${WITNESS} 10.77.0.3:80
 `;
 
@@ -70,6 +71,7 @@ export class ProxySite {
 
     copyFileSync(process.execPath, join(hosts.sharedFolder, 'node'));
     copyFileSync(join(import.meta.dirname, 'proxy-client.ts'), join(hosts.sharedFolder, 'client.ts'));
+    writeFileSync(this.#outcomeFile, '');
   }
 
   /** Types the first command of the guide. The hosts have no watchdog, so `sbd` resets them itself. */
