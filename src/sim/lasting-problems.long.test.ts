@@ -14,7 +14,7 @@ import { findDc } from './world/dc.ts';
 const CHECK_INTERVAL_MS = 120_000;
 const REPORT_INTERVAL_MS = 10_000;
 
-/** What the host c reports while it has the fault. */
+/** The report of the host c while it has the fault. */
 const FAULTS = {
   'a broken spare': {
     check: {

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withCheck, withObstacle } from '../../../test/support/clusters/checked-nodes.ts';
 import { inject, load, startOnPaper } from '../../../test/support/clusters/paper-cluster.ts';
+import { rewrite } from '../scheduler/explain/edit-parts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
+import { attribute, withAttributes } from '../xml/element.ts';
 import { assessProblems } from './assessment.ts';
 import { createOverview } from './overview.ts';
 import { PROBLEM_TABLE } from './problem-table.ts';
@@ -72,6 +74,15 @@ test('an offline node resolves no problem of any kind', () => {
     assert.equal(answer(REPAIRED, weakness), 'absent', word);
     assert.equal(answer(offline, weakness), 'unknown', word);
   }
+});
+
+test('a node with a stopped pacemakerd and a running Corosync resolves nothing', () => {
+  const stop = xml =>
+    xml.name === 'node_state' && attribute(xml, 'uname') === 'node2'
+      ? withAttributes(xml, { crmd: 'offline', join: 'down', expected: 'down' })
+      : xml;
+  const cib = rewrite(load(REPAIRED.cib, 'property stonith-enabled=true'), stop);
+  assert.equal(answer(readClusterStatus({ cib, now }), { id: 'vote node2', subjects: ['node2'] }), 'unknown');
 });
 
 test('the weakness of a later release stays unknown', () =>

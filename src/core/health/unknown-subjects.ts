@@ -2,18 +2,20 @@
 
 import { memoize } from '../base/memoize.ts';
 import { isConnectionTest } from '../scheduler/explain/connectivity.ts';
-import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { isWorkingCopy } from './copies.ts';
 import { isServing, lacksPrimary } from './expectations.ts';
 import { findGap, listSupplies } from './service-states.ts';
 import { indexResources } from './ties.ts';
 
+/** A node whose `pacemakerd` is stopped while its Corosync runs is online, but pending. */
+const isPresent = ({ online, pending, unclean, shutdown }: NodeStatus): boolean =>
+  online && !pending && !unclean && !shutdown;
+
 /** These nodes are unknown to each finder. */
 export const listAbsentNodes = ({ nodes, options }: ClusterStatus): readonly string[] =>
   nodes
-    .filter(
-      node => !node.online || node.unclean || node.shutdown || node.maintenance || options.maintenanceMode,
-    )
+    .filter(node => !isPresent(node) || node.maintenance || options.maintenanceMode)
     .map(({ name }) => name);
 
 export const listInterruptedServices = memoize((status: ClusterStatus): readonly string[] =>
