@@ -64,7 +64,7 @@ for (const [text, verdict] of [
 
 test('an attempt needs a setting for each resource that it would start', () => {
   const judge = text => decide(bringDown(define('app') + text)).verdict;
-  assert.deepEqual(judge(`${FILES}group apps app files`), ['apps']);
+  assert.deepEqual(judge(`${FILES}group apps app files`), ['files']);
   assert.deepEqual(judge(`${FILES}order later Mandatory: app files`), ['files']);
   assert.deepEqual(judge(`${FILES.trim()} meta self-heal=false; group apps app files meta self-heal=true`), [
     'files',
@@ -76,7 +76,7 @@ test('the default covers no resource that needs a ticket', () => {
   const granted = inject(RUNNING, { ticketsGranted: ['site'] }, now);
   const judge = text => decide(bringDown(text, 'app', granted)).verdict;
   assert.deepEqual(judge(`${define('app')}rsc_ticket here site: app`), ['app']);
-  assert.deepEqual(judge(`${define('app')}group apps app; rsc_ticket here site: apps`), ['apps']);
+  assert.deepEqual(judge(`${define('app')}group apps app; rsc_ticket here site: apps`), ['app']);
   assert.deepEqual(judge(`${define('app')}colocation near inf: app web; rsc_ticket here site: web`), ['app']);
   assert.equal(judge(`${define('app', 'meta self-heal=true')}rsc_ticket here site: app`), 'probing');
 });

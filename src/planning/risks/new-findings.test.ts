@@ -7,7 +7,6 @@ import { createBench } from '../../../test/support/data/shell-fixture.ts';
 import { instant } from '../../core/base/time.ts';
 import { judgeFailovers } from '../../core/healing/node-losses.ts';
 import { createOverview } from '../../core/health/overview.ts';
-import { selectWarnings } from '../../core/health/problems.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { Planner } from '../planner.ts';
 
@@ -38,7 +37,9 @@ const formatRisks = (before: string, after: string): string => {
 function formatWarnings(text: string): string {
   const status = startOnPaper(toText(text), now);
   const { problems } = createOverview(status, [], { failovers: judgeFailovers(status) });
-  return selectWarnings(problems)
+  // The line of crm_mon leaves a failover out while a node is in standby.
+  return problems
+    .filter(({ kind, severity, warns }) => warns || (kind === 'no-failover' && severity === 'attention'))
     .map(problem => problem.text)
     .join('\n');
 }

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { startCluster, startServer } from '../../test/support/clusters/simulated-server.ts';
+import { identifyAlert } from '../core/cib/alert-failures.ts';
+import { readAlerts } from '../core/cib/alerts.ts';
+import { readCib } from '../sim/steered-cluster.ts';
+
+test('a good test of an alert ends the warning of its own node only, also in the metrics', async context => {
+  const simulation = startCluster('alert pager /bin/pager to ops\n');
+  const [own, other] = simulation.world.nodes;
+  const alert = readAlerts(readCib(own), { now: own.clock() }).find(({ id }) => id === 'pager');
+  const reply = { kind: 'alert-ended', key: identifyAlert(alert), failure: 'exit status 1' };
+  for (const { supervisor } of [own, other]) supervisor.handle({ kind: 'executor-reply', reply });
+  simulation.run(1000);
+
+  const { app, call, settle } = await startServer(context, simulation);
+  const listWarnedNodes = async () => {
+    const { problems } = (await call('GET status')).body;
+    return problems
+      .flatMap(({ kind, warns, nodes }) => (kind === 'failed-alert' && warns ? nodes : []))
+      .sort();
+  };
+  assert.deepEqual(await listWarnedNodes(), [own.member.name, other.member.name].sort());
+
+  assert.equal((await call('POST alerts/pager/test')).body.ok, true);
+  await settle();
+  assert.deepEqual(await listWarnedNodes(), [other.member.name]);
+
+  const metrics = await (await app.request('/metrics')).text();
+  assert.deepEqual(metrics.match(/^pacemaker_warning\{.*failed-alert.*/gm), [
+    `pacemaker_warning{kind="failed-alert",severity="attention",subject="${other.member.name}"} 1`,
+  ]);
+});
