@@ -19,7 +19,7 @@ function formatAlert({ alerts }: ProblemRow): string {
 function formatKind(kind: ProblemKind): string {
   const row = PROBLEM_TABLE[kind];
   const heading = `**[\`${kind}\`](../${row.page})** (${row.severities.join('; ')}): ${row.meaning}`;
-  return `${heading}\n\n${formatBullets([`Warns: ${formatWarning(row)}.`, `Alerts: ${formatAlert(row)}.`])}`;
+  return `${heading}\n*Warns:* ${formatWarning(row)}. *Alerts:* ${formatAlert(row)}.`;
 }
 
 const SEVERITIES = formatTable(

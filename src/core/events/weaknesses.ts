@@ -8,7 +8,7 @@ export interface Weakness {
   readonly id: string;
   readonly text: string;
   readonly subjects: readonly string[];
-  /** Sentences on what to do, or empty. */
+  /** The remedy as sentences, or empty. */
   readonly advice: string;
 }
 
@@ -72,7 +72,7 @@ export const listOpenBegins = (events: readonly ClusterEvent[]): readonly EventO
 /** A pulled cable, for example, causes several problems, and their reports take a few seconds each. */
 const MAX_SPREAD_MS = 10_000;
 
-/** The begins and ends of the weaknesses, as one list for each incident. Those that begin together share one. */
+/** The begins and ends of the weaknesses, as one list for each incident. Weaknesses that begin together share an incident. */
 export function groupWeaknesses(events: readonly ClusterEvent[]): readonly ClusterEvent[][] {
   const groups: WeaknessPeriod[][] = [];
   for (const period of listWeaknessPeriods(events)) {

@@ -47,7 +47,7 @@ export interface ProblemRow {
   readonly severities: readonly Problem['severity'][];
   /** Sentences in Markdown. Links are relative to docs/reference. */
   readonly meaning: string;
-  /** The guide that says what to do, relative to docs/. */
+  /** The guide with the remedy, relative to docs/. */
   readonly page: string;
   /** Whether `crm_mon -s` warns of it. It always warns of the severity `failed`, and never of a `note`. */
   readonly warns: 'yes' | NoReport;

@@ -12,7 +12,7 @@ export const SETTING_KINDS = {
     severities: ['attention'],
     meaning:
       'A declared value can never work, whichever tool has written it. An option such as `check-url` is not valid, or is set on a group. Or `same-files` has commas, a wildcard, a relative path, or a path that the active node lacks.',
-    page: 'operating/health.md#files-that-only-your-program-names',
+    page: 'operating/health.md#a-value-that-can-never-work',
     warns: 'yes',
     alerts: { no: 'configuration' },
   },

@@ -290,7 +290,7 @@ function sendAlert(
   turn.effects.push(...createAlerts(cib, event, turn.env));
 }
 
-/** Further lines of the story: what to do about the problems that last. */
+/** Further lines of the story: the remedies for the problems that last. */
 const formatAdvice = (events: readonly ClusterEvent[]): string =>
   formatSection('next', [...new Set(listOpenBegins(events).flatMap(({ advice }) => advice ?? []))]).join('');
 
