@@ -14,15 +14,19 @@ export function addSelfHeal(settings: Settings): Settings {
 }
 
 function drawChecks(
-  { resources, remotes }: Settings,
+  { resources, remotes, features }: Settings,
   random: Random,
 ): Readonly<Record<string, CheckSettings>> {
   const ids = [
     ...resources.flatMap(primitivesOf).map(({ id }) => id),
     ...listNamedNodes(remotes).map(residentOf),
   ];
+
+  // The daemon of a remote node gets only the URL, which does not say which instance of a unique clone is meant.
+  const clones = remotes && features.isCloneUnique ? resources.filter(({ kind }) => kind === 'clone') : [];
+  const ambiguousIds = clones.flatMap(primitivesOf).map(({ id }) => id);
   const restarts = ids
-    .filter(() => random.chance(0.5))
+    .filter(id => random.chance(0.5) && !ambiguousIds.includes(id))
     .map(id => [id, random.pick([undefined, 5000, 20_000, 60_000])] as const);
   return Object.fromEntries(
     restarts.map(([id, restartAfterMs]) => [
