@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import { formatCrash } from './cluster.ts';
 import { assertNoWarning } from './health.ts';
-import type { Hosts } from './hosts.ts';
+import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 import { findLongestGap, PROXY_FILES, ProxySite, WITNESS } from './proxy-site.ts';
 
@@ -154,14 +154,11 @@ testOnHosts(
     await context.test('it starts while a node whose Corosync hangs still has it', async () => {
       const { holders, gapMs } = await record(site, async () => {
         await hosts.execute(ACTIVE, 'systemctl kill --signal=STOP corosync');
-        await hosts.execute(
-          SPARE,
-          `sleep 5; until crm_mon -1 | grep -q 'OFFLINE.*${ACTIVE}'; do sleep 1; done`,
-        );
+        await waitUntil('the node is reset', async () => site.holdings.at(-1)?.servers.join() === SPARE);
       });
       console.log(`holders: ${holders.join(' | ')}; the longest gap was ${gapMs} ms`);
 
-      assert.equal(holders.at(-1), SPARE);
+      assert.deepEqual(holders, [ACTIVE, `${SPARE},${ACTIVE}`, SPARE]);
       assert.doesNotMatch(await hosts.execute(SPARE, 'crm_mon -1'), /proxy-ip.*(?:FAILED|start on)/);
       assert.ok(gapMs < MAX_GAP_MS);
     });
