@@ -6,6 +6,7 @@
 import { lookUp } from '../base/table.ts';
 import { seconds } from '../base/time.ts';
 import { isTrue } from './boolean.ts';
+import { isGateAgent } from './gate-agent.ts';
 import { parseIntervalOrZero } from './interval.ts';
 import { classifyAgent, isServiceAddress } from './known-agents.ts';
 import { findBundleId, stripInstanceNumber } from './names.ts';
@@ -26,6 +27,8 @@ interface OptionRow {
   readonly needsManagement?: true;
   /** The option is off for other agents, to which a group or the defaults can pass it on. */
   readonly appliesTo?: (agent: Agent) => boolean;
+  /** The option ends the processes that a stop leaves, so it is off for a gate: its timer must outlive the stop. */
+  readonly endsProcesses?: true;
   /** The option is off on a remote node whose daemon lacks this ability. */
   readonly ability: DaemonAbility;
   /** For a flag on which the daemon of a remote node acts: the XML attribute that carries it with each action. */
@@ -53,12 +56,14 @@ const EXECUTOR_OPTIONS = {
   killsService: {
     name: 'stop-escalation',
     parse: parseKill,
+    endsProcesses: true,
     ability: 'supportsOptions',
     field: 'lrmd_kills_service',
   },
   verifiesStop: {
     name: 'verify-stop',
     parse: parseFlag,
+    endsProcesses: true,
     ability: 'supportsOptions',
     field: 'lrmd_verifies_stop',
   },
@@ -147,11 +152,12 @@ function readCheckText(name: string, ownMeta: Settings | undefined): string | un
 export function readExecutorOptions(meta: Settings, { ownMeta, agent }: Primitive = {}): ExecutorOptions {
   const hasCheck = readCheckText('check-url', ownMeta) !== undefined;
 
-  return collectOptions(({ name, parse, needsManagement, appliesTo }) => {
+  return collectOptions(({ name, parse, needsManagement, appliesTo, endsProcesses }) => {
     const isCheckOption = CHECK_OPTION_NAMES.includes(name);
     if (isCheckOption && !hasCheck) return undefined;
     if (needsManagement && !isManaged(meta)) return undefined;
     if (appliesTo !== undefined && (agent === undefined || !appliesTo(agent))) return undefined;
+    if (endsProcesses && isGateAgent(agent ?? {})) return undefined;
 
     const text = isCheckOption ? readCheckText(name, ownMeta) : readOption('resource', name, meta).value;
     return text === undefined ? undefined : parse(text);
