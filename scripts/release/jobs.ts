@@ -75,6 +75,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/company-hosts': { minutes: 12 },
   'lab/database-crashes': { minutes: 15 },
   'lab/false-alarms': { minutes: 15 },
+  'lab/fast-fencing': { minutes: 24 },
   'lab/healing-defaults': { minutes: 15 },
   'lab/healthy-guides': { minutes: 15 },
   'lab/installation': { needs: [RPM], minutes: 8 },
