@@ -76,6 +76,20 @@ for (const symptom of ['erring', 'frozen'] as const) {
   });
 }
 
+test('an overload that follows the address between two nodes moves it at most four times a minute', context => {
+  const cluster = createCluster();
+  cluster.change('standby n1');
+  const before = cluster.listRuns('ip').length;
+  for (let time = 0; time < 3 * MINUTE; time += 250) {
+    for (const node of cluster.locate('ip')) afflict(cluster, 'slow', 250, node);
+    cluster.run(250);
+  }
+
+  const moves = (cluster.listRuns('ip').length - before) / 2;
+  context.diagnostic(`${moves} moves in three minutes`);
+  assert.ok(moves >= 2 && moves <= 12, `${moves} moves`);
+});
+
 test('the address leaves the node of a crashed program without a dampening', () => {
   const cluster = createCluster();
   cluster.kill('proxy', 'n2');

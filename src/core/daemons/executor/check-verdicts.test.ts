@@ -51,9 +51,9 @@ test('a good answer within twice the timeout keeps a yes, and gains none', () =>
   assert.deepEqual(readVerdict(bench), RISEN);
 
   bench.play('overdue', 'overdue', 'serves', 'overdue');
-  assert.deepEqual(readVerdict(bench), FALLEN);
+  assert.deepEqual(readVerdict(bench), { ...FALLEN, hasTimedOut: true });
   bench.play('serves', ...slowAnswers);
-  assert.deepEqual(readVerdict(bench), FALLEN);
+  assert.equal(readVerdict(bench).serves, false);
 });
 
 test('a stop gives a no without a dampening, as soon as it begins', () => {

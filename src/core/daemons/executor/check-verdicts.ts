@@ -60,7 +60,7 @@ export function recordServiceDown(turn: Turn, action: ExecutorAction): void {
 }
 
 /** After each outcome of a request. */
-export function updateVerdict(turn: Turn, { action, goodCount, missCount }: Check): void {
+export function updateVerdict(turn: Turn, { action, goodCount, missCount, request }: Check): void {
   const { checkAttribute: attribute, checkTimeoutMs = DEFAULT_CHECK_TIMEOUT } = getOptions(
     turn.state,
     action,
@@ -79,7 +79,8 @@ export function updateVerdict(turn: Turn, { action, goodCount, missCount }: Chec
   // When a shared backend returns, one node can still wait for a request that is lost. The limit keeps a long timeout from delaying each return.
   const lostRequestMs = Math.min(TOLERATED_TIMEOUTS * checkTimeoutMs, 2 * intervalsMs);
   const dampeningMs = serves ? intervalsMs + lostRequestMs : intervalsMs;
-  setVerdict(turn, action.resource, { attribute, serves, dampeningMs });
+  const hasTimedOut = request?.overdue !== undefined;
+  setVerdict(turn, action.resource, { attribute, serves, dampeningMs, ...(hasTimedOut && { hasTimedOut }) });
 }
 
 /**
