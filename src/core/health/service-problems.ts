@@ -15,7 +15,6 @@ import { listUnreachable } from './node-problems.ts';
 import { hasCurrentNotes, indexUnstable, listCopiesOn } from './probations.ts';
 import type { FinderContext, Finding, Problem } from './problems.ts';
 import type { RowService } from './rows.ts';
-import { listTroubledRows, type TroubledRow } from './service-rows.ts';
 import {
   awaitsFirstReport,
   awaitsJoin,
@@ -32,6 +31,7 @@ import {
 import { describeNotServing, listNotServing } from './serving.ts';
 import { LAST_KNOWN, UNMANAGED } from './summary.ts';
 import { indexResources } from './ties.ts';
+import { listTroubledRows, type TroubledRow } from './troubled-rows.ts';
 
 const UNSTABLE_REASON = 'It has failed again soon after a start, and has not run long enough since.';
 const MAINTENANCE_REASON = 'In maintenance, the cluster does not start it.';

@@ -7,7 +7,7 @@ import { stripInstanceNumber } from '../model/names.ts';
 import type { Overview } from './overview.ts';
 import type { Problem } from './problems.ts';
 import type { ResourceRow, RowService } from './rows.ts';
-import { listTroubledRows } from './service-rows.ts';
+import { listTroubledRows } from './troubled-rows.ts';
 
 export interface DownService {
   readonly id: string;

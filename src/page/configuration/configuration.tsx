@@ -8,7 +8,7 @@ import { usePlanner, useSettled } from '../data/queries.ts';
 import { select, useSelection } from '../data/selection.ts';
 import { useDraft } from '../draft/draft.tsx';
 import { formatProblem } from '../draft/forecast.tsx';
-import { AddResource, Recipes } from '../draft/forms/add.tsx';
+import { AddResource } from '../draft/forms/add.tsx';
 import { Settings } from '../draft/forms/settings.tsx';
 import {
   Button,
@@ -23,7 +23,7 @@ import {
   Tabs,
   Title,
 } from '../parts/controls.tsx';
-import { Editor, Graph } from '../parts/lazy.tsx';
+import { Editor, Graph, Recipes } from '../parts/lazy.tsx';
 import { useAbility } from '../parts/permitted.tsx';
 import { readChosenFile } from '../parts/read-file.ts';
 import { importText } from './import.tsx';

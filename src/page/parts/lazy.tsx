@@ -1,4 +1,4 @@
-/** Components with large libraries, which are loaded at their first use. */
+/** Components with large libraries or texts, which are loaded at their first use. */
 import { type FunctionComponent, lazy, Suspense } from 'react';
 import { Pending } from './controls.tsx';
 
@@ -17,3 +17,4 @@ function loadLater<Props extends object>(
 
 export const Graph = loadLater(async () => (await import('./graph.tsx')).Graph);
 export const Editor = loadLater(async () => (await import('../configuration/editor.tsx')).Editor);
+export const Recipes = loadLater(async () => (await import('../draft/forms/recipes.tsx')).Recipes);
