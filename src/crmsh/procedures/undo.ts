@@ -16,7 +16,7 @@ import {
 import { listRejections } from '../agents/before-write.ts';
 import { PLAN_OPTION, reportResult, requireLiveCluster, withClient } from '../cib/client.ts';
 import { printPlan, queryDurations } from '../cib/plan.ts';
-import { printWarnings, warnOfRisks } from '../cib/side-effects.ts';
+import { warnOfRisks } from '../cib/side-effects.ts';
 import { sendChange } from '../cib/stop-before-delete.ts';
 import { waitIfRequested } from '../cib/tool.ts';
 import { formatLocalTime } from '../history/local-time.ts';
@@ -106,7 +106,6 @@ const takeBack = (session: Session, change: RecordedChange, options: UndoOptions
     for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
     if (plan.problems.length > 0) return false;
     printPlan(session, plan);
-    await printWarnings(session, { before: input.cib, after: result.cib });
     warnOfRisks(session, [
       ...(await listRejections(session, { before: input.cib, after: result.cib })),
       ...plan.risks,
