@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { needsLinux } from '../../../test/support/hosts/needs-linux.ts';
@@ -46,7 +47,7 @@ function createSite(context) {
       SITE: folder,
       HOST: host,
     };
-    return spawn(AGENT, [action], { env, detached: true, stdio: 'ignore' });
+    return spawn(AGENT, [action], { env, detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
   }
 
   return {
@@ -126,6 +127,16 @@ describe('the agent gate', { concurrency: true, skip: needsLinux }, () => {
     assert.equal(await site.run('n1', 'stop', { close: slow, patience: '1' }), 0);
     await wait(1500);
     assert.deepEqual(site.readCalls(), ['open n1']);
+  });
+
+  test('names a failed close in the exit reason of its stop, which succeeds', async context => {
+    const site = createSite(context);
+    await site.run('n1', 'start');
+
+    const stop = site.begin('n1', 'stop', { close: 'exit 3', ...SHORT_LEASE });
+    const [stderr, [status]] = await Promise.all([text(stop.stderr), once(stop, 'exit')]);
+    assert.equal(status, 0);
+    assert.match(stderr, /^ocf-exit-reason:the clients were not held back: close has failed: exit status 3/m);
   });
 
   test('warns of a failed open, and its monitor repeats that until it succeeds', async context => {
