@@ -258,7 +258,7 @@ export const WEAKNESS_KINDS = {
     severities: ['attention'],
     meaning:
       'The command `open` of a gate fails, so a pooler may still hold its clients back. The gate repeats it.',
-    page: 'operating/replicated-database.md#daily-work',
+    page: 'operating/postgresql-changes.md#a-pooler-that-waits',
     warns: 'yes',
     alerts: { afterSeconds: 30 },
   },
