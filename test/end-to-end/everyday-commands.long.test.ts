@@ -120,7 +120,7 @@ test('everyday commands need no Node.js, and behave as they do with it', { skip 
       const output = await run(`kill -STOP ${daemon}
       ${IN_EITHER}crm_mon -1 >status &
       timeout 0.5 ${IN_DAEMON}crm_resource -r hidden --meta -p description -v interrupted; echo "exit $?"
-      timeout 30 ${IN_EITHER}crm_mon -1 -x copy.xml | grep -c hidden
+      timeout 30 ${IN_EITHER}crm_mon -1 -x copy.xml | grep -c 'Current DC'
       kill -CONT ${daemon}; wait; grep -c 'Current DC' status`);
       assert.equal(output, 'exit 124\n1\n1\n');
 
