@@ -25,7 +25,7 @@ const RULES = {
     file: 'survivors.ts',
     from: '!view.quorate || view.hasMajority ||',
     to: 'true ||',
-    also: ['view.quorate ? WITHOUT_TERM', 'view.quorate ? undefined'],
+    also: ['quorate ? WITHOUT_TERM', 'quorate ? undefined'],
   },
   // Both halves start a term before one has fenced the other.
   'term-before-fencing': {
@@ -40,7 +40,7 @@ const RULES = {
     file: 'replies.ts',
     from: "requester.kind === 'client' && mustClientsWait",
     to: 'target.needsDisk && mustClientsWait',
-    also: ['view.quorate ? WITHOUT_TERM', 'view.quorate ? undefined'],
+    also: ['quorate ? WITHOUT_TERM', 'quorate ? undefined'],
   },
   // A write to the status is confirmed before the final term is on the disks.
   'status-before-final-term': {
