@@ -1,8 +1,9 @@
-/** `build-page.ts FOLDER`: writes the web page, its worker, its font and the playground to a folder. */
+/** `build-page.ts FOLDER`: writes the web page, its worker, its font, the manual and the playground to a folder. */
 import { hash } from 'node:crypto';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
+import { buildManual } from './build-manual.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const SOURCE = join(ROOT, 'src/page');
@@ -28,7 +29,7 @@ export async function buildPage(folder: string): Promise<readonly string[]> {
     build({ ...OPTIONS, entryPoints: ['../playground/playground.tsx'], write: false }),
     build({
       ...OPTIONS,
-      entryPoints: { page: 'page.tsx', style: 'page.css' },
+      entryPoints: { page: 'page.tsx', style: 'page.css', manual: 'manual.css' },
       splitting: true,
       outdir: folder,
     }),
@@ -36,6 +37,7 @@ export async function buildPage(folder: string): Promise<readonly string[]> {
   ]);
   for (const file of ['index.html', 'icon.svg']) copyFileSync(join(SOURCE, file), join(folder, file));
   copyFileSync(FONT, join(folder, 'inter.woff2'));
+  buildManual(folder);
   writeFileSync(join(folder, 'playground.html'), embedFiles(folder, results[0].outputFiles[0]?.text ?? ''));
   return [
     FONT,

@@ -1,5 +1,5 @@
 /** The page of a running cluster. */
-import { Bell, Fence, KeyRound, LogOut, Play } from 'lucide-react';
+import { Bell, BookOpen, Fence, KeyRound, LogOut, Play } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { AccessPage } from './access.tsx';
 import { AlertsPage } from './alerts.tsx';
@@ -9,6 +9,7 @@ import { connect, disconnect, server, watchConnection } from './data/server.ts';
 import { FencingPage } from './fencing.tsx';
 import { Frame, type PageEntry, render } from './frame.tsx';
 import { LoginPage } from './login.tsx';
+import { ManualLink } from './parts/manual-link.tsx';
 
 const PAGES: readonly PageEntry[] = [
   { name: 'fencing', title: 'Fencing', key: 'f', Icon: Fence, View: FencingPage },
@@ -31,6 +32,10 @@ function Page(): ReactNode {
     return <LoginPage reason={`The ACLs give ${login?.user} no permission to read the configuration.`} />;
   return (
     <Frame pages={PAGES}>
+      <ManualLink page="README.md">
+        <BookOpen />
+        Manual
+      </ManualLink>
       <a href="playground.html">
         <Play />
         Playground

@@ -33,6 +33,7 @@ const OF_ROLE: Readonly<Record<Role, readonly string[]>> = {
   cluster: [
     `/usr/sbin/${SERVERS} /usr/lib/pacemaker/${DAEMONS} ${OWN}/bin/{${SERVERS},${DAEMONS}}`,
     `${OWN}/dist/{,program/}{${SERVERS},${DAEMONS},{planner,scheduler}-worker}.cjs ${OWN}/dist/page/index.html`,
+    `${OWN}/dist/page/manual{.css,/CHANGELOG.html,/docs/{README.html,page.png,operating/web.html}}`,
     `${OWN}/{scripts/{service-control,wait-at-boot},node_modules/node/bin/pacemaker{d,-execd}}`,
     `${UNITS}/{pacemaker{,-boot-wait,-execd,-login@,-web}.service,pacemaker-login.socket}`,
     '/etc/{corosync/uidgid.d/pacemaker,pam.d/pacemaker-web,needrestart/conf.d/pacemaker-cluster.conf}',

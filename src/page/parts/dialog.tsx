@@ -1,6 +1,7 @@
 import { type ReactNode, useState } from 'react';
 import { Store } from '../data/store.ts';
 import { Button, Field } from './controls.tsx';
+import { ManualLink } from './manual-link.tsx';
 
 /** The open dialog. */
 export const dialogStore = new Store<ReactNode>(null);
@@ -9,6 +10,8 @@ type Values = Readonly<Partial<Record<string, string>>>;
 
 interface DialogProps {
   readonly title: string;
+  /** Its section of the manual: see `ManualLink`. */
+  readonly manual?: string | undefined;
   /** The text of the main button. */
   readonly action?: string;
   /** The user must type this name first. */
@@ -20,7 +23,14 @@ interface DialogProps {
 
 const show = (dialog: HTMLDialogElement | null): void => dialog?.showModal();
 
-export function Dialog({ title, action, confirmation = '', onSubmit, children }: DialogProps): ReactNode {
+export function Dialog({
+  title,
+  manual,
+  action,
+  confirmation = '',
+  onSubmit,
+  children,
+}: DialogProps): ReactNode {
   const [typed, setTyped] = useState('');
   const [state, setState] = useState<{ readonly isBusy?: true; readonly error?: string }>({});
   const submit = async (form: HTMLFormElement): Promise<void> => {
@@ -51,6 +61,7 @@ export function Dialog({ title, action, confirmation = '', onSubmit, children }:
         )}
         {state.error !== undefined && <p role="alert">{state.error}</p>}
         <div className="actions">
+          {manual !== undefined && <ManualLink page={manual} />}
           <Button onClick={({ currentTarget }) => currentTarget.closest('dialog')?.close()}>
             {action === undefined ? 'Close' : 'Cancel'}
           </Button>
