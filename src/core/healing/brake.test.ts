@@ -141,6 +141,19 @@ test('the second fencing bars its node, and no other', () => {
   assert.deepEqual(listActions(afterFencings(STOPPED, ['a', 'a', 'b', 'b']), 'start'), ['c']);
 });
 
+test('the brake of a resource in a bundle outlasts its fail count', () => {
+  const bundle =
+    'xml <bundle id="pods"><podman image="web"/><network control-port="3125"/><crmsh-ref id="web"/></bundle>';
+  const inside = run(load(RUNNING, bundle));
+  const [noted] = healAfter(failStop(inside, 'pods-0')).notes.fenced;
+  const stopped = report(inside, 'web_stop_0@pods-0=0');
+  const listStarts = (fencings: number) =>
+    listActions(afterFencings(stopped, Array(fencings).fill('pods-0'), { ...noted, result: '' }), 'start');
+
+  assert.deepEqual(listStarts(1), ['pods-0']);
+  assert.deepEqual(listStarts(2), []);
+});
+
 test('a new definition releases the brake', () => {
   const braked = afterFencings(STOPPED, [...NODES, ...NODES], { isCounted: true });
   assert.deepEqual(listStates(braked), ['braked']);

@@ -1,5 +1,6 @@
 import { compareRoles } from '../../model/role.ts';
 import { INFINITY, MINUS_INFINITY } from '../../model/score.ts';
+import { isBraked, listFencedFailures } from '../../status/fenced-failures.ts';
 import { ensureCollectiveAction } from '../actions/resource-actions.ts';
 import { assignResource, assignTo } from '../assign/assign.ts';
 import { assignInstances, createInstanceComparison } from '../assign/assign-instances.ts';
@@ -78,7 +79,7 @@ function assignReplica(replica: Replica, prefer: Node | undefined, stopIfFail: b
   if (child?.parent === undefined) return;
   for (const candidate of child.allowedNodes.values()) {
     if (candidate.node !== node) banCandidate(candidate, 'replica');
-    else if (!thresholdReached(child, candidate.node)) setScore(candidate, INFINITY, 'replica');
+    else if (!hasFailedTooOften(child, candidate.node)) setScore(candidate, INFINITY, 'replica');
   }
   // Keeps the instance from assigning its whole clone first. The clone is already assigning if it is colocated with
   // its own bundle.
@@ -87,6 +88,11 @@ function assignReplica(replica: Replica, prefer: Node | undefined, stopIfFail: b
   assignResource(child, node, stopIfFail);
   child.parent.isAssigning = isAssigning;
 }
+
+/** The brake of `self-heal` outlasts the fail count, which expires with `failure-timeout`. */
+const hasFailedTooOften = (child: Resource, node: Node): boolean =>
+  thresholdReached(child, node) ||
+  isBraked(listFencedFailures(child.cluster.status, child.status), node.name);
 
 function createActions(bundle: Resource): void {
   for (const { ip, container, remote } of getReplicas(bundle)) {
