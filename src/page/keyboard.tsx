@@ -6,6 +6,7 @@ import { live } from './data/live.ts';
 import { select, selection, useSelection } from './data/selection.ts';
 import type { PageEntry } from './frame.tsx';
 import { selectSubject, startStep } from './overview/actions.tsx';
+import { listAliases } from './overview/matrix-rows.ts';
 import { type PageProps, Table } from './parts/controls.tsx';
 import { Dialog, dialogStore } from './parts/dialog.tsx';
 
@@ -92,7 +93,9 @@ export function SearchField({ overview }: PageProps): ReactNode {
 function submitSearch({ resources, nodes }: Overview, text: string): void {
   const step = parseStep(text);
   const words = text.split(/[\s?]+/);
-  const resource = resources.find(({ id }) => words.includes(id))?.id ?? '';
+  const byId = resources.find(({ id }) => words.includes(id));
+  const byAlias = resources.find(row => listAliases(row).some(alias => words.includes(alias)));
+  const resource = (byId ?? byAlias)?.id ?? '';
   const node = nodes.find(({ name }) => words.includes(name))?.name ?? '';
   if (step !== undefined) startStep(step);
   else select({ resource, node, find: resource || node ? resource : text });

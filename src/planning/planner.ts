@@ -44,6 +44,7 @@ import type { ProcedureRequest } from './procedures/stage.ts';
 import { describeTargetCluster } from './recipe-cluster.ts';
 import { findSteps, type Place } from './remedy.ts';
 import { findReturns } from './returns.ts';
+import { describeService } from './service-facts.ts';
 import { findUnreadyPlaces } from './unready-places.ts';
 
 /** Each method is a kind of question; its argument and its result are plain data. */
@@ -85,6 +86,11 @@ export class Planner {
 
   unreadyPlaces(_: null): Places {
     return findUnreadyPlaces(this.#status);
+  }
+
+  /** `null` for a resource that is not configured any more. */
+  service(resource: string) {
+    return describeService(this.#status, resource, this.places(null)) ?? null;
   }
 
   /** Empty if the subject does not exist. */

@@ -2,6 +2,7 @@
 
 import { ProcedureRuns } from '../client/procedure-runs.ts';
 import { instant } from '../core/base/time.ts';
+import { measureDowntime } from '../core/events/downtime.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
@@ -10,6 +11,7 @@ import { type Backend, publish, type RequestOptions } from '../page/data/live.ts
 import { type Change, createRequest } from '../planning/change.ts';
 import { answer, Planner } from '../planning/planner.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
+import { listDowntimeParts } from '../planning/service-facts.ts';
 import { type Model, PaperModel } from './models.ts';
 
 export class LocalBackend implements Backend {
@@ -34,6 +36,7 @@ export class LocalBackend implements Backend {
     if (line === 'GET history') return this.model.journal.entries as Reply;
     if (line === 'GET incidents') return this.model.journal.incidents as Reply;
     const [method, section, id = '', verb] = line.split(/[ /]/);
+    if (verb === 'downtime') return this.#measureDowntime(id) as Reply;
     if (verb === 'drain') return this.#begin({ kind: verb, node: id }, query) as Reply;
     if (verb === 'switchover')
       return this.#begin({ kind: verb, resource: id, node: query.node }, query) as Reply;
@@ -93,6 +96,11 @@ export class LocalBackend implements Backend {
       elapsedMs: () => this.model.now,
     });
     return { ...planned, run };
+  }
+
+  #measureDowntime(id: string) {
+    const parts = listDowntimeParts(readClusterStatus(this.#input), id);
+    return measureDowntime(this.model.journal.events, parts, this.model.now);
   }
 
   #replay(id: number, configuration: string | undefined) {

@@ -1,12 +1,9 @@
 /** The first screen during an outage names the services that are down, the cause and the next step. */
 import assert from 'node:assert/strict';
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { serve } from '@hono/node-server';
 import { HealingCluster } from '../support/clusters/healing-cluster.ts';
-import { KEY, startServer } from '../support/clusters/simulated-server.ts';
-import { createPageFolder, launchBrowser, openPage, photograph, skip } from './browsing.ts';
+import { photograph, skip } from './browsing.ts';
+import { openSimulatedPage } from './simulated-page.ts';
 
 const UNITS = ['shop', 'once', 'jobs'];
 const SERVICES = ['web', ...UNITS];
@@ -64,14 +61,7 @@ test('the page shows the services that are down, each cause once, and the next s
   const repair = cluster.inject({ service: new RegExp(SERVICES.join('|')) });
   for (const id of SERVICES) cluster.kill(id);
   cluster.run(110_000);
-  const { app, folder } = await startServer(context, cluster);
-  cpSync(join(await createPageFolder(), 'page'), folder, { recursive: true });
-  const browser = await launchBrowser(context);
-  const { port } = await new Promise(resolve => {
-    const server = serve({ fetch: app.fetch, hostname: '127.0.0.1', port: 0 }, resolve);
-    context.after(() => void server.close());
-  });
-  const page = await openPage(browser, `http://127.0.0.1:${port}/?key=${KEY}`);
+  const page = await openSimulatedPage(context, cluster);
 
   await expectOnFirstScreen(page, [
     /^(?=.*web)(?=.*shop, once, jobs).* are down since/,

@@ -225,7 +225,7 @@ export function listLastFencings(events: readonly ClusterEvent[]): readonly Even
 }
 
 /** A sum of an upper and a lower limit is neither. */
-function combinePrecisions(precisions: readonly (Precision | undefined)[]): Precision | undefined {
+export function combinePrecisions(precisions: readonly (Precision | undefined)[]): Precision | undefined {
   const [first, second] = new Set(precisions.filter(precision => precision !== 'exact'));
   return second === undefined ? first : 'estimate';
 }

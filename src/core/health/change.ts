@@ -15,6 +15,7 @@ const isEqual = (left: unknown, right: unknown): boolean => JSON.stringify(left)
 function isSameRow(row: ResourceRow, old: ResourceRow | undefined): boolean {
   if (old === undefined || row.state !== old.state || row.remark !== old.remark) return false;
   if (row.parent !== old.parent || row.kind !== old.kind || row.agent !== old.agent) return false;
+  if (row.address !== old.address) return false;
   if (row.tags?.join() !== old.tags?.join() || !isEqual(row.service, old.service)) return false;
   const nodes = Object.keys(row.cells);
   return (

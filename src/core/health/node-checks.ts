@@ -191,7 +191,7 @@ const listLaterRecords = ({ nodeHistories }: ClusterStatus, { node, resource, ti
     .flatMap(({ id, records }) => (stripInstanceNumber(id) === resource ? records : []))
     .filter(({ interval, lastChange }) => interval === 0 && Number(lastChange) * 1000 > time);
 
-const listCurrentFindings = memoize((status: ClusterStatus): readonly NodeFinding[] =>
+export const listCurrentFindings = memoize((status: ClusterStatus): readonly NodeFinding[] =>
   listNodeFindings(status, listCurrentChecks(status)).filter(finding => stillHolds(status, finding)),
 );
 

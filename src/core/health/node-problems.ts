@@ -68,9 +68,12 @@ export function findNodeProblems(status: ClusterStatus, context: FinderContext):
   });
 }
 
+export const hasNeverJoined = (node: NodeStatus): boolean =>
+  !node.online && !node.pending && node.kind === 'cluster' && wasNeverSeen(node.nodeState);
+
 function judgeNode(status: ClusterStatus, node: NodeStatus, { fencing }: FinderContext): Finding | undefined {
   const { name } = node;
-  if (!node.online && !node.pending && node.kind === 'cluster' && wasNeverSeen(node.nodeState)) {
+  if (hasNeverJoined(node)) {
     if (isBeforeJoin(status))
       return {
         kind: 'node-never-joined',

@@ -7,7 +7,9 @@ import type { FencingEvent } from '../report/status/fencing-history.ts';
 import { formatNodeState } from '../report/status/node-text.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { isShownOnline } from '../status/node-state.ts';
+import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { listCurrentChecks } from './node-checks.ts';
+import { hasNeverJoined } from './node-problems.ts';
 import { type Finding, findProblems, type Problem } from './problems.ts';
 import { listRows, type ResourceRow, type Viewpoint } from './rows.ts';
 import { addCheckStates, addServiceStates } from './service-rows.ts';
@@ -48,6 +50,10 @@ export interface NodeSummary {
   readonly state: NodeState;
   /** The state in the words of `crm_mon`. */
   readonly text: string;
+  /** The state in the words of the problems: `lost`, not `UNCLEAN`. */
+  readonly phrase: string;
+  /** An administrator has put it in standby. It can be offline, too. */
+  readonly isStandby: boolean;
   /** Of a guest: the node that runs it, if any. */
   readonly host?: string | undefined;
   /** The guest is a container of a bundle. */
@@ -78,6 +84,8 @@ export function createOverview(
       kind: node.kind,
       state: getNodeState(node),
       text: formatNodeState(node, status),
+      phrase: describeNodeState(status, node, viewpoint),
+      isStandby: node.standby,
       active: node.activeResources.length,
       ...describeCheck(status, node),
       ...(node.kind === 'guest' && describeGuest(node)),
@@ -95,6 +103,15 @@ function describeCheck(status: ClusterStatus, node: NodeStatus): Pick<NodeSummar
 function describeGuest({ connection }: NodeStatus): Pick<NodeSummary, 'host' | 'isReplica'> {
   const host = connection?.launcher?.activeOn[0]?.name;
   return { ...(host !== undefined && { host }), isReplica: connection?.parent?.kind === 'bundle' };
+}
+
+/** A node with a problem of its own has the word of that problem: see `node-problems.ts`. */
+function describeNodeState(status: ClusterStatus, node: NodeStatus, { isSimulated }: Viewpoint): string {
+  if (!isSimulated && listUnreachableNodes(status).includes(node)) return 'unknown from here';
+  if (hasNeverJoined(node)) return 'not joined';
+  if (node.unclean) return node.online ? 'must be fenced' : 'lost';
+  if (getNodeState(node) === 'leaving') return 'leaving';
+  return formatNodeState(node, status).replace('OFFLINE', 'offline');
 }
 
 function getNodeState(node: NodeStatus): NodeState {

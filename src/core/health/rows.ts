@@ -10,6 +10,7 @@ import {
 import type { ClusterStatus, NodeStatus, ResourceKind, ResourceStatus } from '../status/cluster-status.ts';
 import { endsWithFailure, listUnprobedNodes } from '../status/history/doubts.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
+import { readServiceAddress } from './addresses.ts';
 import {
   isIdleDevice,
   isInSpareReplica,
@@ -36,6 +37,8 @@ export interface ResourceRow {
   readonly kind: ResourceKind;
   /** `ocf:heartbeat:IPaddr2`; empty for a group, clone or bundle. */
   readonly agent: string;
+  /** Of a primitive that provides an IP address. */
+  readonly address?: string | undefined;
   /** Tags that contain the resource or one of its parents; absent if there is none. */
   readonly tags?: readonly string[] | undefined;
   readonly state: RowState;
@@ -99,7 +102,9 @@ function createRow(input: RowInput): ResourceRow {
   const [first] = instances as readonly [ResourceStatus];
   const cells = getCells(input);
   const { state, remark = describeCopies(instances) } = judgeRow(input, cells);
-  return { id, parent, kind: first.kind, agent: formatAgent(first), state, remark, cells };
+  const row = { id, parent, kind: first.kind, agent: formatAgent(first), state, remark, cells };
+  const address = readServiceAddress(input.status, first);
+  return address === undefined ? row : { ...row, address };
 }
 
 /** If several parts of a resource are on a node, the last of these states counts. */

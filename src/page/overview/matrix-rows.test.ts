@@ -39,3 +39,29 @@ test('a search also shows the groups around each match', () => {
   assert.deepEqual(list({ notWell: true }), ['site', '-web']);
   assert.deepEqual(list({ find: 'nothing' }), []);
 });
+
+const listIds = (resources: readonly ResourceRow[], find = '') =>
+  listVisibleRows(resources, { notWell: false, find }, new Set()).map(({ resource }) => resource.id);
+
+test('a search finds an address, and a unit with or without its suffix', () => {
+  const resources = [
+    row('a', null, { agent: 'ocf:heartbeat:IPaddr2', address: '192.0.2.9' }),
+    row('b', null, { agent: 'systemd:shop' }),
+    row('c', null, { agent: 'service:mail.service' }),
+  ];
+  assert.deepEqual(listIds(resources, '192.0.2.9'), ['a']);
+  assert.deepEqual(listIds(resources, 'shop'), ['b']);
+  assert.deepEqual(listIds(resources, 'shop.service'), ['b']);
+  assert.deepEqual(listIds(resources, 'mail.service'), ['c']);
+});
+
+test('services stand before fence devices, also before a group of devices', () => {
+  const device = { agent: 'stonith:fence_ipmilan' };
+  const resources = [
+    row('power', null, device),
+    row('plugs', null, { kind: 'group', agent: '' }),
+    row('plug', 'plugs', device),
+    ...RESOURCES,
+  ];
+  assert.deepEqual(listIds(resources), ['site', 'disk', 'web', 'copies', 'power', 'plugs', 'plug']);
+});

@@ -31,6 +31,19 @@ export function showOnHosts(
   });
 }
 
+/** Each resource stays before its members. A group with a service and a fence device counts as a service. */
+function putDevicesLast(resources: readonly ResourceRow[]): readonly ResourceRow[] {
+  const trees: ResourceRow[][] = [];
+  for (const resource of resources) {
+    if (resource.parent === null) trees.push([]);
+    trees.at(-1)?.push(resource);
+  }
+
+  const isDevice = (tree: readonly ResourceRow[]): boolean =>
+    tree.every(({ kind, agent }) => kind !== 'primitive' || agent.startsWith('stonith:'));
+  return [...trees.filter(tree => !isDevice(tree)), ...trees.filter(isDevice)].flat();
+}
+
 /** `toggled`: ids of the resources that the user has opened or closed. Groups are open, clones and bundles are closed. */
 export function listVisibleRows(
   resources: readonly ResourceRow[],
@@ -47,7 +60,7 @@ export function listVisibleRows(
   }
   const containers = new Set(resources.map(({ parent }) => parent));
   const visible = new Map<string, MatrixRow>();
-  for (const resource of resources) {
+  for (const resource of putDevicesLast(resources)) {
     const { id, parent, kind } = resource;
     const above = parent === null ? undefined : visible.get(parent);
     if (!matching.has(id) || (parent !== null && above?.isOpen !== true)) continue;
@@ -57,9 +70,19 @@ export function listVisibleRows(
   return [...visible.values()];
 }
 
-/** Words of the search, in any order, in the id, the agent, the tags, the state or the names of its nodes. */
-function matches({ id, agent, tags = [], state, remark, cells }: ResourceRow, find: string): boolean {
-  const text = [id, agent, ...tags, state, remark, ...Object.keys(cells)].join(' ').toLowerCase();
+/** The address, or the name of the unit with and without `.service`. */
+export function listAliases({ agent, address }: ResourceRow): readonly string[] {
+  const unit = /^(?:systemd|service):(.+?)(?:\.service)?$/.exec(agent)?.[1];
+  if (unit !== undefined) return [unit, `${unit}.service`];
+  return address === undefined ? [] : [address];
+}
+
+/** Words of the search, in any order, in the id, the agent, the aliases, the tags, the state or the names of its nodes. */
+function matches(resource: ResourceRow, find: string): boolean {
+  const { id, agent, tags = [], state, remark, cells } = resource;
+  const text = [id, agent, ...listAliases(resource), ...tags, state, remark, ...Object.keys(cells)]
+    .join(' ')
+    .toLowerCase();
   return find
     .toLowerCase()
     .split(/\s+/)

@@ -187,12 +187,12 @@ function Heading({ overview, selection }: Pick<MatrixProps, 'overview' | 'select
       </div>
       {nodes
         .filter(({ isReplica }) => !isReplica)
-        .map(({ name, state, text, active, kind }) => (
+        .map(({ name, state, phrase, active, kind }) => (
           <button
             key={name}
             type="button"
             className={`node ${state}`}
-            title={text}
+            title={phrase}
             aria-pressed={selection.resource === '' && selection.node === name}
             onClick={() => select({ node: name, resource: '' })}
           >
@@ -205,7 +205,7 @@ function Heading({ overview, selection }: Pick<MatrixProps, 'overview' | 'select
             </strong>
             <small>
               {kind === 'cluster' ? '' : `${kind}, `}
-              {state === 'online' ? `${active} active` : state}
+              {state === 'online' ? `${active} active` : phrase}
             </small>
           </button>
         ))}
@@ -245,7 +245,7 @@ function RowContent({
   ...row
 }: RowProps): ReactNode {
   const { resource, depth, hasMembers, isOpen } = row;
-  const { id, agent, kind, state, remark, cells } = resource;
+  const { id, agent, address, kind, state, remark, cells } = resource;
   const isSelected = selectedNode !== undefined;
   const type = agent === '' ? (kind === 'group' ? '' : kind) : (agent.split(':').at(-1) ?? '');
   return (
@@ -286,7 +286,7 @@ function RowContent({
         >
           <StateSymbol name={state} />
           <span className={depth === 0 ? 'id top' : 'id'}>{id}</span>
-          <small>{type}</small>
+          <small>{address ?? type}</small>
         </button>
         <span className={`remark ${state}`}>{remark}</span>
         <span className="where">

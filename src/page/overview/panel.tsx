@@ -10,6 +10,7 @@ import { usePlanner } from '../data/queries.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { FormButtons } from '../draft/forms/resource-form.tsx';
 import { Button, Link, type PageProps } from '../parts/controls.tsx';
+import { Service } from '../parts/lazy.tsx';
 import { Permitted } from '../parts/permitted.tsx';
 import { NODE_SYMBOLS, StateSymbol, type SymbolName } from '../parts/symbols.tsx';
 import { Time } from '../parts/text.tsx';
@@ -78,6 +79,7 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
       <Permitted to="operate">
         <ResourceActions {...resource} />
       </Permitted>
+      <Service resource={id} />
       {state === 'failed' && <LastChange resource={id} />}
       <fieldset className="tabs">
         <legend className="hidden">Node</legend>
@@ -141,18 +143,18 @@ function ResourceActions({ id, kind, state, remark, cells }: ResourceRow): React
 }
 
 function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary }): ReactNode {
-  const { name, text, state, kind, host } = node;
+  const { name, phrase, isStandby, state, kind, host } = node;
   const place = kind === 'cluster' ? '' : `${kind} node${host === undefined ? '' : ` on ${host}`}, `;
   const { answer } = usePlanner('node', name);
   const active = overview.resources.filter(
     ({ kind, cells }) => kind === 'primitive' && cells[name] !== undefined,
   );
   return (
-    <Frame title={name} subtitle={`${place}${text}`} symbol={NODE_SYMBOLS[state]}>
+    <Frame title={name} subtitle={`${place}${phrase}`} symbol={NODE_SYMBOLS[state]}>
       {!node.isReplica && (
         <div className="actions">
           {state === 'online' && <ProcedureButton kind="drain" node={name} />}
-          <StepButton verb={text.includes('standby') ? 'online' : 'standby'} subject={name} />
+          <StepButton verb={isStandby ? 'online' : 'standby'} subject={name} />
           <StepButton verb={state === 'maintenance' ? 'ready' : 'maintenance'} subject={name} />
           {kind !== 'guest' && <StepButton verb="fence" subject={name} />}
           {state === 'lost' && kind !== 'guest' && <StepButton verb="confirm" subject={name} />}

@@ -18,3 +18,4 @@ function loadLater<Props extends object>(
 export const Graph = loadLater(async () => (await import('./graph.tsx')).Graph);
 export const Editor = loadLater(async () => (await import('../configuration/editor.tsx')).Editor);
 export const Recipes = loadLater(async () => (await import('../draft/forms/recipes.tsx')).Recipes);
+export const Service = loadLater(async () => (await import('../overview/service.tsx')).Service);

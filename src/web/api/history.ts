@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { instant } from '../../core/base/time.ts';
+import { measureDowntime } from '../../core/events/downtime.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { readXml } from '../../planning/planner.ts';
+import { listDowntimeParts } from '../../planning/service-facts.ts';
 import { type Caller, hideFrom, mayUseSecrets, readPlanningCib, readWholeState } from '../access.ts';
 import { reportMissing } from '../errors.ts';
 import { defineRoute } from './route.ts';
-import { ENTRY, INCIDENT, NAME, OVERVIEW, PLAN } from './schemas.ts';
+import { DOWNTIME, ENTRY, INCIDENT, NAME, OVERVIEW, PLAN } from './schemas.ts';
 
 const TIME = z.iso.datetime({ offset: true }).optional();
 const ID = z.strictObject({ id: z.coerce.number().int().min(1) });
@@ -19,6 +21,19 @@ export const HISTORY_ROUTES = [
     handle: caller => {
       readWholeState(caller);
       return caller.history.journal.incidents;
+    },
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/resources/:id/downtime',
+    summary:
+      'The downtime of the service that has this resource, with its addresses, since the oldest kept event',
+    parameters: z.strictObject({ id: NAME }),
+    reply: DOWNTIME,
+    handle: (caller, { id }) => {
+      const parts = listDowntimeParts(readWholeState(caller).status, id);
+      if (parts.length === 0) reportMissing(`service ${id} with a record of its downtime`);
+      return measureDowntime(caller.history.journal.events, parts, caller.cluster.clock().now);
     },
   }),
   defineRoute({

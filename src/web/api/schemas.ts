@@ -30,6 +30,8 @@ export const OVERVIEW = z.strictObject({
       kind: z.enum(['cluster', 'remote', 'guest']),
       state: z.enum(NODE_STATES),
       text: z.string().describe('The state in the words of crm_mon'),
+      phrase: z.string().describe('The state in the words of the page and of the problems'),
+      isStandby: z.boolean().describe('An administrator has put it in standby. It can be offline, too'),
       host: z.string().optional().describe('The node that runs a guest'),
       isReplica: z.boolean().optional().describe('The guest is a container of a bundle'),
       checkedAt: z.string().optional().describe('When the host was last checked (ISO 8601)'),
@@ -42,6 +44,7 @@ export const OVERVIEW = z.strictObject({
       parent: z.string().nullable().describe('Group, clone or bundle that contains the resource'),
       kind: z.enum(['primitive', 'group', 'clone', 'bundle']),
       agent: z.string(),
+      address: z.string().optional().describe('The IP address that the primitive provides'),
       tags: z.array(z.string()).optional().describe('Tags of the resource and of its parents'),
       state: z.enum(['running', 'promoted', 'busy', 'off', 'attention', 'unknown', 'failed']),
       remark: z.string().describe('An unusual state in words'),
@@ -200,6 +203,15 @@ export const COMMIT = z.strictObject({
 });
 
 const PRECISION = z.enum(['exact', 'upper-limit', 'lower-limit', 'estimate']);
+
+export const DOWNTIME = z.strictObject({
+  since: z.string().describe('The history has no facts about the service before this time'),
+  interruptions: z.int().describe('Those that have ended, also moves and planned stops'),
+  durationMs: z.number().describe('Their sum'),
+  precision: PRECISION,
+  unmeasured: z.int().describe('Further interruptions whose begin is unknown, as after a power cut'),
+  downSince: z.string().nullable().describe('The begin of an interruption that has not ended'),
+});
 
 export const INCIDENT = z.strictObject({
   id: z.string(),

@@ -1,0 +1,141 @@
+/** What a person wants to know about a service: its state, its addresses, its checks, and the nodes that are ready for it. */
+
+import { compareText } from '../core/base/text.ts';
+import { readServiceAddress } from '../core/health/addresses.ts';
+import { listLeaves } from '../core/health/copies.ts';
+import { judgeServices, listSupplies, type ServiceState } from '../core/health/service-states.ts';
+import { listCheckedCopies } from '../core/health/serving.ts';
+import { findWholeService } from '../core/health/whole-service.ts';
+import { hideEmbedded } from '../core/model/secrets.ts';
+import type { CheckNote } from '../core/model/url-check.ts';
+import { getDisplayId } from '../core/report/status/resource-properties.ts';
+import type { ClusterStatus, ResourceStatus } from '../core/status/cluster-status.ts';
+import type { Places } from './places.ts';
+import { judgeReadiness, type Readiness } from './service-readiness.ts';
+
+export interface ServiceFacts {
+  /** Of its main resource. */
+  readonly id: string;
+  readonly state: ServiceState['state'];
+  /** In milliseconds since 1970, like all times here. */
+  readonly since: number | undefined;
+  /** The primitives that do not serve, or are unstable. */
+  readonly missing: readonly string[];
+  readonly lacksPrimary: boolean;
+  readonly isFenceDevice: boolean;
+  /** The record of events has its downtime. */
+  readonly hasDowntime: boolean;
+  readonly addresses: readonly { readonly address: string; readonly nodes: readonly string[] }[];
+  readonly checks: readonly ServiceCheck[];
+  readonly nodes: readonly Readiness[];
+}
+
+export interface ServiceCheck {
+  readonly resource: string;
+  /** Without its secrets. */
+  readonly url: string;
+  /** One for each node on which the resource works. */
+  readonly results: readonly CheckResult[];
+}
+
+export interface CheckResult {
+  readonly node: string;
+  readonly state: CheckNote['state'] | 'unchecked';
+  /** For `not-serving`: the last answer, and the time of the first bad one. */
+  readonly reason: string | undefined;
+  readonly since: number | undefined;
+}
+
+/** Absent for an id that is not configured. */
+export function describeService(status: ClusterStatus, id: string, places: Places): ServiceFacts | undefined {
+  const tops = findWholeService(status, id);
+  const [main] = tops;
+  if (main === undefined) return undefined;
+
+  const leaves = tops.flatMap(listLeaves);
+  return {
+    id: main.id,
+    ...judgeState(status, tops),
+    hasDowntime: listDowntimeParts(status, id).length > 0,
+    addresses: listAddresses(status, leaves),
+    checks: listChecks(status, leaves),
+    nodes: judgeReadiness(status, tops, places),
+  };
+}
+
+/** The first of these states that a resource of the service has is that of the whole. */
+const STATE_ORDER: readonly ServiceState['state'][] = [
+  'down',
+  'unknown',
+  'unstable',
+  'changing',
+  'off',
+  'running',
+];
+
+function judgeState(status: ClusterStatus, tops: readonly ResourceStatus[]) {
+  const all = judgeServices(status);
+  const [main, ...addresses] = tops.flatMap(({ id }) => all.get(id) ?? []);
+  // The stop of a service stops its address, too. A service continues without an address that is switched off.
+  const counted = main?.state === 'off' ? [] : addresses.filter(({ state }) => state !== 'off');
+  const states = main === undefined ? [] : [main, ...counted];
+
+  const state = STATE_ORDER.find(name => states.some(other => other.state === name)) ?? 'unknown';
+  const times = states.flatMap(other => (other.state === state ? (other.since ?? []) : []));
+  // It runs since its last part does, and has been in trouble since the first one.
+  const chooseTime = state === 'running' ? Math.max : Math.min;
+  return {
+    state,
+    since: times.length === 0 ? undefined : chooseTime(...times),
+    missing: states.flatMap(({ parts }) => parts),
+    lacksPrimary: main?.lacksPrimary === true,
+    isFenceDevice: main?.isFenceDevice === true,
+  };
+}
+
+function listAddresses(status: ClusterStatus, leaves: readonly ResourceStatus[]): ServiceFacts['addresses'] {
+  const byAddress = Map.groupBy(leaves, leaf => readServiceAddress(status, leaf));
+  return [...byAddress].flatMap(([address, instances]) =>
+    address === undefined
+      ? []
+      : { address, nodes: instances.flatMap(({ activeOn }) => activeOn.map(({ name }) => name)) },
+  );
+}
+
+function listChecks(status: ClusterStatus, leaves: readonly ResourceStatus[]): readonly ServiceCheck[] {
+  const urls = new Map(leaves.map(leaf => [getDisplayId(leaf), leaf.meta.get('check-url')]));
+  const listResults = (resource: string): readonly CheckResult[] =>
+    listCheckedCopies(status)
+      .filter(({ id }) => id === resource)
+      .map(({ node, note }) => ({
+        node: node.name,
+        state: note?.state ?? ('unchecked' as const),
+        reason: note?.reason,
+        since: note?.since === undefined ? undefined : note.since * 1000,
+      }))
+      .sort((left, right) => compareText(left.node, right.node));
+
+  return [...urls].flatMap(([resource, url]) =>
+    url === undefined ? [] : { resource, url: hideEmbedded(url), results: listResults(resource) },
+  );
+}
+
+/**
+ * The primitives whose absence is downtime of the service. Empty if the record of events cannot tell: it has no absences of a fence
+ * device, and has those of a unique clone, or of a bundle without a primitive, only for each instance.
+ */
+export function listDowntimeParts(status: ClusterStatus, id: string): readonly string[] {
+  const tops = findWholeService(status, id);
+  const leaves = tops.flatMap(
+    top => top.bundle?.replicas.flatMap(({ child }) => child ?? []) ?? listLeaves(top),
+  );
+  const hasInstances = tops.some(({ kind, flags }) => kind === 'clone' && flags.unique);
+  if (hasInstances || leaves.some(({ flags }) => flags.fenceDevice)) return [];
+
+  // A member that is switched off would keep the service down for ever.
+  const needed = listSupplies(status).flatMap(supply => (tops.includes(supply.top) ? supply.needed : []));
+  const counted = leaves.some(leaf => needed.includes(leaf))
+    ? leaves.filter(leaf => needed.includes(leaf))
+    : leaves;
+  return [...new Set(counted.map(getDisplayId))];
+}
