@@ -248,3 +248,16 @@ for (const [operation, sentence] of [
     const [event] = recorder.setNode('n2', { history: { web: [record] } });
     assert.deepEqual(describeEvent(event), [sentence]);
   });
+
+for (const [rc, sentence] of [
+  [0, /^web was reloaded on n2 \(0.2 s\)$/],
+  [1, /^reload of web on n2 failed/],
+])
+  test(`a reload with the exit status ${rc} is no start, although the CIB records it as one`, () => {
+    const result = createRecord(4, 'start', { rc });
+    const pending = createRecord(-1, 'reload-agent', { 'transition-key': '4:1:0:dc' });
+    const recorder = new LoneRecorder({ n2: { history: { web: [pending] } } });
+    const [event] = recorder.setNode('n2', { history: { web: [result] } });
+    assert.match(describeEvent(event).join(), sentence);
+    assert.equal(event.isAvailable, undefined);
+  });

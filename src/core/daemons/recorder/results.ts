@@ -4,6 +4,7 @@ import { type Instant, instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { describeResult } from '../../events/sentences.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { isReload } from '../../operation-history/format-record.ts';
 import { findHistoryElement } from '../../operation-history/node-history.ts';
 import {
   isFailure,
@@ -38,6 +39,7 @@ interface Result {
   /** The element `lrm_resource`. */
   readonly history: XmlElement;
   readonly record: OperationRecord;
+  readonly operation: string;
   readonly outcome: 'ok' | 'failed' | 'active';
 }
 
@@ -67,9 +69,17 @@ export function observeResults(
       const identity = identify(record);
       if (known.includes(identity) || oldRecords.some(old => identify(old) === identity)) continue;
       known.push(identity);
-      observeResult(turn, { cib, node, history, record, outcome });
+      const operation = nameOperation(record, oldRecords);
+      observeResult(turn, { cib, node, history, record, operation, outcome });
     }
   }
+}
+
+/** The CIB has the result of a reload as that of a start. Only its pending record has the real operation. */
+function nameOperation(record: OperationRecord, oldRecords: readonly OperationRecord[]): string {
+  if (isProbe(record)) return 'probe';
+  const request = oldRecords.find(old => isPending(old) && old.transitionKey === record.transitionKey);
+  return isReload(request?.operation ?? '') ? 'reload' : (record.operation ?? '');
 }
 
 function judgeResult(
@@ -89,16 +99,12 @@ function judgeResult(
 }
 
 function observeResult(turn: Turn, result: Result): void {
-  const { node, history, record, outcome } = result;
+  const { node, history, record, operation, outcome } = result;
   const { executionStatus, exitStatus, exitReason, errorLine, executionTime: durationMs = 0 } = record;
-  const subject = {
-    resource: idOf(history) ?? '',
-    operation: isProbe(record) ? 'probe' : (record.operation ?? ''),
-    node,
-  };
+  const subject = { resource: idOf(history) ?? '', operation, node };
   const time = findEndTime(turn, result);
   // A stop that has succeeded can have waited for a process, or have had a command that failed.
-  const needsReason = outcome === 'failed' || subject.operation === 'stop';
+  const needsReason = outcome === 'failed' || operation === 'stop';
   const relapseOf = outcome === 'failed' && isRecurring(record) ? findRelapse(result, time) : undefined;
   const isCutOff = turn.state.decided
     .get(subject.resource)
@@ -109,7 +115,7 @@ function observeResult(turn: Turn, result: Result): void {
     ...(errorLine && outcome === 'failed' && { errorLine: toPrintableLine(errorLine) }),
     ...(isCutOff && { isCutOff }),
     ...(relapseOf && { relapseOf }),
-    ...(isService(history) && judgeService(result, time)),
+    ...(isService(history) && operation !== 'reload' && judgeService(result, time)),
   };
   const marked = markAttempt(turn, result.cib, fact);
   if (marked !== undefined)
