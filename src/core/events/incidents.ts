@@ -3,9 +3,8 @@
 import type { Instant } from '../base/time.ts';
 import { DRAIN_PREFIX, SWITCHOVER_PREFIX } from '../model/command-ids.ts';
 import { listAbsences, type RecordedAbsence } from './absences.ts';
-import type { ClusterEvent, EventOfKind } from './event.ts';
+import { type ClusterEvent, type EventOfKind, listSubjects } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';
-import { describeEvent } from './sentences.ts';
 import { deferToQuorum, isProvenEnd, listSuspectedEnds, type UnseenEnd } from './unseen-ends.ts';
 import { groupWeaknesses } from './weaknesses.ts';
 
@@ -123,9 +122,8 @@ function continues(group: Group, event: ClusterEvent): boolean {
 function mayFollow(events: readonly ClusterEvent[], event: ClusterEvent): boolean {
   if (event.kind === 'decision') return events.findLast(({ kind }) => kind !== 'input')?.kind !== 'settled';
   if (!isScore(event)) return true;
-  const texts = event.kind === 'configuration' ? event.summaries : describeEvent(event);
-  const words = new Set(texts.flatMap(text => text.split(' ')));
-  return events.some(earlier => earlier.kind === 'result' && words.has(earlier.resource));
+  const subjects = listSubjects(event);
+  return events.some(earlier => earlier.kind === 'result' && subjects.includes(earlier.resource));
 }
 
 function addEvent(group: Group, event: ClusterEvent): void {

@@ -9,7 +9,7 @@ import { sectionOf } from '../../cib/sections.ts';
 import { formatConfiguration } from '../../crm-language/format/format-configuration.ts';
 import { hideValues, SECRECY } from '../../crm-language/format/hidden-values.ts';
 import { type CrmObject, getObjectKey, isConstraint, listObjects } from '../../crm-language/objects.ts';
-import type { EventOfKind, Fact } from '../../events/event.ts';
+import type { EventOfKind, Fact, FactOfKind } from '../../events/event.ts';
 import { describeScore } from '../../events/sentences.ts';
 import { classifyId } from '../../model/command-ids.ts';
 import { DROPPED_CHANGES } from '../../model/dropped-changes.ts';
@@ -86,7 +86,7 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
   const scores =
     keys.length === 1
       ? describeScores(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''))
-      : [];
+      : undefined;
   const drop = describeDrop(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''));
   return {
     kind: 'configuration',
@@ -106,7 +106,7 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
       keys.length > MAX_DIFFERENCES || size > MAX_DIFFERENCES_SIZE
         ? []
         : differences.filter(part => part.before + part.after !== ''),
-    ...(scores.length > 0 && { isScore: true, summaries: scores }),
+    ...scores,
     ...(isByCluster && drop !== undefined && { isDrop: true, summaries: [drop] }),
   };
 }
@@ -152,17 +152,26 @@ const readPairs = (object: XmlElement): ReadonlyMap<string, string | undefined> 
     ),
   );
 
-/** Empty unless only promotion scores of a node have changed. */
-function describeScores(old: CrmObject | undefined, current: CrmObject | undefined): readonly string[] {
-  if (old === undefined || current?.kind !== 'node') return [];
+/** Undefined unless only promotion scores of a node have changed. The subjects are that node and the scored resources. */
+function describeScores(
+  old: CrmObject | undefined,
+  current: CrmObject | undefined,
+): Pick<FactOfKind<'configuration'>, 'isScore' | 'subjects' | 'summaries'> | undefined {
+  if (old === undefined || current?.kind !== 'node') return undefined;
   const [before, after] = [readPairs(old.element), readPairs(current.element)];
   const names = [...new Set([...before.keys(), ...after.keys()])].filter(
     name => before.get(name) !== after.get(name),
   );
-  if (!names.every(name => name.startsWith('master-'))) return [];
-  return names
-    .slice(0, MAX_SUMMARIES)
-    .map(name => toPrintableLine(describeScore({ node: current.id, name, value: after.get(name) })));
+  if (names.length === 0 || !names.every(name => name.startsWith('master-'))) return undefined;
+
+  const resources = names.map(name => name.slice('master-'.length));
+  return {
+    isScore: true,
+    subjects: [current.id, ...resources].slice(0, MAX_SUBJECTS),
+    summaries: names
+      .slice(0, MAX_SUMMARIES)
+      .map(name => toPrintableLine(describeScore({ node: current.id, name, value: after.get(name) }))),
+  };
 }
 
 /** The newest part of a node's note about dropped changes, if that note has grown. */

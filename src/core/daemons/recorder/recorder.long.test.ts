@@ -74,6 +74,17 @@ test('promotion scores alone are no incident', () => {
   assert.deepEqual(listRecordedIncidents(events), []);
 });
 
+test('a late promotion score belongs to the incident of its own resource only', () => {
+  const cluster = new RecordedCluster();
+  record(cluster, () => cluster.kill('db', 'node2'), 25_000);
+  record(cluster, () => cluster.change('node 2: node2 attributes master-db=8'), 5000);
+  record(cluster, () => cluster.change('node 3: node3 attributes master-other=8'), 1000);
+
+  const { events } = listRecordedIncidents(cluster.readEvents('node2')).at(-1);
+  const scores = events.filter(({ isScore }) => isScore).map(({ subjects }) => subjects.at(-1));
+  assert.deepEqual(scores, ['db']);
+});
+
 test('a decision that the next transition drops is recorded as withdrawn', () => {
   const cluster = new RecordedCluster();
   const events = record(cluster, () => {
