@@ -6,15 +6,19 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { HealingCluster } from '../../test/support/clusters/healing-cluster.ts';
 import { ALERT } from '../../test/support/clusters/incident-alerts.ts';
+import { breakService, createSite, ROLL } from '../../test/support/hosts/dying-service.ts';
 import { createTestFolder } from '../../test/support/hosts/test-folder.ts';
 import { formatAlertFailure, identifyAlert } from '../core/cib/alert-failures.ts';
 import { readAlerts } from '../core/cib/alerts.ts';
 import { judgeFailovers } from '../core/healing/node-losses.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { DROPPED_CHANGES } from '../core/model/dropped-changes.ts';
+import { readFencingHistory } from '../core/report/status/fencing-history.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { parseXml } from '../core/xml/parse.ts';
+import { createRequest } from '../planning/change.ts';
+import { parseStep } from '../planning/steps.ts';
 import { findCommandFolder } from '../system/project-folder.ts';
 
 const SHOP = 'primitive shop ocf:heartbeat:anything op monitor interval=2s\nlocation home shop 50: n1\n';
@@ -22,8 +26,8 @@ const ADDRESS = 'primitive ip IPaddr2 params ip=192.0.2.1 op monitor interval=10
 const DISK = 'primitive disk Filesystem op monitor interval=10s\n';
 const OTHERS = ['n2', 'n3'];
 
-const findProblem = (status, kind) =>
-  createOverview(status, [], { failovers: judgeFailovers(status) }).problems.find(
+const findProblem = (status, kind, fencing = []) =>
+  createOverview(status, fencing, { failovers: judgeFailovers(status) }).problems.find(
     problem => problem.kind === kind,
   );
 
@@ -112,6 +116,56 @@ test('the reason against an attempt names the member that lacks self-heal', () =
   const { text, details } = findProblem(cluster.status, 'no-retry');
   assert.match(text, /because shop may hold data .* is not set there \(the default does not cover that\)/);
   assert.match(details, /"crm resource meta shop set self-heal true"/);
+});
+
+test('after the repair of the fence device, "crm node fence" ends node-lost at once', () => {
+  const cluster = new HealingCluster(SHOP.replace('n1', 'n2'));
+  const readProblem = () => {
+    const { output } = cluster.request(cluster.dc, { kind: 'fencer', operation: 'history' });
+    return findProblem(cluster.status, 'node-lost', readFencingHistory(output));
+  };
+  const { fencingBehaviour } = cluster.world;
+  cluster.breakFencing();
+  cluster.destroy('n2');
+  cluster.run(1_200_000);
+  cluster.world.fencingBehaviour = fencingBehaviour;
+  cluster.run(5000);
+  assert.equal(readProblem().command, 'crm node fence n2');
+
+  cluster.change('crm node fence n2');
+  cluster.run(5000);
+  assert.equal(readProblem(), undefined);
+  assert.equal(cluster.locate('shop').length, 1);
+});
+
+test('the command of healing-disabled ends it, and brings a web server back', () => {
+  const cluster = new HealingCluster(SHOP.replace('anything', 'nginx'));
+  cluster.send({ kind: 'cib', operation: 'delete', xpath: "//nvpair[@name='self-heal']" });
+  cluster.bringDown('shop', { nodes: ['n1', ...OTHERS] })();
+  cluster.run(600_000);
+  assert.deepEqual(cluster.locate('shop'), []);
+
+  cluster.change(findProblem(cluster.status, 'healing-disabled').command.replace('crm configure ', ''));
+  cluster.run(120_000);
+  assert.equal(findProblem(cluster.status, 'healing-disabled'), undefined);
+  assert.equal(cluster.locate('shop').length, 1);
+});
+
+test('the command for a roll that was given up ends that problem', async () => {
+  const site = createSite();
+  const readProblem = () => {
+    site.cluster.run(70_000);
+    return findProblem(site.readStatus(), 'unfinished-procedure');
+  };
+  breakService(site, 'web', 1);
+  await site.crm(ROLL);
+  await site.crm('cluster roll --abort');
+  const { command } = readProblem();
+  assert.equal(command, 'crm resource cleanup web a');
+
+  site.cluster.request(site.cluster.node('b'), createRequest(parseStep(command), site.readStatus().now));
+  assert.equal(readProblem(), undefined);
+  assert.deepEqual(site.cluster.locate('web'), ['b']);
 });
 
 const TICKET = 'rsc_ticket needs-a a: shop\n';
