@@ -1,6 +1,7 @@
 /** Recognizes data that a person has restored, promoted or copied, and stores the person's decision about them (rule 7). */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { BY_HAND } from '../core/postgresql/attributes.ts';
 import type { HistoryFile } from '../core/postgresql/decision.ts';
 import {
   holds,
@@ -87,7 +88,7 @@ function detectWork(instance: Instance, position: Position | undefined): ManualW
   if (signal !== undefined)
     return {
       kind: 'recovery',
-      reason: 'it has recovery.signal from a restore by hand',
+      reason: `it has recovery.signal from a restore ${BY_HAND}`,
       sign: `recovery ${signal.mtimeMs}`,
     };
   if (position === undefined) return undefined;
@@ -97,14 +98,14 @@ function detectWork(instance: Instance, position: Position | undefined): ManualW
     return {
       kind: 'run',
       history,
-      reason: 'it was started as a primary by hand or by a script, or had its wait turned off',
+      reason: `it was started as a primary ${BY_HAND} or by a script, or had its wait turned off`,
       sign: `run ${stamp}`,
     };
   if (!isManualTimeline(position.timeline, listAccepted(instance, position))) return undefined;
   return {
     kind: 'timeline',
     history,
-    reason: `it was restored or promoted by hand, to timeline ${id}`,
+    reason: `it was restored or promoted ${BY_HAND}, to timeline ${id}`,
     sign: `timeline ${id} ${begin} ${statSync(getHistoryPath(instance, id)).mtimeMs}`,
   };
 }

@@ -26,6 +26,10 @@ for (const [attributes, expected, agent] of [
   ['db-state="repairing: copy from n1, 40 %"', /^attention .* repaired: copy from n1, 40 %/],
   ['db-state="waiting: only n3"', /not promoted: only n3.*postgresql-takeover id=shop primary=n2 --plan/],
   ['db-state="waiting: n2 lacks commits that were confirmed on n1"', /postgresql id=shop replace=n1/],
+  [
+    'db-state="waiting: n2 lacks commits that were confirmed on n1; its server accepts no connections"',
+    /replace=n1" sets/,
+  ],
   ['db-state="conflict: newer"', /^failed .*postgresql id=shop replace=n2/],
   ['db-state="primary: commits wait for a standby"', /^failed /],
   ['db-state=standby db-kept=/kept', /^note .* has kept \/kept/],

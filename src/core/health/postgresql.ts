@@ -4,6 +4,7 @@ import { stripInstanceNumber } from '../model/names.ts';
 import {
   AGENT,
   COMMITS_WAIT,
+  findNewerCopy,
   isManualConflict,
   isStreaming,
   NO_SERVER,
@@ -75,7 +76,7 @@ function adviseOnWait(id: string, node: string, details: string): string {
   if (isManualConflict(details)) return 'Decide about that copy first.';
   const takeover = formatScript('postgresql-takeover', id, `primary=${node} --plan`);
   // Only a present node reports a mark.
-  const rival = /lacks commits that were confirmed on (\S+)/.exec(details)?.[1];
+  const rival = findNewerCopy(details);
   if (rival !== undefined && rival !== node)
     return `If a takeover or a restore has left those commits behind, "${formatScript('postgresql', id, `replace=${rival}`)}" sets them aside. Otherwise "${takeover}" shows the choices.`;
   return `Bring back the node with the newest data. If it is online, "crm_resource --why -r ${id}" shows what delays its promotion. If those data are gone, "${takeover}" shows the loss.`;
@@ -166,7 +167,7 @@ function judgeWal(id: string, node: string, value: string): Judgement {
     case 'lost':
       return {
         severity: 'attention',
-        ...identifyArchive(id, 'archive-hole'),
+        ...identifyArchive(id, 'archive-loss'),
         text: `The WAL archive of ${id} has a permanent hole (${node}): ${details}`,
         details: 'A restore of an earlier backup ends there.',
       };
@@ -186,6 +187,14 @@ function judgeWal(id: string, node: string, value: string): Judgement {
     default:
       return { severity: 'attention', cause: 'slots', text: `${id} on ${node}: ${details}` };
   }
+}
+
+/** While the archiver fails, each switchover leaves a hole, which the agent closes after the repair. That needs no second alert. */
+function deferHoles(judgements: readonly Judgement[]): readonly Judgement[] {
+  if (!judgements.some(({ cause }) => cause === 'archiver')) return judgements;
+  return judgements.map(judgement =>
+    judgement.cause === 'archive-hole' ? { ...judgement, noAlert: 'passing' } : judgement,
+  );
 }
 
 function judgeRestore({ cib }: ClusterStatus, id: string): Judgement | undefined {
@@ -220,7 +229,7 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
           .flatMap(key => attributes.get(key) ?? [])
           .map(value => ({ ...judgeWal(id, name, value), nodes: [name] }));
       });
-    return [judgeRestore(status, id), ...ofCopies, ...ofWal].flatMap(judgement =>
+    return [judgeRestore(status, id), ...ofCopies, ...deferHoles(ofWal)].flatMap(judgement =>
       judgement === undefined
         ? []
         : { kind: 'database-copy' as const, subject: id, resources: [id], ...judgement },

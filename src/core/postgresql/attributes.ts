@@ -1,4 +1,7 @@
-/** The node attributes that the agent for PostgreSQL writes. */
+/**
+ * The node attributes that the agent for PostgreSQL writes. Their values are a released format: the nodes of other releases read the
+ * conditions and the phrases that this file declares. All other words in the details are free.
+ */
 
 export const AGENT = { provider: 'pacemaker', type: 'PostgreSQL' } as const;
 
@@ -55,8 +58,16 @@ export const NOT_CONNECTED = 'not connected to';
 /** The end of the details of a `waiting` copy that answers no query. */
 export const NO_SERVER = '; its server accepts no connections';
 
-/** Whether the details of a `conflict` are those of a copy that a person has restored or promoted. */
-export const isManualConflict = (details: string): boolean => details.includes(' by hand');
+/** In the details of a copy that a person has restored or promoted, and of each copy that waits for the decision about it. */
+export const BY_HAND = 'by hand';
+
+export const isManualConflict = (details: string): boolean => details.includes(` ${BY_HAND}`);
+
+/** In the details of a `waiting` copy, before the name of the node that has these commits. */
+export const LACKS_COMMITS = 'lacks commits that were confirmed on';
+
+export const findNewerCopy = (details: string): string | undefined =>
+  details.split(` ${LACKS_COMMITS} `)[1]?.replace(NO_SERVER, '');
 
 export const formatState = (condition: Condition, details?: string): string =>
   details ? `${condition}: ${details}` : condition;

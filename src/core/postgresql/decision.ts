@@ -12,6 +12,7 @@
 
 import { assert } from '../base/assert.ts';
 import { type Failure, failWith } from '../base/failure.ts';
+import { BY_HAND, LACKS_COMMITS } from './attributes.ts';
 import {
   findFork,
   hasAmbiguousTimeline,
@@ -116,7 +117,7 @@ export function planPromotion(view: View): readonly Step[] | Failure {
   const { record, local, peers } = view;
   // The person may mean that copy to be the database. New commits on another would make the choice a loss either way.
   const manual = local.manualWork ? local : peers.find(({ manualWork }) => manualWork?.isBypassed === false);
-  if (manual !== undefined) return failWith(`${manual.node} was restored or promoted by hand`);
+  if (manual !== undefined) return failWith(`${manual.node} was restored or promoted ${BY_HAND}`);
   // No disk shows that it lacks the last commits, so only the record can.
   if (record !== undefined && !listRecordedNodes(record).includes(local.node))
     return failWith(`only ${listRecordedNodes(record).join(' or ')} is known to have all commits`);
@@ -141,7 +142,7 @@ const isFullyKnown = ({ state, isAtEnd }: Report): boolean =>
 function findMissingData({ record, local, peers, absent }: View, position: Position): string | undefined {
   // After a restore of a disk or of the CIB, the record can name a node that lacks commits.
   const marked = [...peers, local].find(({ mark }) => !holds(position, mark));
-  if (marked !== undefined) return `${local.node} lacks commits that were confirmed on ${marked.node}`;
+  if (marked !== undefined) return `${local.node} ${LACKS_COMMITS} ${marked.node}`;
   if (record === undefined) {
     // Only a comparison of all disks can replace the record.
     const unknown = [...absent, ...peers.flatMap(peer => (isFullyKnown(peer) ? [] : peer.node))];
