@@ -52,5 +52,12 @@ export async function examineAlertAgent(inquiry: Inquiry, path: string): Promise
   const reason = await findProgramFault(inquiry, path, { account: ['hacluster', ''], searchPath: 'usual' });
   return reason === ''
     ? []
-    : [{ level: 'warning', text: `its alerts are lost, because ${reason}`, alert: path }];
+    : [
+        {
+          level: 'warning',
+          cause: 'alert-agent',
+          text: `its alerts are lost, because ${reason}`,
+          alert: path,
+        },
+      ];
 }

@@ -15,6 +15,7 @@ import {
   formatNodeCheck,
   type HostFact,
   type HostFinding,
+  INCOMPLETE,
   MISSING,
   type NodeCheck,
   PASSED,
@@ -137,9 +138,12 @@ async function waitForPackages(session: CheckSession, host: ClusterHost): Promis
   }
 }
 
-const INCOMPLETE = 'the check is incomplete';
-const isGap = ({ text }: HostFinding): boolean => text.startsWith(INCOMPLETE);
-const describeGap = (reason: string): HostFinding => ({ level: 'warning', text: `${INCOMPLETE}: ${reason}` });
+const isGap = ({ cause }: HostFinding): boolean => cause === INCOMPLETE;
+const describeGap = (reason: string): HostFinding => ({
+  level: 'warning',
+  cause: INCOMPLETE,
+  text: `the check is incomplete: ${reason}`,
+});
 
 /** The texts have names from the host, and become a part of the CIB and of a line for Nagios. */
 const clean = (text: string): string => text.replace(/[\p{C}|]/gu, '?').slice(0, MAX_TEXT_LENGTH);

@@ -96,7 +96,7 @@ function describeLink(service: Service, network: Network): readonly ServiceResul
     const text = isActiveHere
       ? `${obstacle}, so no client reaches ${id} (${getAddress(service)}); repair it, or move ${id} to another node`
       : `${obstacle}, so no client would reach ${id} there`;
-    return [[id, { level: 'warning', text, obstacle, allowsStart: true }]];
+    return [[id, { level: 'warning', text, obstacle, allowsStart: true, link: dead }]];
   }
   if (isActiveHere || !service.listRequiredAgents().every(agent => hasAgent({ agent }, NO_NETWORK_AGENTS)))
     return [];

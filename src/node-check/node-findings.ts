@@ -78,6 +78,8 @@ export const findMember = (
 
 interface NodeRule {
   readonly level: HostFinding['level'];
+  /** Each cause has an alert of its own, whose id in the event history contains this word. */
+  readonly cause: string;
   /** For the manual. */
   readonly text: string;
   /** A procedure of the set-up changes the files first, and reloads or restarts afterwards. */
@@ -88,9 +90,15 @@ interface NodeRule {
 }
 
 export const NODE_RULES: readonly NodeRule[] = [
-  { level: 'error', text: 'a corosync.conf that `corosync -t` refuses', find: findCorosyncRefusal },
   {
     level: 'error',
+    cause: 'corosync-file',
+    text: 'a corosync.conf that `corosync -t` refuses',
+    find: findCorosyncRefusal,
+  },
+  {
+    level: 'error',
+    cause: 'full-disk',
     text: `a disk of the CIB that is more than ${MAX_DISK_PERCENT} % full`,
     find: ({ usedPercent }) =>
       usedPercent > MAX_DISK_PERCENT
@@ -99,18 +107,21 @@ export const NODE_RULES: readonly NodeRule[] = [
   },
   {
     level: 'warning',
+    cause: 'unloaded-values',
     text: 'other nodes, timeouts, ciphers or rules of the quorum in that file than in the running Corosync',
     pausesDuringSetup: true,
     find: findUnloadedValues,
   },
   {
     level: 'warning',
+    cause: 'device-times',
     text: 'other times of the quorum device in that file than in the running `corosync-qdevice`',
     pausesDuringSetup: true,
     find: findStaleDeviceTimes,
   },
   {
     level: 'warning',
+    cause: 'link',
     text: 'a disconnected link to a member that another link reaches',
     pausesDuringSetup: true,
     isWatched: true,
@@ -118,19 +129,27 @@ export const NODE_RULES: readonly NodeRule[] = [
   },
   {
     level: 'warning',
+    cause: 'sbd',
     text: 'an sbd that lacks its watchdog, is disabled, or is hidden by `hidepid`',
     pausesDuringSetup: true,
     find: findSbdProblems,
   },
   {
     level: 'warning',
+    cause: 'double-quorum',
     text: 'a quorum of at most half the votes of three or more nodes',
     pausesDuringSetup: true,
     find: ({ configuration, votes }) => findDoubleQuorum(configuration, votes?.quorum),
   },
-  { level: 'warning', text: 'wrong labels or domains of SELinux', find: ({ domains }) => domains },
   {
     level: 'warning',
+    cause: 'selinux',
+    text: 'wrong labels or domains of SELinux',
+    find: ({ domains }) => domains,
+  },
+  {
+    level: 'warning',
+    cause: 'old-web',
     text: 'a `pacemaker-web` that still runs the program from before an upgrade',
     find: ({ runsReplacedWeb }) =>
       runsReplacedWeb
@@ -141,6 +160,7 @@ export const NODE_RULES: readonly NodeRule[] = [
   },
   {
     level: 'advice',
+    cause: 'start-at-boot',
     text: 'a cluster that does not start at boot, or with the agent `pgsqlms` one that does',
     find: ({ units }, status) =>
       judgeStartAtBoot(units.enabledUnits, status).flatMap(({ level, text }) =>
@@ -149,11 +169,13 @@ export const NODE_RULES: readonly NodeRule[] = [
   },
   {
     level: 'advice',
+    cause: 'agent-settings',
     text: 'limits or variables of `pacemaker.service` that the agents do not get',
     find: ({ agentSettings }) => listAgentSettings(agentSettings),
   },
   {
     level: 'advice',
+    cause: 'folders',
     text: 'a `/run` that is full or not in memory; a CIB in memory or with `nobarrier`',
     find: ({ folders }) => folders,
   },
@@ -165,7 +187,7 @@ export function judgeNode(facts: NodeFacts, status: ClusterStatus | undefined): 
     status !== undefined &&
     listProcedures(status.cib, status.now).some(({ kind, state }) => kind === 'other' && state === 'running');
   return NODE_RULES.filter(({ pausesDuringSetup }) => !(pausesDuringSetup && isChanging)).flatMap(
-    ({ level, isWatched, find }) =>
-      find(facts, status).map(text => ({ level, text, ...(isWatched && { isWatched }) })),
+    ({ level, cause, isWatched, find }) =>
+      find(facts, status).map(text => ({ level, cause, text, ...(isWatched && { isWatched }) })),
   );
 }

@@ -23,7 +23,9 @@ const FAULTS = {
       ],
     },
   },
-  'a full disk': { check: { findings: [{ level: 'error', text: 'the file system is 99 % full' }] } },
+  'a full disk': {
+    check: { findings: [{ level: 'error', cause: 'full-disk', text: 'the file system is 99 % full' }] },
+  },
   'a stalled disk': { attribute: ['#stall-test', 'the disk of /var/log'] },
   'an expired certificate': { attribute: [CERTIFICATE_EXPIRY, '2001-01-01T00:00:00Z'] },
   'a missing vote': { event: isMissing => ({ kind: 'device-vote', isMissing }) },

@@ -20,10 +20,14 @@ const FINDING = record(
     level: oneOf('error', 'warning', 'advice'),
     /** It follows the name of the node and a colon. */
     text: TEXT,
+    /** Of a finding about the host: a word that tells it from the others. Releases up to 0.7.0 store none. */
+    cause: optional(TEXT),
     /** Why the service would not serve on this node. " on node2" can follow it. */
     obstacle: optional(TEXT),
     /** The agent does not notice that obstacle. */
     allowsStart: optional(BOOLEAN),
+    /** The interface whose link is down. */
+    link: optional(TEXT),
     /** The service is active here without the cluster. */
     isStray: optional(BOOLEAN),
     /** `pacemakerd` watches this fault, so it is not stored: the result would outlast a repair. */
@@ -35,6 +39,9 @@ const FINDING = record(
   },
   OPEN,
 );
+
+/** The cause of the finding that the host has not answered a part of its check. */
+export const INCOMPLETE = 'incomplete';
 
 /** It has a meaning only beside the same fact of another node. */
 const FACT = record(

@@ -25,11 +25,12 @@ const RELEASED_KINDS: Readonly<Record<string, ProblemKind>> = {
   serving: 'not-serving',
 };
 
-/** Undefined for a kind that sends no alert, or is from a later release. */
+/** Undefined for a kind or a cause that sends no alert, and for a kind from a later release. */
 function findRule(kind: string, cause: string): AlertRule | undefined {
   const alerts = lookUp(PROBLEM_TABLE, lookUp(RELEASED_KINDS, kind) ?? kind)?.alerts;
   if (alerts === undefined || 'no' in alerts) return undefined;
-  return { ...alerts, ...lookUp(alerts.byCause ?? {}, cause) };
+  const ofCause = lookUp(alerts.byCause ?? {}, cause);
+  return ofCause !== undefined && 'no' in ofCause ? undefined : { ...alerts, ...ofCause };
 }
 
 function toWeakness({

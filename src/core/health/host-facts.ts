@@ -23,7 +23,13 @@ export interface CheckedNode {
   readonly declarer?: string;
 }
 
-export type Difference = Omit<HostFinding, 'level'> & { readonly level: HostFinding['level'] | 'note' };
+export interface Difference extends Omit<HostFinding, 'level'> {
+  readonly level: HostFinding['level'] | 'note';
+  /** The active node, if either node can be the wrong one. After a move, that node has the finding. */
+  readonly counterpart?: string;
+  /** The file has changed after the check of the other node, and may have changed there, too. Only new checks can settle that. */
+  readonly isDoubtful?: true;
+}
 
 export const describeObstacle = (id: string, obstacle: string): HostFinding => ({
   level: 'warning',
@@ -86,7 +92,7 @@ const compareCommonFacts = (id: string, spare: CheckedNode, active: CheckedNode)
         if (model.value === value) return [];
         const numbers = `${model.value} on ${active.name}, ${value} on ${spare.name}`;
         const text = `the account ${name} has different numbers (${numbers}), so it cannot read its files after a move`;
-        return { level: 'warning', text };
+        return { level: 'warning', text, counterpart: active.name };
       }
       case 'file':
         return compareFile(
@@ -102,10 +108,15 @@ const compareCommonFacts = (id: string, spare: CheckedNode, active: CheckedNode)
 type CheckedFile = CheckedNode & { readonly fact: HostFact };
 
 function compareFile(id: string, spare: CheckedFile, active: CheckedFile): readonly Difference[] {
+  const isDoubtful = isChangedAfter(spare.fact, active) || isChangedAfter(active.fact, spare);
+  return listFileDifferences(id, spare, active).map(difference =>
+    isDoubtful ? { ...difference, isDoubtful } : difference,
+  );
+}
+
+function listFileDifferences(id: string, spare: CheckedFile, active: CheckedFile): readonly Difference[] {
   const { name, access, value, need = spare.fact.need } = active.fact;
-  // A file that has changed after the check of the other node may have changed there, too.
-  if (value === MISSING || isChangedAfter(spare.fact, active) || isChangedAfter(active.fact, spare))
-    return [];
+  if (value === MISSING) return [];
   if (spare.fact.value === MISSING) {
     const text = `${name} is missing, which ${id} has on ${active.name}`;
     const isNeeded = need !== undefined || (INSTALLED_FILE.test(name) && !spare.fact.isOptional);

@@ -90,7 +90,7 @@ test('a dead link counts until a watch of that link reports its carrier', () => 
     const edit = { kind: 'restore-connection', node: 'node2', attribute: 'carrier', value: String(value) };
     const status = readClusterStatus({ cib: applyEdit(cib, edit) ?? cib, now });
     const findings = [
-      { level: 'warning', text: '', obstacle: 'the link of eth1 is down', allowsStart: true },
+      { level: 'warning', text: '', obstacle: 'the link of eth1 is down', allowsStart: true, link: 'eth1' },
     ];
     return list(withCheck(status, 'node2', { services: [{ id: 'vip', findings }] }));
   };

@@ -3,7 +3,7 @@
 import { memoize } from '../base/memoize.ts';
 import { formatList } from '../base/text.ts';
 import { md5Of } from '../cib/digest.ts';
-import { type HostFinding, type NodeCheck, readNodeChecks } from '../cib/node-checks.ts';
+import { type HostFinding, INCOMPLETE, type NodeCheck, readNodeChecks } from '../cib/node-checks.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { hideValue } from '../model/secrets.ts';
@@ -81,7 +81,12 @@ export const listCurrentChecks = memoize((status: ClusterStatus): ReadonlyMap<No
 });
 
 /** The findings of these results, and the differences between them, without those about an earlier definition of a service. */
-export function listNodeFindings(
+export const listNodeFindings = (
+  status: ClusterStatus,
+  checks: ReadonlyMap<NodeStatus, NodeCheck>,
+): readonly NodeFinding[] => listPossibleFindings(status, checks).filter(({ isDoubtful }) => !isDoubtful);
+
+function listPossibleFindings(
   status: ClusterStatus,
   checks: ReadonlyMap<NodeStatus, NodeCheck>,
 ): readonly NodeFinding[] {
@@ -170,18 +175,14 @@ export function stillHolds(status: ClusterStatus, finding: NodeFinding): boolean
 }
 
 /** A resource that watches the link has newer knowledge than the check. */
-function isLinkBack(
-  status: ClusterStatus,
-  address: ResourceStatus,
-  { node, obstacle }: NodeFinding,
-): boolean {
+function isLinkBack(status: ClusterStatus, address: ResourceStatus, { node, link }: NodeFinding): boolean {
   const own = readParameters(status, address, node);
   return node.activeResources.filter(isConnectionTest).some(watch => {
     const parameters = readParameters(status, watch, node);
     const { attribute: name, fullValue } = readConnectionTest(watch, parameters);
     const isSameLink = parameters.has('ip')
       ? parameters.get('ip') === (own.get('ip') ?? own.get('ipv6addr'))
-      : obstacle?.includes(` ${parameters.get('interface')} `);
+      : link !== undefined && parameters.get('interface') === link;
     return isSameLink && node.attributes.get(name) === fullValue;
   });
 }
@@ -244,13 +245,27 @@ export const describeAge = (status: ClusterStatus, sentence: string, time: numbe
   details: 'After a repair, "crm cluster health" checks again.',
 });
 
-function describeFinding(
-  status: ClusterStatus,
-  { level, node, resource, obstacle, text, time }: NodeFinding,
-): Finding {
+/** Each cause has its own alert, so that a finding that stays open hides no later one. All obstacles to a start are one problem. */
+function findCause({ resource, cause = '', isStray, obstacle, counterpart }: NodeFinding): string {
+  if (resource === undefined) return cause;
+  if (isStray) return 'stray';
+  if (counterpart !== undefined) return 'difference';
+  return obstacle === undefined ? 'setting' : '';
+}
+
+/** A difference between two nodes stays the same problem when the service moves from one to the other. */
+function identifyDifference({ resource, node, counterpart }: NodeFinding): Finding['weakness'] {
+  if (resource === undefined || counterpart === undefined) return undefined;
+  return { id: `service-check difference ${resource}`, subjects: [resource, node.name, counterpart] };
+}
+
+function describeFinding(status: ClusterStatus, finding: NodeFinding): Finding {
+  const { level, node, resource, obstacle, text, time } = finding;
   // A node that only votes is in standby for ever, and has no software.
   const isIdle = obstacle !== undefined && node.standby;
   const isNote = level === 'note' || level === 'advice' || isIdle;
+  // Its alert would be resolved and repeated when the upgraded node reports the cause.
+  const isOfOlderRelease = resource === undefined && finding.cause === undefined;
   const sentence =
     obstacle === undefined
       ? `${node.name}: ${text}`
@@ -261,8 +276,9 @@ function describeFinding(
     subject: resource ?? node.name,
     resources: resource === undefined ? [] : [resource],
     nodes: [node.name],
-    noAlert: isIdle ? 'passing' : undefined,
-    weakness: { text: sentence },
+    cause: findCause(finding),
+    noAlert: isIdle || isOfOlderRelease ? 'passing' : undefined,
+    weakness: { text: sentence, ...identifyDifference(finding) },
     ...describeAge(status, sentence, time),
   };
 }
@@ -343,23 +359,38 @@ function isExpectedExposure(status: ClusterStatus, { kind, resources = [] }: Fin
   return [...needed].some(part => indexResources(status).get(getPrimitiveId(part))?.flags.managed === false);
 }
 
-/** The nodes without a result, as after a restart of the whole cluster. */
+/** The nodes without a complete result, as after a restart of the whole cluster. */
 export const listUncheckedNodes = (status: ClusterStatus): readonly string[] =>
-  listHostNodes(status).flatMap(node => (listCurrentChecks(status).has(node) ? [] : node.name));
+  listHostNodes(status).flatMap(node => {
+    const isComplete = listCurrentChecks(status)
+      .get(node)
+      ?.findings.every(({ cause }) => cause !== INCOMPLETE);
+    return isComplete ? [] : node.name;
+  });
 
 /** The finding about a service also needs its present definition, and the result of a node where it is active. */
 export function listUncheckedSubjects(status: ClusterStatus): readonly string[] {
   const checks = [...listCurrentChecks(status)];
-  const redefined = checks.flatMap(([node, { services }]) =>
-    services.filter(({ id, definition }) => {
+  const outdated = checks.flatMap(([node, { services }]) =>
+    services.filter(({ id, definition, time }) => {
       const resource = indexResources(status).get(id);
-      return resource !== undefined && definition !== digestService(status, resource, node);
+      // A result that was kept from before a move lacks the files.
+      const isKept = time !== undefined;
+      return resource !== undefined && (isKept || definition !== digestService(status, resource, node));
     }),
+  );
+  const doubtful = listPossibleFindings(status, listCurrentChecks(status)).flatMap(
+    ({ isDoubtful, obstacle, resource = [] }) => (isDoubtful && obstacle !== undefined ? resource : []),
   );
 
   const compared = new Set(checks.flatMap(([node]) => [...listActiveIds(node)]));
   const uncompared = [...indexResources(status)].filter(
     ([id, resource]) => !resource.flags.managed || (!compared.has(id) && !isStoppedOnPurpose(resource)),
   );
-  return [...listUncheckedNodes(status), ...redefined.map(({ id }) => id), ...uncompared.map(([id]) => id)];
+  return [
+    ...listUncheckedNodes(status),
+    ...outdated.map(({ id }) => id),
+    ...doubtful,
+    ...uncompared.map(([id]) => id),
+  ];
 }

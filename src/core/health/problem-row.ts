@@ -22,8 +22,8 @@ export interface AlertRule {
   /** The problem must last so long. */
   readonly afterSeconds: number;
   /** Other values for the findings with one of these causes. */
-  readonly byCause?: Readonly<Record<string, Pick<AlertRule, 'afterSeconds' | 'isIntermittent'>>>;
-  /** For the reference: the findings that alert, if the finder marks others with `noAlert`. */
+  readonly byCause?: Readonly<Record<string, Pick<AlertRule, 'afterSeconds' | 'isIntermittent'> | NoReport>>;
+  /** For the reference: the findings that alert, if `byCause` or the finder's `noAlert` silences others. */
   readonly only?: string;
   /**
    * The nodes and resources about which the finder has no answer now. Their problems are neither present nor absent. A node that is

@@ -76,7 +76,13 @@ export const WEAKNESS_KINDS = {
     meaning: '[The check of a node](requirements.md) has a finding about the host.',
     page: 'operating/health.md#other-findings',
     warns: 'yes',
-    alerts: { afterSeconds: 60, listUnknown: listUncheckedNodes },
+    alerts: {
+      afterSeconds: 60,
+      // The package restarts that server, unless `policy-rc.d` forbids it.
+      byCause: { 'old-web': { no: 'requested' } },
+      only: 'each finding except an old `pacemaker-web`',
+      listUnknown: listUncheckedNodes,
+    },
   },
   'node-unchecked': {
     finders: [findCheckProblems],
@@ -97,7 +103,7 @@ export const WEAKNESS_KINDS = {
     alerts: {
       afterSeconds: 30,
       // PostgreSQL repeats a failed archive_command after a minute. A new primary needs a moment to fail, too.
-      byCause: { archiver: ARCHIVE_DELAY, 'archive-hole': ARCHIVE_DELAY },
+      byCause: { archiver: ARCHIVE_DELAY, 'archive-hole': ARCHIVE_DELAY, 'archive-loss': ARCHIVE_DELAY },
       only: 'waiting commits, a conflict, an agent that cannot do its work, and a slot that holds WAL back; after 90 s for a WAL archive that fails or has a hole',
       listUnknown: listUnmonitoredSubjects,
     },

@@ -21,11 +21,12 @@ export function withCheck(
     hasTimer: true,
     keyId: 'key',
     findings: [],
-    services: services.map(({ id, findings = [], facts = [] }) => ({
+    services: services.map(({ id, findings = [], facts = [], time }) => ({
       id,
       definition: digestService(status, indexResources(status).get(id), node),
       findings,
       facts,
+      time,
     })),
     ...rest,
   });
