@@ -1,9 +1,11 @@
 /** The forms in which programs print a value, for the search for a known secret. */
 import { lookUp } from '../base/table.ts';
-import { escapePattern } from '../base/text.ts';
+import { encodeUtf8, escapePattern } from '../base/text.ts';
 
 /** A shorter value is hidden only as a whole word. */
 export const MIN_DISTINCT_LENGTH = 6;
+
+const BASE64_DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 const ECHO_ESCAPES: Readonly<Record<string, string>> = {
   a: '\x07',
@@ -24,12 +26,38 @@ const imitateEcho = (value: string): string =>
     return letter === undefined ? '' : (lookUp(ECHO_ESCAPES, letter) ?? whole);
   });
 
-/** A value as agents print it: by `echo`, with its blanks squeezed, quoted by a shell or as JSON, and line by line. */
+/** Returns the value with the percent escapes of a URL or a form, and without those that it has. */
+function listUrlSpellings(value: string): readonly string[] {
+  const encoded = encodeURIComponent(value.toWellFormed());
+  const strict = encoded.replace(/[!'()*]/g, sign => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+  const decoded = value.replace(/%([2-7][\da-f])/gi, (_, code: string) =>
+    String.fromCharCode(Number.parseInt(code, 16)),
+  );
+  return [encoded, strict, strict.replaceAll('%20', '+'), decoded];
+}
+
+/**
+ * Returns the value in base64, alone and within a longer text such as `user:password`. There it can begin at each of the three bytes
+ * of a group, and the characters at its ends also depend on its neighbors.
+ */
+function listBase64Spellings(value: string): readonly string[] {
+  if (value.length < MIN_DISTINCT_LENGTH) return [];
+  const bits = encodeUtf8(value)
+    .map(byte => byte.toString(2).padStart(8, '0'))
+    .join('');
+  // A digit has six bits. The five zeros complete the last digit of a value that stands alone.
+  return [`${bits}00000`, bits, bits.slice(2), bits.slice(4)].map(part =>
+    (part.match(/.{6}/g) ?? []).map(digit => BASE64_DIGITS[Number.parseInt(digit, 2)]).join(''),
+  );
+}
+
+/** A value as agents print it: by `echo`, with its blanks squeezed, quoted by a shell or as JSON, encoded, and line by line. */
 function listSpellings(value: string): readonly string[] {
   const wholes = [value, imitateEcho(value)].flatMap(text => [text, text.trim().replace(/\s+/g, ' ')]);
   const quoted = [value.replaceAll("'", String.raw`'\''`), JSON.stringify(value).slice(1, -1)];
   const lines = value.split('\n').filter(line => line.length >= MIN_DISTINCT_LENGTH);
-  return [...new Set([...wholes, ...quoted, ...lines])];
+  const encoded = [...listUrlSpellings(value), ...listBase64Spellings(value)];
+  return [...new Set([...wholes, ...quoted, ...encoded, ...lines])];
 }
 
 /** Also with other blanks, and with the escapes of XML or of nested JSON. */
