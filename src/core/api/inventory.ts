@@ -61,6 +61,20 @@ export interface AlertRecipient {
   readonly kinds: readonly string[];
 }
 
+/** The log of a resource on one node. */
+export interface ResourceLogReply {
+  /** The primitive. */
+  readonly resource: string;
+  readonly node: string;
+  /** All primitives of the requested resource. */
+  readonly members: readonly string[];
+  /** null for the output of an agent. */
+  readonly unit: string | null;
+  /** The oldest first, with times in ISO 8601. */
+  readonly lines: readonly { readonly time: string; readonly text: string }[];
+  readonly isCut: boolean;
+}
+
 /** The result of a test of a fence device, an alert agent or the parameters of a resource. */
 export interface Trial {
   readonly ok: boolean;

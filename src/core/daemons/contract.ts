@@ -22,6 +22,7 @@ import type { AttributeState } from '../messages/attributes.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, Notification } from '../messages/client.ts';
 import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages/executor.ts';
 import type { PeerMessage } from '../messages/peer.ts';
+import type { LogAnswer, LogSource } from '../messages/resource-log.ts';
 import type { DownLink } from '../model/down-links.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
@@ -288,6 +289,7 @@ export type ExecutorEvent =
       readonly resource: string;
       readonly answer: UrlAnswer;
     }
+  | { readonly kind: 'log-read'; readonly id: string; readonly answer: LogAnswer }
   /** `processes`: `812 (nginx)`. `spared`: those that others may use. `problem`: why some may still run. */
   | {
       readonly kind: 'service-killed';
@@ -353,6 +355,8 @@ export type ExecutorEffect =
       readonly resource: string;
       readonly request: UrlRequest;
     }
+  /** Reads the log of a resource, and masks its secrets. The event `log-read` follows within `LOG_TIMEOUTS_MS.host`. */
+  | { readonly kind: 'read-log'; readonly id: string; readonly source: LogSource }
   /** Runs an alert agent in a new process group, as the user of the cluster. The world adds variables with the time. */
   | {
       readonly kind: 'spawn-alert';

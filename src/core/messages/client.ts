@@ -143,6 +143,8 @@ const CLIENT_REQUEST = variants('kind', {
   controller: CONTROLLER_REQUEST,
   fencer: FENCER_REQUEST,
   events: EVENTS_REQUEST,
+  /** The log of a primitive on a node. `resource-log.ts` has the element of the reply. */
+  log: record({ resource: name<ResourceId>(), node: NODE }),
   subscribe: record({ topics: list(TOPIC) }),
 });
 export type ClientRequest = TypeOf<typeof CLIENT_REQUEST>;
@@ -153,6 +155,7 @@ export type AttributeRequest = RequestOf<'attribute'>;
 export type ControllerRequest = RequestOf<'controller'>;
 export type EventsRequest = RequestOf<'events'>;
 export type FencerRequest = RequestOf<'fencer'>;
+export type LogRequest = RequestOf<'log'>;
 
 /**
  * Longer requests are refused. A configuration of this length has some 30,000 resources, and each step of its processing

@@ -10,6 +10,7 @@ import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.
 import type { CheckNote, CheckVerdict } from '../model/url-check.ts';
 import type { ConnectionPhase, ConnectionReply, ConnectionRequest } from './executor-remote.ts';
 import type { RemoteDaemon } from './remote.ts';
+import type { LogAnswer, LogSource } from './resource-log.ts';
 
 /** The daemon in `pacemakerd` that gets the result. */
 export type ExecutorClient = 'controller' | 'fencer';
@@ -96,6 +97,8 @@ export type ExecutorRequest =
   | { readonly kind: 'hint'; readonly resource: string }
   /** Runs an alert agent. The reply `alert-ended` follows, if the call has a `key`. */
   | { readonly kind: 'alert'; readonly alert: AlertCall }
+  /** Requests the reply `log` with the same id. Only for an executor whose reply `listed` has `readsLogs`. */
+  | { readonly kind: 'read-log'; readonly id: string; readonly node?: string; readonly source: LogSource }
   /** Deletes the records of a resource. There is only a reply, `forgotten`, if the resource may be active. */
   | { readonly kind: 'forget'; readonly node?: string; readonly resource: string };
 
@@ -164,6 +167,7 @@ export type ExecutorReply =
   /** `failure` is the outcome of an agent that has not succeeded. */
   | { readonly kind: 'alert-ended'; readonly key: string; readonly failure?: string }
   | { readonly kind: 'pong' }
+  | { readonly kind: 'log'; readonly id: string; readonly answer: LogAnswer }
   | { readonly kind: 'result'; readonly result: ExecutorResult }
   | {
       readonly kind: 'nothing-to-cancel';
@@ -179,6 +183,8 @@ export type ExecutorReply =
       readonly kind: 'listed';
       /** Absent for earlier versions. */
       readonly answersPings?: true;
+      /** Absent up to 0.7.0. */
+      readonly readsLogs?: true;
       /** Absent if the executor does not support remote nodes. */
       readonly connections?: readonly ConnectionListing[];
       /** The last `set-options`, unless it was empty. */

@@ -11,6 +11,7 @@ import { decodeFencerMessage, encodeFencerMessage } from './fencer-codec.ts';
 import { decodeMessage } from './json.ts';
 import { PEER_MESSAGE, type PeerMessage } from './peer.ts';
 import { decodeRecorderMessage, encodeRecorderMessage } from './recorder.ts';
+import { decodeLogMessage, encodeLogMessage } from './resource-log.ts';
 
 /**
  * Releases without a recorder log a warning for each message that they cannot read. They read only the first child, so
@@ -37,6 +38,8 @@ export function encodePeerMessage(message: PeerMessage): XmlElement {
         FOR_EARLIER_RELEASES,
         encodeRecorderMessage(message.body),
       ]);
+    case 'logs':
+      return element('message', { to: message.to }, [encodeLogMessage(message.body)]);
     default:
       return unreachable(message);
   }
@@ -80,6 +83,8 @@ function decodeBody(to: string, content: XmlElement): PeerMessage['body'] | unde
       return decodeFencerMessage(content);
     case 'recorder':
       return decodeRecorderMessage(content);
+    case 'logs':
+      return decodeLogMessage(content);
     default:
       return undefined;
   }

@@ -5,6 +5,7 @@ import { CIB_MESSAGE } from './cib.ts';
 import { CONTROLLER_MESSAGE } from './controller.ts';
 import { FENCER_MESSAGE } from './fencer.ts';
 import { RECORDER_MESSAGE } from './recorder.ts';
+import { LOG_MESSAGE } from './resource-log.ts';
 
 export const PEER_MESSAGE = variants('to', {
   cib: record({ body: CIB_MESSAGE }),
@@ -12,5 +13,6 @@ export const PEER_MESSAGE = variants('to', {
   controller: record({ body: CONTROLLER_MESSAGE }),
   fencer: record({ body: FENCER_MESSAGE }),
   recorder: record({ body: RECORDER_MESSAGE }),
+  logs: record({ body: LOG_MESSAGE }),
 });
 export type PeerMessage = TypeOf<typeof PEER_MESSAGE>;

@@ -3,7 +3,7 @@
 import { unreachable } from '../base/assert.ts';
 import { parseUnitTrait } from '../model/known-agents.ts';
 import { ANSWER_KINDS, type UrlAnswer } from '../model/url-check.ts';
-import { attribute, childrenNamed, element, withAttributes, type XmlElement } from '../xml/element.ts';
+import { attribute, child, childrenNamed, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
 import type { ChannelInput, RemoteDaemon, RemoteMessage, RemoteReply, RemoteResult } from './remote.ts';
@@ -27,6 +27,7 @@ import {
   refuse,
 } from './remote-fields.ts';
 import { repairMessage } from './remote-repair.ts';
+import { decodeLogAnswer, encodeLogAnswer } from './resource-log.ts';
 
 export function encodeRemoteMessage(message: RemoteMessage): string {
   const frame =
@@ -65,7 +66,7 @@ function encodeContent(message: RemoteMessage): XmlElement {
 }
 
 function encodeReply(reply: RemoteReply): XmlElement {
-  const { code, call, daemon, clientId, registered, answer, recurring = [] } = reply;
+  const { code, call, daemon, clientId, registered, answer, log, recurring = [] } = reply;
   const attributes = {
     lrmd_rc: code,
     lrmd_callid: call,
@@ -79,6 +80,7 @@ function encodeReply(reply: RemoteReply): XmlElement {
     lrmd_verifies_stops: daemon?.verifiesStops,
     lrmd_checks_urls: daemon?.checksUrls,
     lrmd_takes_check_settings: daemon?.takesCheckSettings,
+    lrmd_reads_logs: daemon?.readsLogs,
     lrmd_url_outcome: answer?.kind,
     lrmd_url_text: answer?.text,
     ...(registered && { lrmd_rsc_id: registered.resource, ...encodeAgent(registered.agent) }),
@@ -96,7 +98,7 @@ function encodeReply(reply: RemoteReply): XmlElement {
       ),
     ),
   );
-  return element('lrmd_reply', attributes, resources);
+  return element('lrmd_reply', attributes, log === undefined ? resources : [encodeLogAnswer(log)]);
 }
 
 const encodeResult = (result: RemoteResult): XmlElement =>
@@ -150,6 +152,7 @@ export const decodeRemoteMessage = (text: string): Decoded<RemoteMessage> =>
 
 function readReply(root: XmlElement): RemoteReply {
   const resource = readOptionalName(root, 'lrmd_rsc_id');
+  const log = child(root, 'log');
   const recurring = childrenNamed(root, 'lrmd_rsc').flatMap(entry =>
     childrenNamed(entry, 'lrmd_rsc_op').map(operation => ({
       resource: readName(entry, 'lrmd_rsc_id'),
@@ -168,6 +171,7 @@ function readReply(root: XmlElement): RemoteReply {
       clientId: readOptionalName(root, 'lrmd_clientid'),
       registered: resource === undefined ? undefined : { resource, agent: readAgent(root) },
       answer: readAnswer(root),
+      log: log && decodeLogAnswer(log),
       recurring: recurring.length === 0 ? undefined : recurring,
     }),
   };
@@ -190,6 +194,7 @@ function readDaemon(root: XmlElement): RemoteDaemon {
       verifiesStops: readFlag(root, 'lrmd_verifies_stops'),
       checksUrls: readFlag(root, 'lrmd_checks_urls'),
       takesCheckSettings: readFlag(root, 'lrmd_takes_check_settings'),
+      readsLogs: readFlag(root, 'lrmd_reads_logs'),
     }),
   };
 }

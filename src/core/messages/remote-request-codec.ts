@@ -26,6 +26,7 @@ import {
   readWrapped,
   refuse,
 } from './remote-fields.ts';
+import type { LogSource } from './resource-log.ts';
 
 /** Bits of `lrmd_callopt`. Pacemaker 2.1 needs two bits for `dropsRecurring`, later releases only the lowest. */
 const OPTION = { dropsRecurring: 0b11, reportsChangesOnly: 0b100 } as const;
@@ -81,6 +82,13 @@ function encodeCommand(command: RemoteCommand): XmlElement {
       return createCommand('lrmd_rsc_poke', createResource());
     case 'request-url':
       return createCommand('lrmd_request_url', createResource(encodeUrlRequest(command.request)));
+    case 'read-log': {
+      const { resource, agent } = command.source;
+      return createCommand(
+        'lrmd_read_log',
+        createResource({ lrmd_rsc_id: resource, ...(agent && encodeAgent(agent)) }),
+      );
+    }
     case 'check':
       return createCommand('lrmd_check', element('lrmd_op', { lrmd_watchdog: command.watchdogTimeout }));
     case 'alert': {
@@ -163,6 +171,8 @@ function readCommand(root: XmlElement): RemoteCommand {
       return { kind: 'poke' };
     case 'lrmd_request_url':
       return { kind: 'request-url', request: readUrlRequest(readData()) };
+    case 'lrmd_read_log':
+      return { kind: 'read-log', source: readLogSource(readData()) };
     case 'lrmd_check':
       return {
         kind: 'check',
@@ -176,6 +186,11 @@ function readCommand(root: XmlElement): RemoteCommand {
       return { kind: 'unknown', name };
   }
 }
+
+const readLogSource = (data: XmlElement): LogSource => ({
+  resource: readName(data, 'lrmd_rsc_id'),
+  ...(attribute(data, 'lrmd_class') !== undefined && { agent: readAgent(data) }),
+});
 
 const readAlert = (data: XmlElement): RemoteCommand => ({
   kind: 'alert',

@@ -9,6 +9,7 @@ import type { ExecutorOptions } from '../model/executor-options.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import type { UrlAnswer, UrlRequest } from '../model/url-check.ts';
 import type { XmlElement } from '../xml/element.ts';
+import type { LogAnswer, LogSource } from './resource-log.ts';
 
 export const REMOTE_PORT = 3121;
 
@@ -97,6 +98,8 @@ export type RemoteCommand =
   | { readonly kind: 'poke' }
   /** Only for a daemon with `checksUrls`. The reply waits for the outcome, so later requests can overtake it. Replies with `overdue` can precede it. */
   | { readonly kind: 'request-url'; readonly request: UrlRequest }
+  /** Only for a daemon with `readsLogs`. Later requests can overtake the reply. */
+  | { readonly kind: 'read-log'; readonly source: LogSource }
   /** With a value other than 0, the daemon exits unless `sbd` runs. */
   | { readonly kind: 'check'; readonly watchdogTimeout?: string }
   | {
@@ -128,6 +131,8 @@ export interface RemoteDaemon {
   readonly checksUrls?: true;
   /** Also its address and its timeout, which 0.7.0 ignores. */
   readonly takesCheckSettings?: true;
+  /** The daemon accepts `read-log`. */
+  readonly readsLogs?: true;
 }
 
 /** Not in Pacemaker: the name of a `notification` with a hint that its resource has failed. */
@@ -146,6 +151,8 @@ export interface RemoteReply {
   readonly registered?: { readonly resource: string; readonly agent: RemoteAgent };
   /** For `request-url`. */
   readonly answer?: UrlAnswer;
+  /** For `read-log`. */
+  readonly log?: LogAnswer;
   /** For `list-recurring`. */
   readonly recurring?: readonly (RemoteOperation & { readonly timeout: Duration })[];
 }

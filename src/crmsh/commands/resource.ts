@@ -298,6 +298,22 @@ if that fails. --force restarts all copies at once.`,
           : (await import('./reload.ts')).reloadUnits(session, id),
       complete: listResources,
     },
+    log: {
+      usage: 'RSC [NODE]',
+      summary: "show the journal of a resource's unit, or the last output of its agent, from any node",
+      help: [
+        'The default for NODE is the node of the last failure, or else one where the resource is active.',
+        'For a group, the log is that of the member that has failed last, or else of its unit.',
+        'The command needs no ssh, but the permission to configure resources. It shows at most 32 KB, and masks secrets.',
+      ].join('\n'),
+      hasPlan: false,
+      disturbsProcedures: false,
+      run: async (session, { words: [, id, node] }) =>
+        id === undefined
+          ? session.error('usage: log RSC [NODE]')
+          : (await import('./resource-log.ts')).showResourceLog(session, id, node),
+      complete: (session, words) => (words.length === 1 ? listResources(session) : listNodes(session)),
+    },
     move: createToolCommand({
       usage: 'RSC [NODE] [LIFETIME] [force]',
       summary: 'move a resource to another node, by a constraint that remains until "clear"',

@@ -9,7 +9,7 @@ import { signalGroup } from './process-records.ts';
 /** Default limit for stdout, and limit for stderr. Of a longer output, the middle is discarded: the end has the error. */
 const MAX_OUTPUT_BYTES = 64 * 1024;
 const END_BYTES = 16 * 1024;
-const GAP = '\n[...]\n';
+export const OUTPUT_GAP = '\n[...]\n';
 /** Time to read the remaining output after the process has exited. */
 const OUTPUT_GRACE_MS = 20;
 
@@ -181,7 +181,7 @@ class OutputBuffer {
 
   text(): string {
     if (this.#size === 0) return '';
-    const end = this.#hasGap ? [Buffer.from(GAP), this.#end.subarray(GAP.length)] : [this.#end];
+    const end = this.#hasGap ? [Buffer.from(OUTPUT_GAP), this.#end.subarray(OUTPUT_GAP.length)] : [this.#end];
     return Buffer.concat([...this.#chunks, ...end]).toString('utf8');
   }
 

@@ -1,9 +1,18 @@
+import { describeError } from '../../core/base/failure.ts';
 import type { EffectId, ExecutorEffect, ExecutorEvent, SpawnFailure } from '../../core/daemons/contract.ts';
+import {
+  fitAnswer,
+  LOG_TIMEOUTS_MS,
+  type LogAnswer,
+  type LogSource,
+  refuseLog,
+} from '../../core/messages/resource-log.ts';
 import { findSystemError } from '../../core/model/system-errors.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
 import { hasSecrets } from '../../system/secrets/secret-store.ts';
 import { findAgent, readProgram, readSecrets } from './agent-files.ts';
 import type { AgentLog } from './agent-log.ts';
+import { AgentOutputs } from './agent-outputs.ts';
 import {
   AgentProcess,
   type ExitHandlers,
@@ -26,7 +35,7 @@ import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } f
 import { findHeaderMistake, lacksEnvInterpreter } from './script-header.ts';
 import { createSecretFilter, listAgentSecrets } from './secret-filter.ts';
 import { type SecretLogs, secretLogEnvironment } from './secret-logs.ts';
-import { Systemd } from './systemd.ts';
+import { rejectOnAbort, Systemd } from './systemd.ts';
 import { toUnitName } from './systemd-unit.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
@@ -93,6 +102,7 @@ export class AgentRunner {
   readonly #systemd = new Systemd();
   readonly #running = new Map<EffectId, RunningAction>();
   readonly #metadata = new MetadataCache();
+  readonly #outputs = new AgentOutputs();
   /** The agents of the standard `service` that were a systemd unit at their last action. */
   readonly #serviceUnits = new Set<string>();
   readonly #recorder: FlightRecorder;
@@ -203,6 +213,26 @@ export class AgentRunner {
     return isUnit ? toUnitName(type) : undefined;
   }
 
+  /** Returns the journal of a unit, or else the last outputs of the agent. Never rejects. */
+  async readLog(source: LogSource): Promise<LogAnswer> {
+    const signal = AbortSignal.timeout(LOG_TIMEOUTS_MS.host);
+    const answer = await rejectOnAbort(this.#readLog(source, signal), signal).catch(error =>
+      signal.aborted
+        ? refuseLog(
+            'timeout',
+            `systemd or its journal has not answered within ${LOG_TIMEOUTS_MS.host / 1000} s`,
+          )
+        : refuseLog('failed', describeError(error)),
+    );
+    return fitAnswer(answer);
+  }
+
+  async #readLog({ resource, agent }: LogSource, signal: AbortSignal): Promise<LogAnswer> {
+    const resolved = agent && (await findAgent(check => resolveAgent(agent, this.#options.folders, check)));
+    if (resolved?.kind === 'systemd') return this.#systemd.readLog(resolved.unit, signal);
+    return { kind: 'log', lines: this.#outputs.listLines(resource), isCut: false };
+  }
+
   /** Whether an agent has exited, and its event is not posted yet. */
   get isReading(): boolean {
     return [...this.#running.values()].some(({ hasEnded }) => hasEnded?.());
@@ -293,7 +323,9 @@ export class AgentRunner {
         if (result.status === 0) storeOutput?.(result.stdout);
         if (result.status !== undefined) this.#recorder.recordEnd(call);
         const error = log?.takeError(call.resource, call.hideSecrets);
-        post({ kind: 'exited', effect, ...addLoggedError(this.#hideSecrets(call, explained), error) });
+        const masked = addLoggedError(this.#hideSecrets(call, explained), error);
+        if (!printsData(call, masked)) this.#outputs.add(call, masked);
+        post({ kind: 'exited', effect, ...masked });
       },
       failed: async error => {
         this.#removeRunning(effect, undefined);
@@ -329,19 +361,15 @@ export class AgentRunner {
     };
   }
 
-  /** Metadata, and the list of a fence agent, are data that must not change. */
-  #hideSecrets({ agent, action, hideSecrets, hidesOutput }: Call, result: ExitResult): ExitResult {
+  #hideSecrets(call: Call, result: ExitResult): ExitResult {
+    const { action, hideSecrets, hidesOutput } = call;
     if (!hidesOutput) return result;
-    const { status, stdout, stderr } = result;
-    const isData =
-      status === 0 &&
-      (action === 'meta-data' ||
-        (agent.standard === 'stonith' && !FENCE_ACTIONS_WITHOUT_DATA.includes(action)));
+    const { stdout, stderr } = result;
     // Root has requested the output of a forced action. That of a validation becomes part of a plan.
     const isForced = this.#options.logFolder === undefined && action !== 'validate-all';
     return {
       ...result,
-      stdout: isData || isForced ? stdout : hideSecrets(stdout),
+      stdout: printsData(call, result) || isForced ? stdout : hideSecrets(stdout),
       stderr: hideSecrets(stderr),
     };
   }
@@ -378,6 +406,11 @@ export class AgentRunner {
     this.#postLater({ kind: 'exited', effect, status: 0, stdout, stderr: '' });
   }
 }
+
+/** Metadata, and the list of a fence agent, are data that the masker must not change. */
+const printsData = ({ agent, action }: Call, { status }: ExitResult): boolean =>
+  status === 0 &&
+  (action === 'meta-data' || (agent.standard === 'stonith' && !FENCE_ACTIONS_WITHOUT_DATA.includes(action)));
 
 const readHeaderMistake = (path: string): Promise<string | undefined> =>
   waitAtMost(readProgram(path, findHeaderMistake), HEADER_PATIENCE_MS).catch(() => undefined);

@@ -80,8 +80,9 @@ export async function readAssignments(unit: Unit, state: UnitState): Promise<rea
   const texts = await waitAtMost(reading, FILE_PATIENCE_MS).catch(() => undefined);
   const commands = await readCommands(unit, state, [...START_SETTINGS, ...STOP_SETTINGS]);
   const options = commands.flatMap(({ words }) => listOptionValues(words));
+  const variables = texts?.flatMap(listAssignments).map(([name, value]) => `${name}=${value}`);
   // A program can print one line of a value.
-  const lines = texts?.flatMap(listAssignments).flatMap(([name, value]) => `${name}=${value}`.split('\n'));
+  const lines = variables?.flatMap(variable => [...new Set([variable, ...variable.split('\n')])]);
   return lines && [...properties.list('Environment'), ...options, ...lines];
 }
 

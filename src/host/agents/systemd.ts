@@ -12,6 +12,7 @@
  */
 
 import { setTimeout as wait } from 'node:timers/promises';
+import { type LogAnswer, refuseLog } from '../../core/messages/resource-log.ts';
 import { SHORT_RUN_MS, type UnitTrait } from '../../core/model/known-agents.ts';
 import { JOURNAL_PREFIX } from '../../core/model/operation-status-text.ts';
 import { formatServiceMetadata } from './lsb-metadata.ts';
@@ -30,6 +31,7 @@ import {
   type UnitState,
   writeOverride,
 } from './systemd-unit.ts';
+import { UnitLogReader } from './unit-log.ts';
 
 export interface SystemdResult {
   readonly status: number;
@@ -80,6 +82,7 @@ export class Systemd {
   readonly #overrideFolder: string;
   /** The times of the starts that no stop has followed, by unit. */
   readonly #startTimesMs = new Map<string, number>();
+  readonly #logReader = new UnitLogReader();
 
   constructor(
     { address, overrideFolder }: SystemdOptions = {
@@ -125,6 +128,14 @@ export class Systemd {
     const measuring = measureRunMs(new Unit(connection, name, signal), { startedAtMs, journal });
     const runMs = await rejectOnAbort(measuring, signal).catch(() => Number.POSITIVE_INFINITY);
     return { ...result, unitTrait: runMs <= SHORT_RUN_MS ? 'short-lived' : 'plain' };
+  }
+
+  /** Rejects if systemd refuses a query. The work ends when `signal` aborts. */
+  async readLog(agent: string, signal: AbortSignal): Promise<LogAnswer> {
+    const connection = this.#connection;
+    if (connection === undefined) return refuseLog('failed', 'the host does not run systemd');
+    const unit = new Unit(connection, toUnitName(agent), signal);
+    return connection.use(() => this.#logReader.read(unit, signal));
   }
 
   async #readMetadata(agent: string): Promise<SystemdResult> {

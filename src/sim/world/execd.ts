@@ -1,10 +1,15 @@
 /** `pacemaker-execd` in virtual time: the one place where simulated clusters perform its effects. A subclass adds the agents. */
+
 import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
 import * as executor from '../../core/daemons/executor/executor.ts';
 import type { LinkEffect } from '../../core/daemons/remote-link.ts';
 import type { ExecutorReply } from '../../core/messages/executor.ts';
+import type { LogAnswer } from '../../core/messages/resource-log.ts';
 import { Process, type Tracing } from '../base/process.ts';
 import type { SimHost } from './host.ts';
+
+/** Simulated agents print nothing. */
+export const EMPTY_LOG: LogAnswer = { kind: 'log', lines: [], isCut: false };
 
 export type Of<Kind extends ExecutorEffect['kind']> = Extract<ExecutorEffect, { readonly kind: Kind }>;
 
@@ -109,6 +114,8 @@ export abstract class Execd {
     unwatch: effect => this.watches.perform(effect),
     'kill-service': effect => this.watches.perform(effect),
     'request-url': effect => this.requestUrl(effect),
+    'read-log': ({ id }) =>
+      this.#host.schedule(1, () => this.handle({ kind: 'log-read', id, answer: EMPTY_LOG })),
     'open-link': effect => this.links.perform(effect),
     'send-on-link': effect => this.links.perform(effect),
     'close-link': effect => this.links.perform(effect),

@@ -1,4 +1,4 @@
-/** The log of this node, and its part of a report. */
+/** The log of this node, its part of a report, and the log of a resource. */
 
 import { z } from 'zod';
 import { instant } from '../../core/base/time.ts';
@@ -6,6 +6,7 @@ import { createMasker } from '../../core/model/secrets.ts';
 import { type Caller, requireWriteAccess } from '../access.ts';
 import { ApiError } from '../errors.ts';
 import type { TimeSpan } from '../services.ts';
+import { RESOURCE_LOG_ROUTE } from './resource-log.ts';
 import { defineRoute } from './route.ts';
 import { NAMES } from './schemas.ts';
 
@@ -17,6 +18,7 @@ const SPAN = z.strictObject({
 const HOUR_MS = 3_600_000;
 
 export const LOG_ROUTES = [
+  RESOURCE_LOG_ROUTE,
   defineRoute({
     method: 'get',
     path: '/log',

@@ -24,8 +24,8 @@ export interface Route<
   /** With parameters as `:name`. */
   readonly path: string;
   readonly summary: string;
-  /** `anybody`: no login. `idle`: also a session that can only read. Default: `idle` for GET, otherwise an active user. */
-  readonly access?: 'anybody' | 'idle';
+  /** `anybody`: no login. `idle`: also a session that can only read. `active`: no such session. Default: `idle` for GET, otherwise `active`. */
+  readonly access?: 'anybody' | 'idle' | 'active';
   /** Of the path and of the query. */
   readonly parameters?: Parameters;
   /** A string is plain text, anything else JSON. */
@@ -67,9 +67,10 @@ export function addRoutes(app: Hono, services: Services, routes: readonly Route[
 async function admit(context: Context, services: Services, { access, method }: Route): Promise<Caller> {
   if (access === 'anybody') return { ...services, context, user: { user: 'nobody', groups: [] } };
   const caller = await authenticate(context, services);
-  if (method === 'get' || access === 'idle' || caller.session === undefined || !isIdle(caller.session))
-    return caller;
-  throw new ApiError(401, 'idle', 'After 30 minutes without input, a change needs a new login');
+  const admitsIdle = access === undefined ? method === 'get' : access === 'idle';
+  if (admitsIdle || caller.session === undefined || !isIdle(caller.session)) return caller;
+  const subject = method === 'get' ? 'this request' : 'a change';
+  throw new ApiError(401, 'idle', `After 30 minutes without input, ${subject} needs a new login`);
 }
 
 /** Also the limit of a compressed configuration after its decompression. */

@@ -43,6 +43,7 @@ export function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'certificates':
     case 'channel':
     case 'near-miss':
+    case 'log':
       return;
     default:
       unreachable(reply);

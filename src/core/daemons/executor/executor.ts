@@ -15,7 +15,7 @@
  * 9. The options of a resource only run its agent earlier or once more, or end its processes at a stop; see
  *    `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`.
  * 10. A stop succeeds without its agent only if the resource is known to be stopped; see `stopped-resources.ts`.
- * 11. No action waits for the check of a URL; see `url-checks.ts`.
+ * 11. No action waits for the check of a URL, or for the reading of a log; see `url-checks.ts`.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -40,6 +40,7 @@ import {
 } from './queue.ts';
 import { findFirstDueTime } from './queue-index.ts';
 import {
+  changeConnection,
   continueConnections,
   findRequestedNode,
   handleConnectionRequest,
@@ -49,6 +50,7 @@ import {
   listConnections,
   updateChannels,
 } from './remote/connections.ts';
+import { type LogRequest, reportLog, requestRemoteLog } from './remote/logs.ts';
 import { endKill, endRun, enforceTimeouts, handleExit, interruptStart, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
@@ -145,6 +147,9 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'url-answered':
       handleAnswer(turn, event);
       return;
+    case 'log-read':
+      reportLog(turn, event.id, event.answer);
+      return;
     case 'service-killed': {
       const run = turn.state.runs.get(event.effect);
       if (run?.kind === 'action') endKill(turn, run, event);
@@ -173,6 +178,7 @@ function changeClient(turn: Turn, { connected }: Pick<State, 'connected'>): void
     reportsNearMisses: false,
     reportsChecks: false,
     reportsAlerts: false,
+    reportsLogs: false,
   };
   endClientCheck(turn);
   updateChannels(turn);
@@ -189,6 +195,13 @@ function setOptions(turn: Turn, table: ExecutorOptionTable): void {
   updateAllWatches(turn);
   updateAllChecks(turn);
   for (const node of turn.state.remoteNodes.keys()) handleRequestForNode(turn, node, updateAllChecks);
+}
+
+function readLog(turn: Turn, request: LogRequest): void {
+  const { id, node, source } = request;
+  turn.state = { ...turn.state, reportsLogs: true };
+  if (node === undefined) turn.effects.push({ kind: 'read-log', id, source });
+  else changeConnection(turn, node, connection => requestRemoteLog(turn, connection, request));
 }
 
 function exitWhenDone(turn: Turn): void {
@@ -241,6 +254,9 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
     case 'alert':
       submitAlert(turn, request.alert);
       return;
+    case 'read-log':
+      readLog(turn, request);
+      return;
     case 'answer-shutdown':
     case 'node-fenced':
     case 'check-watchdog':
@@ -268,6 +284,7 @@ function sendList(turn: Turn): void {
       kind: 'listed',
       ...listNode(state, results),
       answersPings: true,
+      readsLogs: true,
       connections: listConnections(turn),
       ...(state.options !== EMPTY_OPTION_TABLE && { options: state.options }),
     },

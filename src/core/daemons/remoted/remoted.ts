@@ -30,6 +30,7 @@ import {
   loseChannelsOf,
   removeClient,
 } from './channels.ts';
+import { requestLog, sendLog } from './logs.ts';
 import {
   cancel,
   dropRecurring,
@@ -78,6 +79,7 @@ export const initial: State = {
   recurring: [],
   unfinished: new Map(),
   keptResults: [],
+  logRequests: new Map(),
   channels: new Map(),
   clients: new Map(),
   isShuttingDown: false,
@@ -91,6 +93,7 @@ const OWN_ABILITIES = {
   verifiesStops: true,
   checksUrls: true,
   takesCheckSettings: true,
+  readsLogs: true,
 } as const;
 /** Connections of holders that have lost their power never end by themselves. */
 export const MAX_LINKS = 8;
@@ -120,6 +123,7 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'executor-reply':
       if (event.reply.kind === 'result') reportResult(turn, event.reply.result);
+      if (event.reply.kind === 'log') sendLog(turn, event.reply.id, event.reply.answer);
       return;
     case 'library-message':
       handleLibraryMessage(turn, event.message);
@@ -231,7 +235,9 @@ function handleRequest(turn: Turn, link: LinkId, request: RemoteRequest): void {
       request: request.request,
       origin: { link, id: request.id, call },
     });
-  } else if (isAllowed && request.kind !== 'request-url') {
+  } else if (isAllowed && request.kind === 'read-log') {
+    requestLog(turn, { link, id: request.id, call }, request.source);
+  } else if (isAllowed && request.kind !== 'request-url' && request.kind !== 'read-log') {
     const answer = performRequest(turn, link, request, call);
     reply(answer);
     const name = NOTIFICATIONS[request.kind];
@@ -293,7 +299,7 @@ function register(
 function performRequest(
   turn: Turn,
   link: LinkId,
-  request: Exclude<RemoteRequest, RequestOf<'register' | 'check' | 'request-url'>>,
+  request: Exclude<RemoteRequest, RequestOf<'register' | 'check' | 'request-url' | 'read-log'>>,
   call: number,
 ): Answer {
   const { resources, recurring, keptResults, isShuttingDown } = turn.state;

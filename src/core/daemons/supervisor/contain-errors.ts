@@ -18,7 +18,8 @@ const RESTART = {
  * daemons the process restarts, which touches no service; a young process does not, because the message may come again.
  *
  * A DC drops no message. The error may be in the work of a DC, which would then never get past that message. Its end is
- * counted, and so it gives up the role: see `controller/crash-loop.ts`.
+ * counted, and so it gives up the role: see `controller/crash-loop.ts`. The request for a log changes no state of
+ * the cluster, so it never ends the process.
  */
 export function stepContainingErrors(
   state: supervisor.State,
@@ -29,11 +30,12 @@ export function stepContainingErrors(
     return supervisor.step(state, event, env);
   } catch (error) {
     if (event.kind !== 'client-request' && event.kind !== 'message') throw error;
-    if (event.kind === 'message' && state.controller.dcState !== undefined) throw error;
+    const isAboutCluster = event.kind === 'message' && event.message.to !== 'logs';
+    if (isAboutCluster && state.controller.dcState !== undefined) throw error;
     const description = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const effects = dropEvent(event, description.replace(/\n\s*/g, ' '));
     const uptime = env.now - (state.controller.startedAt ?? env.now);
-    const mayDiffer = event.kind === 'message' && event.message.to !== 'cib';
+    const mayDiffer = isAboutCluster && event.message.to !== 'cib';
     return [state, mayDiffer && uptime >= MIN_UPTIME ? [...effects, RESTART] : effects];
   }
 }

@@ -10,17 +10,26 @@ import type * as attributes from '../attributes/attributes.ts';
 import type * as cibManager from '../cib-manager/cib-manager.ts';
 import type { ClientId, SupervisorEffect, SupervisorEvent } from '../contract.ts';
 import type * as controller from '../controller/controller.ts';
-import type { Announcement, DaemonName, EventOf } from '../daemon-messages.ts';
+import type { Announcement, EventOf } from '../daemon-messages.ts';
 import type * as fencer from '../fencer/fencer.ts';
+import type * as logRelay from '../log-relay/log-relay.ts';
 import type * as recorder from '../recorder/recorder.ts';
 
 export type Delivery =
   | { readonly to: 'cib'; readonly event: cibManager.Event }
   | { readonly to: 'attributes'; readonly event: attributes.Event }
   | { readonly to: 'fencer'; readonly event: fencer.Event }
-  | { readonly to: 'controller'; readonly event: controller.Event };
+  | { readonly to: 'controller'; readonly event: controller.Event }
+  | { readonly to: 'logs'; readonly event: logRelay.Event };
 
-export type DaemonEffect = cibManager.Effect | attributes.Effect | fencer.Effect | controller.Effect;
+type Sender = Delivery['to'] | 'recorder';
+
+export type DaemonEffect =
+  | cibManager.Effect
+  | attributes.Effect
+  | fencer.Effect
+  | controller.Effect
+  | logRelay.Effect;
 
 export interface Clients {
   readonly clients: ReadonlyMap<
@@ -50,20 +59,32 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
         { to: 'controller', event },
       ];
     case 'membership':
-    case 'tick':
       return [
         { to: 'cib', event },
         { to: 'attributes', event },
         { to: 'fencer', event },
         { to: 'controller', event },
       ];
+    case 'tick':
+      return [
+        { to: 'cib', event },
+        { to: 'attributes', event },
+        { to: 'fencer', event },
+        { to: 'controller', event },
+        { to: 'logs', event },
+      ];
     case 'message':
       return routeMessage(event);
     case 'executor-connected':
+      return [
+        { to: 'fencer', event },
+        { to: 'controller', event },
+      ];
     case 'executor-disconnected':
       return [
         { to: 'fencer', event },
         { to: 'controller', event },
+        { to: 'logs', event },
       ];
     case 'executor-reply':
       return routeReply(event);
@@ -105,6 +126,8 @@ function routeMessage({ from, message }: EventOf<'message'>): readonly Delivery[
       return [{ to: 'controller', event: { kind, from, body: message.body } }];
     case 'fencer':
       return [{ to: 'fencer', event: { kind, from, body: message.body } }];
+    case 'logs':
+      return [{ to: 'logs', event: { kind, from, body: message.body } }];
     case 'recorder':
       return [];
     default:
@@ -119,7 +142,10 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
       return [
         { to: 'fencer', event },
         { to: 'controller', event },
+        { to: 'logs', event },
       ];
+    case 'log':
+      return [{ to: 'logs', event }];
     case 'result':
       return [{ to: reply.result.action.asker, event }];
     case 'nothing-to-cancel':
@@ -155,6 +181,8 @@ function routeRequest(
       return [{ to: 'controller', event: { kind, client, request, identity, body } }];
     case 'fencer':
       return [{ to: 'fencer', event: { kind, client, request, identity, body } }];
+    case 'log':
+      return [{ to: 'logs', event: { kind, client, request, identity, body } }];
     case 'events':
     case 'subscribe':
       return [];
@@ -179,7 +207,7 @@ const passToWorld = (...effects: readonly SupervisorEffect[]): RoutedEffect => (
 
 export function routeEffect(
   effect: DaemonEffect | recorder.Effect,
-  from: DaemonName | 'recorder',
+  from: Sender,
   { clients }: Clients,
 ): RoutedEffect {
   switch (effect.kind) {
@@ -229,7 +257,7 @@ function publishCibChange(change: Announcement, clients: Clients['clients']): re
   return body === undefined ? [] : publish({ topic: 'cib', body }, clients);
 }
 
-function routeAnnouncement(event: Announcement, from: DaemonName | 'recorder'): readonly Delivery[] {
+function routeAnnouncement(event: Announcement, from: Sender): readonly Delivery[] {
   const all: readonly Delivery[] = [
     { to: 'cib', event },
     { to: 'attributes', event },

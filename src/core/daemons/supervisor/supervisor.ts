@@ -1,7 +1,7 @@
 /**
  * The daemons of `pacemakerd` as one machine. The supervisor routes events and effects and makes no decisions:
  *
- * 1. An event goes to the daemons that handle it, in the fixed order cib, attributes, fencer, controller.
+ * 1. An event goes to the daemons that handle it, in the fixed order cib, attributes, fencer, controller, log relay.
  * 2. Messages between the daemons are delivered within the same step, in their order.
  * 3. All other effects are returned in their order.
  * 4. Replies to clients that have disconnected are dropped.
@@ -17,6 +17,7 @@ import * as cibManager from '../cib-manager/cib-manager.ts';
 import type { ClientId, SupervisorEffect, SupervisorEnv, SupervisorEvent } from '../contract.ts';
 import * as controller from '../controller/controller.ts';
 import * as fencer from '../fencer/fencer.ts';
+import * as logRelay from '../log-relay/log-relay.ts';
 import * as recorder from '../recorder/recorder.ts';
 import { type Channels, NO_CHANNELS, stepWithChannels } from './channels.ts';
 import { type DaemonEffect, type Delivery, routeClockStep, routeEffect, routeEvent } from './route.ts';
@@ -36,6 +37,7 @@ export interface State {
   readonly fencer: fencer.State;
   readonly controller: controller.State;
   readonly recorder: recorder.State;
+  readonly logs: logRelay.State;
   readonly clients: ReadonlyMap<ClientId, Client>;
   readonly channels: Channels;
   /** `HostProperties.clockOffset` at the last step. */
@@ -48,6 +50,7 @@ export const initial: State = {
   fencer: fencer.initial,
   controller: controller.initial,
   recorder: recorder.initial,
+  logs: logRelay.initial,
   clients: new Map(),
   channels: NO_CHANNELS,
   clockOffset: 0,
@@ -118,6 +121,7 @@ export const deadline = (state: State): Instant | undefined =>
     fencer.deadline(state.fencer),
     controller.deadline(state.controller),
     recorder.deadline(state.recorder),
+    logRelay.deadline(state.logs),
   );
 
 function updateClients(state: State, event: Event): readonly [State, readonly Effect[]] {
@@ -166,6 +170,11 @@ function deliver(state: State, delivery: Delivery, env: Env): readonly [State, r
     case 'controller': {
       const [next, effects] = controller.step(state.controller, delivery.event, env);
       return [next === state.controller ? state : { ...state, controller: next }, effects];
+    }
+    case 'logs': {
+      const { cib, view } = state.controller;
+      const [next, effects] = logRelay.step(state.logs, delivery.event, { ...env, cib, peers: view.peers });
+      return [next === state.logs ? state : { ...state, logs: next }, effects];
     }
     default:
       return unreachable(delivery);

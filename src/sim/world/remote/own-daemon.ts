@@ -1,4 +1,5 @@
 /** This project's `pacemaker-remoted`: the real machine, with simulated agents in the place of its executor, and that executor's records. */
+
 import { expectDefined } from '../../../core/base/assert.ts';
 import { instant, milliseconds } from '../../../core/base/time.ts';
 import {
@@ -11,6 +12,7 @@ import type { Turn } from '../../../core/daemons/executor/state.ts';
 import * as remoted from '../../../core/daemons/remoted/remoted.ts';
 import type { ExecutorAction } from '../../../core/messages/executor.ts';
 import { REMOTE_PORT, type RemoteRequest } from '../../../core/messages/remote.ts';
+import { EMPTY_LOG } from '../execd.ts';
 import { type Client, type EndedCall, RemoteDaemon } from './daemon.ts';
 import type { RemoteHost } from './host.ts';
 
@@ -121,6 +123,11 @@ export class OwnDaemon extends RemoteDaemon {
       client.disconnect('connection closed');
     } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'interrupt-start') {
       this.interruptStart(effect.request.resource);
+    } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'read-log') {
+      this.#step({
+        kind: 'executor-reply',
+        reply: { kind: 'log', id: effect.request.id, answer: EMPTY_LOG },
+      });
     } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'execute') {
       const { action } = effect.request;
       this.#actions.set(action.call, action);

@@ -1,0 +1,248 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Random } from '../../base/random.ts';
+import { instant } from '../../base/time.ts';
+import type { ExecutorReply } from '../../messages/executor.ts';
+import { formatPeerMessage, parsePeerMessage } from '../../messages/peer-codec.ts';
+import { decodeLogAnswer, type LogAnswer, MAX_LOG_BYTES } from '../../messages/resource-log.ts';
+import { nodeId, nodeName, resourceId } from '../../model/names.ts';
+import { parseXml } from '../../xml/parse.ts';
+import * as relay from './log-relay.ts';
+
+const parsed = parseXml(`<cib><configuration>
+  <crm_config><cluster_property_set id="o"><nvpair id="o-a" name="enable-acl" value="true"/></cluster_property_set></crm_config>
+  <nodes><node id="1" uname="a"/><node id="2" uname="b"/><node id="3" uname="off"/></nodes>
+  <resources>
+    <template id="base" class="systemd" type="worker@blue"/>
+    <group id="site"><primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/><primitive id="shop" class="service" type="shop"/></group>
+    <clone id="workers"><primitive id="worker" template="base"/></clone>
+    <bundle id="box"><podman image="box"/></bundle>
+  </resources>
+  <acls>
+    <acl_role id="reader"><acl_permission id="p1" kind="read" xpath="/cib"/></acl_role>
+    <acl_role id="of-shop"><acl_permission id="p2" kind="write" reference="shop"/><acl_permission id="p3" kind="write" xpath="/cib/status"/></acl_role>
+    <acl_role id="of-all"><acl_permission id="p4" kind="write" xpath="/cib/configuration/resources"/></acl_role>
+    <acl_target id="sue"><role id="reader"/></acl_target>
+    <acl_target id="tom"><role id="reader"/><role id="of-shop"/></acl_target>
+    <acl_target id="ann"><role id="of-all"/></acl_target>
+  </acls></configuration>
+  <status><node_state id="far" uname="far" remote_node="true" holder="b"/><node_state id="gone" uname="gone" remote_node="true"/></status></cib>`);
+assert.ok(parsed.ok);
+const CIB = parsed.root;
+
+const LISTED = {
+  kind: 'listed',
+  running: [],
+  recurring: [],
+  unacknowledged: [],
+  known: [],
+  begun: [],
+} as const;
+const LOG: LogAnswer = {
+  kind: 'log',
+  unit: 'shop.service',
+  lines: [{ time: 5, text: '\t<b>"ä"</b> ' }],
+  isCut: false,
+};
+
+/** The relays of the nodes a and b, with the real codec between them. */
+class Relays {
+  readonly states = { a: relay.initial, b: relay.initial };
+  readonly replies: Extract<relay.Effect, { kind: 'reply' }>['reply'][] = [];
+  readonly executorRequests: Extract<relay.Effect, { kind: 'send-to-executor' }>['request'][] = [];
+  readonly payloads: string[] = [];
+  protocol = 5;
+  losesMessages = false;
+  now = 0;
+
+  constructor() {
+    this.reply({ ...LISTED, readsLogs: true });
+  }
+
+  step(node: 'a' | 'b', event: relay.Event): void {
+    const env = {
+      now: instant(this.now),
+      node: { id: nodeId(node), name: nodeName(node) },
+      random: new Random(1),
+      host: { incarnation: `${node}-`.padEnd(36, '0') },
+      protocolOf: () => this.protocol,
+      cib: CIB,
+      peers: new Set(['a', 'b']),
+    };
+    const [state, effects] = relay.step(this.states[node], event, env as relay.Env);
+    this.states[node] = state;
+    for (const effect of effects) {
+      if (effect.kind === 'reply') this.replies.push(effect.reply);
+      else if (effect.kind === 'send-to-executor') this.executorRequests.push(effect.request);
+      else if (!this.losesMessages) {
+        this.payloads.push(formatPeerMessage(effect.message));
+        const received = parsePeerMessage(this.payloads.at(-1) ?? '');
+        assert.ok(received.ok && received.message.to === 'logs');
+        this.step(effect.to as 'a', { kind: 'message', from: nodeName(node), body: received.message.body });
+      }
+    }
+  }
+
+  request(resource: string, node: string, { user = 'root', on = 'a' as 'a' | 'b' } = {}): void {
+    const body = { kind: 'log', resource: resourceId(resource), node: nodeName(node) } as const;
+    this.step(on, { kind: 'client-request', client: 1, request: 1, identity: { user, groups: [] }, body });
+  }
+
+  /** A reply of the executor of b. */
+  reply(reply: ExecutorReply): void {
+    this.step('b', { kind: 'executor-reply', reply });
+  }
+
+  answer(answer: LogAnswer): void {
+    this.reply({ kind: 'log', id: this.executorRequests.at(-1).id, answer });
+  }
+
+  /** Runs until the next deadline of a node. */
+  expire(node: 'a' | 'b'): void {
+    this.now = relay.deadline(this.states[node]) ?? assert.fail('no deadline');
+    this.step(node, { kind: 'tick' });
+  }
+
+  get refusals(): readonly string[] {
+    return this.replies.flatMap(reply => (reply.ok ? [] : `${reply.refusal}: ${reply.message}`));
+  }
+
+  get log(): LogAnswer {
+    const reply = this.replies.at(-1);
+    assert.ok(reply?.ok && reply.output !== undefined);
+    return decodeLogAnswer(reply.output);
+  }
+}
+
+test('the client gets the log from the executor of another node, and nothing stays pending', () => {
+  const relays = new Relays();
+  relays.request('shop', 'B');
+  relays.answer(LOG);
+  assert.deepEqual(relays.log, LOG);
+  assert.deepEqual(Object.values(relays.states).map(relay.deadline), [undefined, undefined]);
+});
+
+for (const [id, node, expected] of [
+  ['shop', 'b', { source: { resource: 'shop', agent: { standard: 'service', type: 'shop' } } }],
+  ['worker:1', 'b', { source: { resource: 'worker', agent: { standard: 'systemd', type: 'worker@blue' } } }],
+  ['box-podman-0', 'b', { source: { resource: 'box-podman-0' } }],
+  ['ip', 'far', { source: { resource: 'ip' }, node: 'far' }],
+] as const)
+  test(`the request for ${id} on ${node} reaches the executor with the agent of the configuration`, () => {
+    const relays = new Relays();
+    relays.request(id, node);
+    assert.deepEqual(
+      relays.executorRequests.map(({ id: _, ...request }) => request),
+      [{ kind: 'read-log', ...expected }],
+    );
+  });
+
+for (const [id, node, refusal] of [
+  ['sshd.service', 'b', 'no-such-object: sshd.service is no configured primitive resource'],
+  ['/etc/shadow', 'b', 'no-such-object: /etc/shadow is no configured primitive resource'],
+  ['base', 'b', 'no-such-object: base is no configured primitive resource'],
+  ['shop', 'z', 'no-such-object: node z does not exist'],
+  ['shop', 'off', 'not-connected: off is offline, so its logs cannot be read'],
+  ['shop', 'gone', 'not-connected: gone is offline, so its logs cannot be read'],
+  ['shop', 'a', 'not-connected: pacemaker-execd does not run on a'],
+] as const)
+  test(`the request for ${id} on ${node} is refused`, () => {
+    const relays = new Relays();
+    relays.request(id, node);
+    assert.deepEqual(relays.refusals, [refusal]);
+    assert.deepEqual(relays.executorRequests, []);
+  });
+
+test('under ACLs, only a user who may write all resources gets a log', () => {
+  const relays = new Relays();
+  for (const user of ['nobody', 'sue', 'tom']) relays.request('shop', 'b', { user });
+  assert.deepEqual(
+    relays.replies.map(reply => !reply.ok && reply.refusal),
+    ['denied', 'denied', 'denied'],
+  );
+  assert.deepEqual(relays.payloads, []);
+
+  relays.request('shop', 'b', { user: 'ann' });
+  assert.equal(relays.executorRequests.length, 1);
+});
+
+test('a node or an executor of an earlier release gets no request', () => {
+  const relays = new Relays();
+  relays.protocol = 4;
+  relays.request('shop', 'far');
+  assert.deepEqual(relays.payloads, []);
+
+  relays.protocol = 5;
+  relays.reply(LISTED);
+  relays.request('shop', 'b');
+  assert.deepEqual(relays.executorRequests, []);
+  assert.deepEqual(relays.refusals, [
+    'unsupported: b runs a release before 0.8.0; read the log on far itself',
+    'unsupported: pacemaker-execd on b is still that of a release before 0.8.0; read the log on b itself',
+  ]);
+});
+
+test('one request is pending for a node, from whichever node it comes', () => {
+  const relays = new Relays();
+  relays.request('shop', 'b');
+  relays.request('ip', 'b');
+  relays.request('ip', 'b', { on: 'b' });
+  assert.deepEqual(
+    relays.refusals,
+    Array(2).fill('failed: another log of b is being read; try again in a few seconds'),
+  );
+  assert.equal(relays.executorRequests.length, 1);
+
+  relays.answer(LOG);
+  relays.request('ip', 'b');
+  assert.equal(relays.executorRequests.length, 2);
+});
+
+test('a silent executor ends the request within 5 s, and its late answer reaches no later client', () => {
+  const relays = new Relays();
+  relays.request('shop', 'b');
+  const [{ id }] = relays.executorRequests;
+  relays.expire('b');
+  assert.deepEqual(relays.refusals, ['timeout: the executor of b has not answered in time']);
+  assert.ok(relays.now <= 5000);
+
+  relays.request('ip', 'b');
+  relays.reply({ kind: 'log', id, answer: LOG });
+  assert.equal(relays.replies.length, 1);
+});
+
+test('a silent node ends the request within 5 s', () => {
+  const relays = new Relays();
+  relays.losesMessages = true;
+  relays.request('shop', 'b');
+  relays.expire('a');
+  assert.deepEqual(relays.refusals, ['timeout: b has not answered in time']);
+  assert.ok(relays.now <= 5000);
+});
+
+test('the end of the executor ends its request at once', () => {
+  const relays = new Relays();
+  relays.request('shop', 'b');
+  relays.step('b', { kind: 'executor-disconnected' });
+  assert.deepEqual(relays.refusals, ['not-connected: pacemaker-execd does not run on b']);
+});
+
+for (const text of ['', 'plain', '"<&\\'.repeat(20), '😀€'.repeat(100), '\x1b\0\ud800'.repeat(50)])
+  test(`the message with a huge log of ${JSON.stringify(text.slice(0, 5))} has at most 32 KB, and its last lines`, () => {
+    const relays = new Relays();
+    const lines = Array.from({ length: 5000 }, (_, i) => ({ time: 1_800_000_000_000 + i, text }));
+    relays.request('shop', 'far');
+    relays.answer({ kind: 'log', unit: '"'.repeat(5000), lines, isCut: false });
+
+    const bytes = Buffer.byteLength(relays.payloads.at(-1) ?? '');
+    assert.ok(bytes <= MAX_LOG_BYTES && bytes > MAX_LOG_BYTES - 2000, `${bytes} bytes`);
+    assert.equal(relays.log.isCut, true);
+    assert.equal(relays.log.lines.at(-1).time, lines.at(-1)?.time);
+  });
+
+test('control characters from a remote node reach no client', () => {
+  const relays = new Relays();
+  relays.request('shop', 'far');
+  relays.answer({ ...LOG, lines: [{ time: 1, text: 'a\x1b]0;b\x07c\rd\ne\x9bf\u202eg' }] });
+  assert.equal(relays.log.lines[0].text, 'a�]0;b�c�d�e�f�g');
+});

@@ -1,0 +1,51 @@
+/** Chooses the primitive and the node for `crm resource log`. */
+
+import { type Failure, failWith } from '../core/base/failure.ts';
+import { listPrimitiveIds } from '../core/health/ties.ts';
+import { findNodeByName, stripInstanceNumber } from '../core/model/names.ts';
+import { isFailedProbe } from '../core/report/status/failed-probes.ts';
+import { getChangeTime } from '../core/report/status/operation-text.ts';
+import type { ClusterStatus, ResourceStatus } from '../core/status/cluster-status.ts';
+
+export interface LogPlace {
+  /** The id of a primitive. */
+  readonly resource: string;
+  readonly node: string;
+  /** All primitives of the requested group, clone or bundle. */
+  readonly members: readonly string[];
+}
+
+/** The last failure decides. Without one, the log is that of the main member, on a node where it is active. */
+export function chooseLogPlace(status: ClusterStatus, id: string, givenNode?: string): LogPlace | Failure {
+  const members = listPrimitiveIds(status, stripInstanceNumber(id));
+  if (members.length === 0) return failWith(`resource ${id} does not exist`);
+  const node = givenNode === undefined ? undefined : findNodeByName(status.nodes, givenNode)?.name;
+  if (givenNode !== undefined && node === undefined) return failWith(`node ${givenNode} does not exist`);
+
+  const lastFailure = status.failures
+    .filter(failure => members.includes(stripInstanceNumber(failure.resource)))
+    .filter(failure => !isFailedProbe(failure.record) && failure.node.name === (node ?? failure.node.name))
+    .toSorted((left, right) => (getChangeTime(left.record) ?? 0) - (getChangeTime(right.record) ?? 0))
+    .at(-1);
+  if (lastFailure !== undefined)
+    return { resource: stripInstanceNumber(lastFailure.resource), node: lastFailure.node.name, members };
+
+  const instances = [...new Set(status.resourceById.values())];
+  const listInstances = (member: string): readonly ResourceStatus[] =>
+    instances.filter(instance => stripInstanceNumber(instance.id) === member);
+  // The first members of a group are usually the storage and the address of its service.
+  const ranked = members.toSorted((left, right) => rank(listInstances(left)) - rank(listInstances(right)));
+  const resource = ranked.at(-1) ?? id;
+
+  const activeNodes = [resource, ...members].flatMap(listInstances).flatMap(({ activeOn }) => activeOn);
+  const place = node ?? (activeNodes.find(({ online }) => online) ?? activeNodes[0])?.name;
+  if (place === undefined)
+    return failWith(`${id} is not active and has no failure; name the node whose log you want`);
+  return { resource, node: place, members };
+}
+
+/** A unit ranks above other agents. The connection to a bundle's container has no agent that could print. */
+function rank([instance]: readonly ResourceStatus[]): number {
+  if (instance?.flags.remoteConnection) return 0;
+  return ['systemd', 'service'].includes(instance?.agent?.standard ?? '') ? 2 : 1;
+}
