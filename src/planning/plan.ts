@@ -42,6 +42,7 @@ import type { Risk } from './risks/risk.ts';
 import { hideSecrets } from './secrets.ts';
 import { type Difference, splitStatements } from './statements.ts';
 import { formatStep, isRequest, isTicketVerb, type Step } from './steps.ts';
+import { explainStops } from './stop-reasons.ts';
 
 export interface Plan {
   /** Of the configuration before the change: `admin_epoch.epoch`. */
@@ -99,7 +100,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
   const settled = options.isQuick ? undefined : settle(input, { begun: first });
   const transitions = settled?.transitions ?? first;
   const actions = collectActions(transitions, options.durations);
-  const allEffects = collectEffects(transitions);
+  const allEffects = explainStops(collectEffects(transitions), transitions);
   const due = options.isReplay || allEffects.length === 0 ? NOTHING_DUE : findDue(input, options);
   const effects = allEffects.map(effect =>
     due.effects.has(effect.text) ? { ...effect, isDueAnyway: true as const } : effect,

@@ -6,9 +6,9 @@ import type { Values } from '../core/crm-language/recipes/parameter-types.ts';
 import { fillNamedTemplate } from '../core/crm-language/recipes/templates.ts';
 import { rehearseLoss, simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { createOverview } from '../core/health/overview.ts';
-import { withoutDatabaseRecords } from '../core/rehearsal/agent-attributes.ts';
+import { assumeFirstScores, withoutDatabaseRecords } from '../core/rehearsal/agent-attributes.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
-import { type Assumptions, simulateAssumptions } from '../core/rehearsal/node-loss.ts';
+import { type Assumptions, type NodeLoss, simulateAssumptions } from '../core/rehearsal/node-loss.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import type { Durations } from '../core/rehearsal/timeline.ts';
 import { type Answer, describeAnswer } from '../core/report/explanation/answer.ts';
@@ -61,11 +61,18 @@ export const answer = <Name extends Kind>(
 /** Rules can depend on the time, so a schedule expires. */
 const MAX_AGE_MS = 10_000;
 
+/** The cluster after a change. `key` identifies the change. */
+interface SettledChange {
+  readonly key: string;
+  readonly status: ClusterStatus;
+  readonly unscored: readonly string[];
+}
+
 export class Planner {
   #input: ScheduleInput;
   #status: ClusterStatus;
   #schedule: Schedule | undefined;
-  #settled: { readonly key: string; readonly status: ClusterStatus } | undefined;
+  #settled: SettledChange | undefined;
 
   constructor(input: ScheduleInput) {
     this.#status = readClusterStatus(input);
@@ -95,8 +102,19 @@ export class Planner {
 
   /** Empty if the subject does not exist. */
   why({ subject, change }: { readonly subject: Subject; readonly change?: Change }): readonly Answer[] {
-    const transition = change === undefined ? this.#present : scheduleChange(this.#change(change), change)[0];
-    return listExplanations(transition, subject).map(explanation => describeAnswer(explanation));
+    const explanations =
+      change === undefined ? listExplanations(this.#present, subject) : this.#explainChange(change, subject);
+    return explanations.map(explanation => describeAnswer(explanation));
+  }
+
+  /** An action can be part of a later transition, such as the start of a restart. */
+  #explainChange(change: Change, subject: Subject) {
+    const input = this.#change(change);
+    const begun = scheduleChange(input, change);
+    const explanations = listExplanations(begun[0], subject);
+    if (explanations.length > 0) return explanations;
+    const { transitions } = settle(input, { begun });
+    return transitions.map(later => listExplanations(later, subject)).find(({ length }) => length > 0) ?? [];
   }
 
   remedy(place: Place) {
@@ -221,11 +239,23 @@ export class Planner {
   }
 
   /** The loss of nodes, now or after a change has taken effect. */
-  loss({ nodes, change }: { readonly nodes: readonly string[]; readonly change?: Change }) {
+  loss({ nodes, change }: { readonly nodes: readonly string[]; readonly change?: Change }): NodeLoss {
     if (change === undefined) return rehearseLoss(this.#status, nodes).loss;
+    const { status, unscored } = this.#settleChange(change);
+    const { loss } = rehearseLoss(status, nodes);
+    return unscored.length === 0 ? loss : { ...loss, unscored };
+  }
+
+  /** With the requests among the steps, such as a cleanup. */
+  #settleChange(change: Change): SettledChange {
     const key = JSON.stringify(change);
-    if (this.#settled?.key !== key) this.#settled = { key, status: settle(this.#change(change)).status };
-    return rehearseLoss(withoutDatabaseRecords(this.#settled.status), nodes).loss;
+    if (this.#settled?.key === key) return this.#settled;
+    const changed = this.#change(change);
+    const { cib, unscored } = assumeFirstScores(readClusterStatus(changed));
+    const input = { ...changed, cib };
+    const { status } = settle(input, { begun: scheduleChange(input, change) });
+    this.#settled = { key, status: withoutDatabaseRecords(status), unscored };
+    return this.#settled;
   }
 
   sweep(lost: 'node' | 'pair') {

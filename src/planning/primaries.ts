@@ -1,4 +1,5 @@
 /** A plan assumes that promotion scores stay as they are. Agents change them, so a change can move a primary unplanned. */
+import { listUnscoredClones } from '../core/rehearsal/agent-attributes.ts';
 import type { Effect } from '../core/rehearsal/effects.ts';
 import { isPromotable, listFollowers, listParts } from '../core/scheduler/explain/primaries.ts';
 import type { Resource } from '../core/scheduler/model/resource.ts';
@@ -16,7 +17,7 @@ export interface Uncertainty {
 
 /** For each promotable clone that the change alters, names in a constraint, or causes an action for. */
 export function listUncertainties(
-  { cluster }: Schedule,
+  { cluster, status }: Schedule,
   {
     effects,
     differences,
@@ -27,10 +28,17 @@ export function listUncertainties(
     ...differences.flatMap(({ before, after }) => `${before} ${after}`.split(/[^\p{L}\p{N}_.-]+/u)),
   ]);
   const isTouched = (part: Resource): boolean => touched.has(part.id) || touched.has(getXmlId(part));
+  const unscored = listUnscoredClones(status);
   return cluster.resources
     .filter(isPromotable)
     .filter(root => listParts(root).some(isTouched))
-    .map(root => describe(root.id, listFollowers(root)));
+    .map(root => (unscored.includes(root.id) ? describeFirstStart : describe)(root.id, listFollowers(root)));
+}
+
+function describeFirstStart(resource: string, followers: readonly string[]): Uncertainty {
+  const missing = followers.length === 0 ? '' : ` and the start of ${followers.join(', ')}`;
+  const text = `The agents of ${resource} choose its primary after their start, so this plan lacks the promotion${missing}`;
+  return { resource, followers, text };
 }
 
 function describe(resource: string, followers: readonly string[]): Uncertainty {

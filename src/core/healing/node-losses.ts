@@ -5,7 +5,11 @@ import { assumeRepeatedStops, readHealingNotes } from '../cib/healing-notes.ts';
 import { findAcceptance } from '../health/acceptance.ts';
 import type { Finding } from '../health/problems.ts';
 import { listReportingClones } from '../health/warming-up.ts';
-import { assumeAgentAttributes, assumeFirstMonitors } from '../rehearsal/agent-attributes.ts';
+import {
+  assumeAgentAttributes,
+  assumeFirstMonitors,
+  assumeFirstScores,
+} from '../rehearsal/agent-attributes.ts';
 import { type Casualty, listCasualties, nameCasualty } from '../rehearsal/casualties.ts';
 import { findFencingObstacle } from '../rehearsal/impossible-fencing.ts';
 import {
@@ -59,8 +63,12 @@ function judgeLoss(status: ClusterStatus, nodes: readonly string[]): NodeLoss {
 
 /** Simulates the failure of each online cluster node and remote node, or of each pair of them at the same time. */
 export function rehearseLosses(input: ScheduleInput, lost: 'node' | 'pair'): readonly RehearsedLoss[] {
-  const status = readClusterStatus(input);
-  return groupNodes(listLosableNodes(status), lost).map(group => rehearseLoss(status, group));
+  const { cib, unscored } = assumeFirstScores(readClusterStatus(input));
+  const status = readClusterStatus({ ...input, cib });
+  return groupNodes(listLosableNodes(status), lost).map(group => {
+    const rehearsed = rehearseLoss(status, group);
+    return unscored.length === 0 ? rehearsed : { ...rehearsed, loss: { ...rehearsed.loss, unscored } };
+  });
 }
 
 export function simulateNodeLosses(

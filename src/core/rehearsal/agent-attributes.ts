@@ -3,6 +3,7 @@
 import { memoize } from '../base/memoize.ts';
 import { pathOfSection, sectionOf } from '../cib/sections.ts';
 import { isScoredAfterLoss } from '../health/agent-designs.ts';
+import { isStoppedOnPurpose } from '../health/expectations.ts';
 import { listDatabases, listWithdrawnScores } from '../health/postgresql.ts';
 import { listServices, readConnectionValues } from '../health/settings.ts';
 import { listPrimitiveIds } from '../health/ties.ts';
@@ -10,7 +11,7 @@ import { listWarmingInstances } from '../health/warming-up.ts';
 import { listPromotables } from '../health/weaknesses.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { isAgentNote, isReplicationRecord } from '../model/agent-notes.ts';
-import { getActiveNodes, getDisplayId } from '../report/status/resource-properties.ts';
+import { getActiveNodes, getDisplayId, isActive } from '../report/status/resource-properties.ts';
 import { isConnectionTest, readConnectionTest } from '../scheduler/explain/connectivity.ts';
 import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
@@ -68,6 +69,9 @@ const hasMovingAttributes = (status: ClusterStatus): boolean =>
       agent?.type === 'attribute' || !/^(?:heartbeat|pacemaker)?$/.test(agent?.provider ?? ''),
   );
 
+const listScoreNames = (status: ClusterStatus, clone: string): readonly string[] =>
+  listPrimitiveIds(status, clone).map(id => `${PROMOTION_SCORE_PREFIX}${id}`);
+
 /** For a running cluster. An instance that has yet to start gets a promotion score. */
 export function assumeAgentAttributes(status: ClusterStatus, cib: XmlElement): XmlElement {
   if (!hasMovingAttributes(status)) return cib;
@@ -77,7 +81,7 @@ export function assumeAgentAttributes(status: ClusterStatus, cib: XmlElement): X
     const spares = status.nodes.filter(
       node => node.online && !node.connection?.flags.bundled && !active.includes(node),
     );
-    for (const name of listPrimitiveIds(status, clone.id).map(id => `${PROMOTION_SCORE_PREFIX}${id}`))
+    for (const name of listScoreNames(status, clone.id))
       if (active.some(({ attributes }) => attributes.has(name)))
         for (const node of spares.filter(({ attributes }) => !attributes.has(name)))
           draft.setTransientAttribute(node.name, name, '1');
@@ -89,6 +93,31 @@ export function assumeAgentAttributes(status: ClusterStatus, cib: XmlElement): X
     draft.setTransientAttribute(node, name, '-INFINITY');
   return draft.toCib();
 }
+
+/** The promotable clones that have yet to start, and have no promotion score. No rehearsal promotes them. */
+export const listUnscoredClones = (status: ClusterStatus): readonly string[] =>
+  listPromotables(status)
+    .filter(clone => !isActive(clone, 'any') && !isStoppedOnPurpose(clone))
+    .map(({ id }) => id)
+    .filter(id =>
+      listScoreNames(status, id).every(name => status.nodes.every(node => !node.attributes.has(name))),
+    );
+
+/** Gives these clones a score on each node. A forecast that uses the result must name that assumption. */
+export function assumeFirstScores(status: ClusterStatus): {
+  readonly cib: XmlElement;
+  readonly unscored: readonly string[];
+} {
+  const unscored = listUnscoredClones(status);
+  if (unscored.length === 0) return { cib: status.cib, unscored };
+  const draft = new CibDraft(releaseFollowers(status, status.cib));
+  for (const name of unscored.flatMap(id => listScoreNames(status, id)))
+    for (const node of status.nodes) draft.setTransientAttribute(node.name, name, '1');
+  return { cib: draft.toCib(), unscored };
+}
+
+export const formatUnscored = (id: string): string =>
+  `if the agents of ${id} choose a primary; it has no promotion scores yet`;
 
 /** For the status after a planned change, to which the agent for PostgreSQL would adapt its record. */
 export function withoutDatabaseRecords(status: ClusterStatus): ClusterStatus {

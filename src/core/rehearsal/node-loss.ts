@@ -129,6 +129,8 @@ export interface NodeLoss {
   readonly obstacles?: readonly string[];
   /** Services that depend on an attempt of `self-heal` on a node where they have failed; absent if there is none. */
   readonly retried?: readonly string[];
+  /** Promotable clones that have yet to start. The result holds if their agents let each instance become the primary. */
+  readonly unscored?: readonly string[];
   /** No service is exposed once the instances that are just starting have had their first monitors. */
   readonly isTemporary?: true;
 }

@@ -2,6 +2,7 @@
 
 import { formatList } from '../../core/base/text.ts';
 import { rehearseLosses } from '../../core/healing/node-losses.ts';
+import { formatUnscored } from '../../core/rehearsal/agent-attributes.ts';
 import { nameCasualty } from '../../core/rehearsal/casualties.ts';
 import { formatLastResort } from '../../core/report/status/retries.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -15,7 +16,7 @@ export function sweepNodes(session: Session, cib: XmlElement, lost: 'node' | 'pa
   const losses = rehearseLosses(hasNodeStates(cib) ? input : assumeStarted(input), lost);
   const fatal: string[] = [];
   for (const { loss, casualties, pinned } of losses) {
-    const { nodes, obstacles = [], retried = [], accepted = [] } = loss;
+    const { nodes, obstacles = [], retried = [], accepted = [], unscored = [] } = loss;
     const down = casualties.filter(({ parts }) => hasNodeStates(cib) || parts.length > 0);
     const title = nodes.join(' and ');
     // A node that cannot be fenced can have the services on another day.
@@ -28,6 +29,7 @@ export function sweepNodes(session: Session, cib: XmlElement, lost: 'node' | 'pa
     for (const { name, reason } of accepted) session.writeLine(`  * accepted for ${name}: ${reason}`);
     for (const obstacle of obstacles) session.writeLine(`  * ${obstacle}`);
     for (const id of retried) session.writeLine(`  * ${formatLastResort(id)}`);
+    for (const id of unscored) session.writeLine(`  * ${formatUnscored(id)}`);
   }
   if (losses.length === 0)
     return session.error(

@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
 import type { Overview } from '../../core/health/overview.ts';
+import { formatUnscored } from '../../core/rehearsal/agent-attributes.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import type { NodeLoss } from '../../core/rehearsal/node-loss.ts';
 import type { AnswerReason } from '../../core/report/explanation/answer.ts';
@@ -36,7 +37,7 @@ export const listLosableNodes = ({ nodes }: Overview): readonly string[] =>
 
 export function LossCell({ loss }: { readonly loss: NodeLoss | undefined }): ReactNode {
   if (loss === undefined) return <td aria-busy="true">…</td>;
-  const { inactive, obstacles = [], retried = [] } = loss;
+  const { inactive, obstacles = [], retried = [], unscored = [] } = loss;
   return (
     <td title={inactive.join(', ')}>
       {inactive.length === 0 ? (
@@ -44,7 +45,7 @@ export function LossCell({ loss }: { readonly loss: NodeLoss | undefined }): Rea
       ) : (
         <State name="failed">{formatNames(inactive)} down</State>
       )}
-      {[...obstacles, ...retried.map(formatLastResort)].map(text => (
+      {[...obstacles, ...retried.map(formatLastResort), ...unscored.map(formatUnscored)].map(text => (
         <div key={text} className="hint">
           {text}
         </div>

@@ -53,7 +53,6 @@ test('the reasons of a reason are indented below it', () => {
     'web is not running and will not be started',
     '  * start of db is not possible (order constraint db-first), because',
     '    * target-role of db is Stopped',
-    '    * node1 is in standby',
     '  To change this: set target-role=Started for db',
     '    Result: web will run on node2',
   ]);

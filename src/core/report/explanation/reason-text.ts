@@ -1,5 +1,6 @@
 import { formatSeconds } from '../../base/duration-text.ts';
 import { lookUp } from '../../base/table.ts';
+import { classifyId } from '../../model/command-ids.ts';
 import { formatZonedTime } from '../../model/iso8601.ts';
 import { formatAgentWords } from '../../model/operation-status-text.ts';
 import { formatScore, INFINITY, MINUS_INFINITY, score as toScore } from '../../model/score.ts';
@@ -62,6 +63,7 @@ const NODE_STATES = {
 
 const SCORE_PARTS = {
   location: ({ constraint, rule, resource, node, score, values, isForPromoted, end }) => {
+    if (classifyId(constraint) === 'restart') return `a restart of ${resource} on ${node} was requested`;
     const name = `location constraint ${constraint}${rule === undefined ? '' : ` (rule ${rule})`}`;
     const subject = `${resource}${isForPromoted ? ' in role Promoted' : ''}`;
     return score === MINUS_INFINITY
@@ -130,7 +132,11 @@ const NODE_COMPARISONS = {
 } satisfies Partial<Sentences>;
 
 const RESOURCE_STATES = {
-  'target-role': ({ owner, role = 'Stopped' }) => `target-role of ${owner} is ${role}`,
+  'target-role': ({ owner, role = 'Stopped', request }) => {
+    if (request === 'restart') return `a restart of ${owner} was requested`;
+    if (request === 'delete') return `${owner} is being deleted`;
+    return `target-role of ${owner} is ${role}`;
+  },
   held: ({ resource, action, seconds }) =>
     `${resource} waits for the ${formatAction(action)}, which can change its plan and has not finished${seconds === undefined ? '' : ` after ${seconds} s`}`,
   'pending-operation': ({ operation, resource, node, seconds }) =>

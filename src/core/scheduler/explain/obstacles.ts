@@ -70,7 +70,9 @@ function explainStoppedPrimitive(inquiry: Inquiry, resource: Resource): readonly
       },
     ];
   }
-  const obstacles = getPossibleNodes(resource).flatMap(node => explainObstacles(inquiry, { resource, node }));
+  const obstacles = listRelevantNodes(resource).flatMap(node =>
+    explainObstacles(inquiry, { resource, node }),
+  );
   // An unmanaged resource could run beside its partner. That it cannot run on the other nodes is no reason.
   const isBesideThePoint = (reason: Reason): boolean =>
     !flags.managed &&
@@ -78,6 +80,33 @@ function explainStoppedPrimitive(inquiry: Inquiry, resource: Resource): readonly
     reason.colocationScore > 0 &&
     reason.partnerNodes.length > 0;
   return [...general, ...obstacles.filter(reason => !isBesideThePoint(reason))];
+}
+
+/**
+ * The nodes whose obstacles explain a stopped resource. Suppose web is stopped by its target role, and is banned from node2.
+ * It could run on node1, so the ban has no part. A node that is unclean or joining always has one: actions wait for it.
+ */
+function listRelevantNodes(resource: Resource): readonly Node[] {
+  const nodes = getPossibleNodes(resource);
+  const openNodes = nodes.filter(node => isOpenApartFromStop({ resource, node }));
+  if (openNodes.length === 0) return nodes;
+  return nodes.filter(node => openNodes.includes(node) || node.unclean || node.status.pending);
+}
+
+/** Whether the resource is kept off the node only by causes that stop it on every node. */
+function isOpenApartFromStop({ resource, node }: Place): boolean {
+  if (!isAvailable(node.defaultCandidate) || !resource.allowedNodes.has(node)) return false;
+  const obstacles = getAddends(resource, node).filter(({ value }) => value < 0);
+  const hasCause = obstacles.length > 0 || resource.cluster.status.options.stopAll;
+  return hasCause && obstacles.every(addend => stopsEverywhere(resource, addend));
+}
+
+/** The target role, and a colocation with a primary resource that runs nowhere. */
+function stopsEverywhere(resource: Resource, { origin }: ScoreAddend): boolean {
+  if (typeof origin === 'string') return origin === 'target-role';
+  if (origin.kind !== 'colocation' || origin.score <= 0) return false;
+  const { partner, isDependent } = findPartner(origin, resource);
+  return isDependent && getAssignedNodes(partner).length === 0;
 }
 
 /** Like `explainStopped`, but empty if the answer explains the resource already. */

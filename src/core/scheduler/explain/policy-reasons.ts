@@ -1,7 +1,8 @@
+import { classifyId } from '../../model/command-ids.ts';
 import { parseRole } from '../../model/role.ts';
 import { isShutdownRequested } from '../../status/node-state.ts';
 import { listAwaitedVoters } from '../../status/voters.ts';
-import { attribute, type XmlElement } from '../../xml/element.ts';
+import { attribute, idOf, type XmlElement } from '../../xml/element.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { Resource } from '../model/resource.ts';
 import { getTopResource } from '../model/tree.ts';
@@ -68,20 +69,25 @@ function targetRoleReason(resource: Resource): Reason {
   let owner = resource;
   while (owner.parent !== undefined && !setsTargetRole(owner.status.xml)) owner = owner.parent;
   const setter = setsTargetRole(owner.status.xml) ? owner : resource;
+  const request = setter.status.xml.children
+    .filter(set => set.name === 'meta_attributes' && hasTargetRole(set))
+    .map(set => classifyId(idOf(set) ?? ''))
+    .find(kind => kind === 'restart' || kind === 'delete');
   return {
     kind: 'target-role',
     resource: resource.id,
     owner: getMetaOwnerId(setter),
+    ...(request && { request }),
     undo: [setMeta(setter, 'target-role', 'Started')],
   };
 }
 
+const hasTargetRole = (set: XmlElement): boolean =>
+  set.children.some(child => child.name === 'nvpair' && attribute(child, 'name') === 'target-role');
+
 const setsTargetRole = (xml: XmlElement): boolean =>
   xml.children.some(
-    set =>
-      set.name === 'meta_attributes' &&
-      (attribute(set, 'id-ref') !== undefined ||
-        set.children.some(child => child.name === 'nvpair' && attribute(child, 'name') === 'target-role')),
+    set => set.name === 'meta_attributes' && (attribute(set, 'id-ref') !== undefined || hasTargetRole(set)),
   );
 
 /** Why the cluster neither starts nor stops a resource. */

@@ -163,7 +163,12 @@ export interface Facts {
   };
   'only-node': OfResourceOnNode;
   // State of a resource or of the cluster
-  'target-role': OfResource & { readonly owner: string; readonly role?: 'Unpromoted' };
+  'target-role': OfResource & {
+    readonly owner: string;
+    readonly role?: 'Unpromoted';
+    /** The command that has set the role for a while. */
+    readonly request?: 'restart' | 'delete';
+  };
   /** The changes of the resource wait for a running action that no ordering of the graph puts before them. */
   held: { readonly resource: string; readonly action: ActionRef; readonly seconds: number | undefined };
   'pending-operation': OfResourceOnNode & {
