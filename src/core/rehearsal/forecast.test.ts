@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startWithDc } from '../../../test/support/clusters/paper-cluster.ts';
+import { now } from '../../../test/support/clusters/planning-fixture.ts';
 import { createProcedureBench } from '../../../test/support/clusters/procedure-fixture.ts';
+import { Planner } from '../../planning/planner.ts';
 import { formatBound, formatLongest } from './forecast.ts';
 
 const createService = (id: string): string =>
@@ -44,11 +47,34 @@ test('the bound holds if slow actions wait for each other', async context => {
 test('a bound is rounded up', () =>
   assert.deepEqual([20_400, 1_210_000].map(formatBound), ['21 s', '21 min']));
 
-test('the longest interruption has an expected time only if all have one', () => {
-  const web = { resource: 'web', startMs: 0, durationMs: 3000, boundMs: 40_000, isMeasured: true };
-  const db = { ...web, resource: 'db', durationMs: 1000, boundMs: 90_000 };
-  const stopped = { ...web, durationMs: null, boundMs: null, isMeasured: false };
+test('the longest interruption leads with the measured time, and names what that lacks', () => {
+  const times = { startMs: 0, durationMs: 3000, measuredMs: 3000, boundMs: 40_000 };
+  const web = { resource: 'web', ...times, isMeasured: true, unmeasured: [] };
+  const db = { ...web, resource: 'db', durationMs: 1000, measuredMs: 1000, boundMs: 90_000 };
+  const neverStopped = { ...db, durationMs: 61_000, isMeasured: false, unmeasured: ['stop'] };
+  const stopped = { ...web, durationMs: null, measuredMs: null, boundMs: null, isMeasured: false };
   assert.equal(formatLongest([web, db, stopped]), 'about 3.0 s; at most 90 s');
-  assert.equal(formatLongest([web, { ...db, isMeasured: false }]), 'at most 90 s');
+  assert.equal(formatLongest([web, neverStopped]), 'about 3.0 s, stop not yet measured; at most 90 s');
+  assert.equal(formatLongest([{ ...neverStopped, measuredMs: null }]), 'at most 90 s');
   assert.equal(formatLongest([stopped]), undefined);
 });
+
+for (const step of [
+  { verb: 'move', subject: 'shop', node: 'b' },
+  { verb: 'restart', subject: 'shop' },
+] as const)
+  test(`before the first stop, a ${step.verb} counts the measured starts and no timeout`, () => {
+    const cib = startWithDc(
+      `node 1: a\nnode 2: b\nprimitive power stonith:fence_x\nlocation home shop 9: a\ngroup shop ip unit
+      primitive ip Dummy op start timeout=30s op stop timeout=20s
+      primitive unit Dummy op start timeout=110s op stop timeout=100s`.replace(/^ +/gm, ''),
+      now,
+    );
+    const durations = { 'ip start': 100, 'unit start': 2000 };
+    const { interruptions } = new Planner({ cib, now }).plan({ steps: [step], durations });
+    const unit = interruptions.find(({ resource }) => resource === 'unit');
+
+    assert.equal(unit.durationMs, 122_100, 'the released field still has the timeouts');
+    assert.equal(unit.measuredMs, 2100);
+    assert.equal(formatLongest(interruptions), 'about 2.1 s, stop not yet measured; at most 260 s');
+  });

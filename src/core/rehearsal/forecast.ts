@@ -1,13 +1,18 @@
 /** The expected length of each interruption of a plan, its bound, and their one wording for the shell, the roll and the page. */
 import { formatSpan } from '../base/duration-text.ts';
+import { formatList } from '../base/text.ts';
 import type { Interruption } from './interruptions.ts';
-import { getEnd, isChanging, type PlannedAction } from './timeline.ts';
+import { getEnd, isChanging, type PlannedAction, toMeasuredTimes } from './timeline.ts';
 
 export interface Forecast extends Interruption {
   /** Otherwise `durationMs` mixes past durations and timeouts: it is neither to be expected nor a bound. */
   readonly isMeasured: boolean;
   /** If all actions succeed. `null`: the resource does not return. */
   readonly boundMs: number | null;
+  /** The duration without the actions that have never run. `null`: none has run, or the resource does not return. */
+  readonly measuredMs: number | null;
+  /** The operations that `measuredMs` lacks. */
+  readonly unmeasured: readonly string[];
 }
 
 /** The positions that can be reached from the first one, without it. */
@@ -37,9 +42,11 @@ export function addForecasts(
   const sum = (positions: Iterable<number>): number =>
     [...positions].reduce((total, i) => total + (actions[i]?.limitMs ?? 0), 0);
   const totalMs = sum(actions.keys());
+  const measuredActions = toMeasuredTimes(actions);
   return interruptions.map(interruption => {
     const { resource, startMs, durationMs } = interruption;
-    if (durationMs === null) return { ...interruption, isMeasured: false, boundMs: null };
+    if (durationMs === null)
+      return { ...interruption, isMeasured: false, boundMs: null, measuredMs: null, unmeasured: [] };
     const own = byResource.get(resource) ?? [];
     const [begin = -1] =
       own.find(([, action]) => /^(?:stop|demote)$/.test(action.operation) && action.startMs === startMs) ??
@@ -53,14 +60,31 @@ export function addForecasts(
     const awaited = [begin, end, ...collect(end, inputs)].flatMap(i =>
       earlier.has(i) ? [] : (actions[i] ?? []),
     );
-    const isMeasured = awaited.filter(isChanging).every(action => action.isMeasured);
-    return { ...interruption, isMeasured, boundMs: totalMs - sum(earlier) - sum(later) };
+    const changing = awaited.filter(isChanging);
+    const unmeasured = changing.flatMap(({ isMeasured, operation }) => (isMeasured ? [] : operation));
+    const [first, last] = [measuredActions[begin], measuredActions[end]];
+    const hasMeasurement = first !== undefined && last !== undefined && unmeasured.length < changing.length;
+    return {
+      ...interruption,
+      isMeasured: unmeasured.length === 0,
+      boundMs: totalMs - sum(earlier) - sum(later),
+      measuredMs: hasMeasurement ? Math.max(getEnd(last) - first.startMs, 0) : null,
+      unmeasured: [...new Set(unmeasured)],
+    };
   });
 }
 
 /** Never rounds down. */
 export const formatBound = (boundMs: number): string =>
   boundMs < 1_000_000 ? `${Math.ceil(boundMs / 1000)} s` : `${Math.ceil(boundMs / 60_000)} min`;
+
+/** `about 3.0 s`, or `about 2.0 s, stop not yet measured`. Nothing if no action has run before. */
+function formatMeasured({ measuredMs, unmeasured }: Forecast): string | undefined {
+  if (measuredMs === null) return undefined;
+  const operations = unmeasured.map(operation => (operation === 'stonith' ? 'fencing' : operation));
+  const gap = operations.length === 0 ? '' : `, ${formatList(operations)} not yet measured`;
+  return `about ${formatSpan(measuredMs)}${gap}`;
+}
 
 /** `about 3.0 s; at most 320 s`, or with the `actions` of the plan: `start about 2.0 s, stop not yet measured; at most 320 s`. */
 export function formatForecast(forecast: Forecast, actions: readonly PlannedAction[] = []): string {
@@ -72,7 +96,7 @@ export function formatForecast(forecast: Forecast, actions: readonly PlannedActi
   const { measured = [], others } = Object.groupBy(own, action =>
     action.isMeasured ? 'measured' : 'others',
   );
-  if (measured.length === 0) return bound;
+  if (measured.length === 0) return [formatMeasured(forecast), bound].filter(Boolean).join('; ');
   const parts = [
     ...measured.map(action => `${action.operation} about ${formatSpan(action.durationMs)}`),
     ...(others?.map(({ operation }) => operation) ?? ['other actions']).map(
@@ -85,9 +109,10 @@ export function formatForecast(forecast: Forecast, actions: readonly PlannedActi
 /** One forecast for all services that return. */
 export function formatLongest(forecasts: readonly Forecast[]): string | undefined {
   const returning = forecasts.filter(({ boundMs }) => boundMs !== null);
-  const findMax = (key: 'durationMs' | 'boundMs'): number =>
+  const findMax = (key: 'durationMs' | 'boundMs' | 'measuredMs'): number =>
     Math.max(...returning.map(forecast => forecast[key] ?? 0));
   const isMeasured = returning.every(forecast => forecast.isMeasured);
+  const hasMeasurement = returning.some(({ measuredMs }) => measuredMs !== null);
   return (
     returning[0] &&
     formatForecast({
@@ -95,6 +120,8 @@ export function formatLongest(forecasts: readonly Forecast[]): string | undefine
       durationMs: findMax('durationMs'),
       boundMs: findMax('boundMs'),
       isMeasured,
+      measuredMs: hasMeasurement ? findMax('measuredMs') : null,
+      unmeasured: [...new Set(returning.flatMap(({ unmeasured }) => unmeasured))],
     })
   );
 }

@@ -65,7 +65,7 @@ function findDowntime(
     ? steps.flatMap(({ operation, node }) => (operation === 'migrate_to' ? node : []))
     : [];
   const changes = steps.flatMap(step => {
-    if (step.operation === returning) return { time: getEnd(step), copies: 1 };
+    if (step.operation === returning) return step.failure ? [] : { time: getEnd(step), copies: 1 };
     return step.operation === ending && !sources.includes(step.node)
       ? { time: step.startMs, copies: -1 }
       : [];

@@ -23,6 +23,8 @@ export interface TimedAction {
   readonly durationMs: number;
   /** Otherwise the duration is the timeout. */
   readonly isMeasured: boolean;
+  /** Of an action that has run. It is empty after a success. */
+  readonly failure?: string;
 }
 
 export interface PlannedAction extends TimedAction {
@@ -78,6 +80,28 @@ export const isChanging = ({ operation }: Pick<TimedAction, 'operation'>): boole
   /^(?:start|stop|promote|demote|migrate_to|migrate_from|reload|reload-agent|stonith)$/.test(operation);
 
 export const getEnd = ({ startMs, durationMs }: TimedAction): number => startMs + durationMs;
+
+/**
+ * The same actions, where one without a past duration takes no time. Its timeout would dwarf the measured times: a stop of
+ * one second would count as 100 s.
+ */
+export function toMeasuredTimes(actions: readonly PlannedAction[]): readonly PlannedAction[] {
+  const timed: PlannedAction[] = [];
+  let latestEndMs = 0;
+  let transition = { plannedStartMs: 0, startMs: 0 };
+  for (const action of actions) {
+    // An action without inputs begins with its transition, which follows all earlier actions.
+    if (action.after.length === 0 && action.startMs > transition.plannedStartMs)
+      transition = { plannedStartMs: action.startMs, startMs: latestEndMs };
+
+    const inputs = action.after.flatMap(position => timed[position] ?? []);
+    const startMs = inputs.reduce((latest, input) => Math.max(latest, getEnd(input)), transition.startMs);
+    const durationMs = action.isMeasured ? action.durationMs : 0;
+    timed.push({ ...action, startMs, durationMs });
+    latestEndMs = Math.max(latestEndMs, startMs + durationMs);
+  }
+  return timed;
+}
 
 function describeAction(
   action: GraphAction,

@@ -1,24 +1,19 @@
-/** The commit of the draft, and its progress. */
+/** The commit of the draft. */
 
 import { type ReactNode, useState } from 'react';
-import { isChanging } from '../../core/rehearsal/timeline.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';
 import type { Difference } from '../../planning/statements.ts';
 import { formatStep } from '../../planning/steps.ts';
 import { commitDraft, type Draft, draftStore } from '../data/draft.ts';
 import { showFailure } from '../data/live.ts';
-import { useHistory } from '../data/queries.ts';
-import { Button, type PageProps, Sheet, saveFile } from '../parts/controls.tsx';
+import { Button, type PageProps, saveFile } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
-import { Effects } from '../parts/effects.tsx';
 import { Permitted } from '../parts/permitted.tsx';
 import { StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';
-import { Waterfall } from '../parts/waterfall.tsx';
 import type { DraftPlan } from './draft.tsx';
 import { listOtherWarnings } from './risks.tsx';
-import { UndoButton } from './undo.tsx';
 
 interface FooterProps extends PageProps, DraftPlan {
   readonly draft: Draft;
@@ -146,58 +141,4 @@ function formatCommands({ draft, differences }: FooterProps): string {
   const text = isWhole ? draft.text : differences.map(({ after }) => after).join('');
   const load = `crm configure load ${isWhole ? 'replace' : 'update'} - <<'END'\n${text.trimEnd()}\nEND`;
   return [...(differences.length > 0 ? [load] : []), ...draft.steps.map(formatStep), ''].join('\n');
-}
-
-/** The actions since the commit, beside their forecast. */
-export function Committed({
-  plan,
-  lastEvent,
-  provisional,
-}: {
-  readonly plan: Plan;
-  readonly lastEvent: number;
-  readonly provisional?: string | undefined;
-}): ReactNode {
-  const transitions = (useHistory().answer ?? []).filter(
-    ({ id, kind }) => id > lastEvent && kind === 'transition',
-  );
-  const begin = Date.parse(transitions[0]?.time ?? '');
-  const actions = transitions.flatMap(({ time, actions }) =>
-    actions.map(action => ({ ...action, startMs: action.startMs + Date.parse(time) - begin })),
-  );
-  const planned = plan.actions.filter(isChanging);
-  const done = planned.flatMap(
-    step =>
-      actions.find(
-        ({ resource, operation, node }) =>
-          resource === step.resource && operation === step.operation && node === step.node,
-      ) ?? [],
-  );
-  const failed = done.filter(({ failure }) => failure !== '').length;
-  return (
-    <>
-      <Sheet
-        title={provisional === undefined ? 'Committed' : 'Applied provisionally'}
-        hint={`${done.length - failed} of ${count(planned.length, 'action')} done${failed > 0 ? `, ${failed} failed` : ''}`}
-      >
-        {provisional !== undefined && (
-          <p role="alert">
-            <StateSymbol name="failed" /> {provisional}.
-          </p>
-        )}
-        {done.length > 0 ? <Waterfall actions={done} /> : <Effects effects={plan.effects} />}
-        {plan.differences.length > 0 && (
-          <footer>
-            Changed: {formatNames(plan.differences.map(({ id }) => id))}.
-            <UndoButton differences={plan.differences} />
-          </footer>
-        )}
-      </Sheet>
-      {planned.length > 0 && (
-        <Sheet title="The forecast was">
-          <Waterfall actions={planned} planned={plan.interruptions} />
-        </Sheet>
-      )}
-    </>
-  );
 }

@@ -11,7 +11,8 @@ import { Empty, type PageProps, Pending, Sheet, Table, Title } from '../parts/co
 import { LossCell, listLosableNodes } from '../parts/effects.tsx';
 import { count } from '../parts/text.tsx';
 import { Changes, Meanwhile } from './changes.tsx';
-import { Committed, Footer } from './commit.tsx';
+import { Footer } from './commit.tsx';
+import { Committed } from './committed.tsx';
 import { Checks, Figures, Forecast } from './forecast.tsx';
 import { listDangers, Risks } from './risks.tsx';
 import { Returns } from './undo.tsx';
@@ -120,7 +121,7 @@ function Losses({
   isDue,
 }: PageProps & { readonly change: Change; readonly isDue: boolean }): ReactNode {
   const nodes = listLosableNodes(overview);
-  const losses = useSeries('loss', `${isDue} ${change.text}`, () =>
+  const losses = useSeries('loss', `${isDue} ${JSON.stringify(change)}`, () =>
     (isDue ? nodes : []).flatMap(node => [{ nodes: [node] }, { nodes: [node], change }]),
   );
   return (

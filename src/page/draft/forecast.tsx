@@ -4,7 +4,12 @@ import { type ReactNode, useState } from 'react';
 import type { Trial } from '../../core/api/inventory.ts';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { formatLongest } from '../../core/rehearsal/forecast.ts';
-import { isChanging, type PlannedAction, type TimedAction } from '../../core/rehearsal/timeline.ts';
+import {
+  isChanging,
+  type PlannedAction,
+  type TimedAction,
+  toMeasuredTimes,
+} from '../../core/rehearsal/timeline.ts';
 import type { Change, ChangeProblem } from '../../planning/change.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';
@@ -15,7 +20,7 @@ import { Effects, Reasons } from '../parts/effects.tsx';
 import { Graph } from '../parts/lazy.tsx';
 import { StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';
-import { Waterfall } from '../parts/waterfall.tsx';
+import { PlanWaterfall } from '../parts/waterfall.tsx';
 import type { DraftPlan } from './draft.tsx';
 import { listOtherWarnings } from './risks.tsx';
 
@@ -23,7 +28,7 @@ export function Figures({ interruptions, effects, uncertainties }: Plan): ReactN
   const starts = effects
     .filter(({ kind, isDueAnyway }) => kind === 'Start' && !isDueAnyway)
     .map(({ subject }) => subject);
-  const [longest, ...bound] = formatLongest(interruptions)?.split('; ') ?? [];
+  const [longest, ...caveats] = formatLongest(interruptions)?.split(/[,;] /) ?? [];
   return (
     <section className="sheet figures" aria-label="Cost">
       <p>
@@ -45,7 +50,7 @@ export function Figures({ interruptions, effects, uncertainties }: Plan): ReactN
         <strong>{longest ?? '–'}</strong>
         {longest === undefined
           ? 'no service restarts or moves'
-          : ['longest interruption', ...bound].join('; ')}
+          : ['longest interruption', ...caveats].join('; ')}
       </p>
     </section>
   );
@@ -56,7 +61,9 @@ const VIEWS = { times: 'Times', graph: 'Graph', list: 'List' };
 export function Forecast({ plan, change }: { readonly plan: Plan; readonly change: Change }): ReactNode {
   const [view, setView] = useState('times');
   const [resource, setResource] = useState('');
-  const actions = plan.actions.filter(isChanging).toSorted((left, right) => left.startMs - right.startMs);
+  const actions = toMeasuredTimes(plan.actions)
+    .filter(isChanging)
+    .toSorted((left, right) => left.startMs - right.startMs);
   const selected = actions.find(action => action.resource === resource) ?? actions[0];
   if (selected === undefined)
     return (
@@ -70,9 +77,7 @@ export function Forecast({ plan, change }: { readonly plan: Plan; readonly chang
       hint={count(actions.length, 'action')}
       tools={<Tabs options={VIEWS} value={view} onChange={setView} />}
     >
-      {view === 'times' && (
-        <Waterfall actions={actions} planned={plan.interruptions} onSelect={setResource} />
-      )}
+      {view === 'times' && <PlanWaterfall plan={plan} onSelect={setResource} />}
       {view === 'graph' && <ActionGraph actions={plan.actions} />}
       {view === 'list' && (
         <>
@@ -85,11 +90,7 @@ export function Forecast({ plan, change }: { readonly plan: Plan; readonly chang
   );
 }
 
-export const ActionTable = ({
-  actions,
-}: {
-  readonly actions: readonly (TimedAction & { readonly failure?: string })[];
-}): ReactNode => (
+export const ActionTable = ({ actions }: { readonly actions: readonly TimedAction[] }): ReactNode => (
   <Table columns={['Action', 'After', 'Takes']}>
     {actions.map(({ key, operation, resource, node, startMs, durationMs, isMeasured, failure }) => (
       <tr key={`${key} ${node} ${startMs}`}>
@@ -98,10 +99,7 @@ export const ActionTable = ({
           {failure && <span className="failure"> {failure}</span>}
         </th>
         <td>{formatSpan(startMs)}</td>
-        <td>
-          {isMeasured ? '' : 'timeout '}
-          {formatSpan(durationMs)}
-        </td>
+        <td>{isMeasured ? formatSpan(durationMs) : 'not yet measured'}</td>
       </tr>
     ))}
   </Table>

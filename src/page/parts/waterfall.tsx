@@ -3,7 +3,8 @@
 import type { ReactNode } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { type Interruption, listInterruptions } from '../../core/rehearsal/interruptions.ts';
-import { getEnd, isChanging, type TimedAction } from '../../core/rehearsal/timeline.ts';
+import { getEnd, isChanging, type TimedAction, toMeasuredTimes } from '../../core/rehearsal/timeline.ts';
+import type { Plan } from '../../planning/plan.ts';
 import { toPercent } from './text.tsx';
 
 const MAX_ROWS = 100;
@@ -16,25 +17,54 @@ function chooseStep(durationMs: number): number {
   return power * ([1, 1.5, 2, 3, 4, 5].find(factor => factor * power >= least) ?? 10);
 }
 
+/** `text` replaces the duration. */
+type Downtime = Interruption & { readonly text?: string };
+
 interface WaterfallProps {
   readonly actions: readonly TimedAction[];
   /** Those of a plan. Without them, each resource counts as one copy. */
-  readonly planned?: readonly Interruption[];
-  readonly onSelect?: (resource: string) => void;
+  readonly planned?: readonly Downtime[];
+  readonly onSelect?: ((resource: string) => void) | undefined;
+}
+
+/** The axis has the times of the last runs. An action that has never run is a mark on it. */
+export function PlanWaterfall({
+  plan,
+  onSelect,
+}: { readonly plan: Plan } & Pick<WaterfallProps, 'onSelect'>): ReactNode {
+  const actions = toMeasuredTimes(plan.actions);
+  const planned = plan.interruptions.map((forecast): Downtime => {
+    const { resource, startMs, durationMs, measuredMs, isMeasured } = forecast;
+    const begin = plan.actions.findIndex(
+      action => action.resource === resource && action.startMs === startMs && isChanging(action),
+    );
+    const downtime = { resource, startMs: actions[begin]?.startMs ?? 0 };
+    if (durationMs === null) return { ...downtime, durationMs };
+    if (measuredMs === null) return { ...downtime, durationMs: 0, text: '?' };
+    return {
+      ...downtime,
+      durationMs: measuredMs,
+      text: `${formatSpan(measuredMs)}${isMeasured ? '' : ' + ?'}`,
+    };
+  });
+  return <Waterfall actions={actions} planned={planned} onSelect={onSelect} />;
 }
 
 export function Waterfall({ actions, planned, onSelect }: WaterfallProps): ReactNode {
   const changing = actions.filter(isChanging).toSorted((left, right) => left.startMs - right.startMs);
   const rows = [...Map.groupBy(changing, ({ resource, node }) => resource || `fencing of ${node}`)];
-  const interruptions = new Map((planned ?? listInterruptions(changing)).map(part => [part.resource, part]));
-  const step = chooseStep(Math.max(0, ...changing.map(getEnd)));
+  const interruptions = new Map<string, Downtime>(
+    (planned ?? listInterruptions(changing)).map(part => [part.resource, part]),
+  );
+  const endMs = Math.max(0, ...changing.map(getEnd));
+  const step = chooseStep(endMs);
   return (
     <div className="waterfall">
       <div className="axis">
         <span />
         <span className="ticks">
           {TICKS.map(tick => (
-            <span key={tick}>{tick === 0 ? '0' : formatSpan(tick * step)}</span>
+            <span key={tick}>{tick === 0 ? '0' : endMs > 0 && formatSpan(tick * step)}</span>
           ))}
         </span>
         <span>away</span>
@@ -67,7 +97,7 @@ export function Waterfall({ actions, planned, onSelect }: WaterfallProps): React
         {changing.some(({ isMeasured }) => !isMeasured) && (
           <span>
             <i className="stops unmeasured" />
-            timeout: no past duration
+            not yet measured (?)
           </span>
         )}
         {rows.length > MAX_ROWS && <span>{rows.length - MAX_ROWS} more resources are in the list</span>}
@@ -76,9 +106,12 @@ export function Waterfall({ actions, planned, onSelect }: WaterfallProps): React
   );
 }
 
+const formatDowntime = ({ text, durationMs }: Downtime): string =>
+  text ?? (durationMs === null ? 'stops' : formatSpan(durationMs));
+
 interface TrackProps {
   readonly actions: readonly TimedAction[];
-  readonly interruption: Interruption | undefined;
+  readonly interruption: Downtime | undefined;
   readonly totalMs: number;
 }
 
@@ -96,14 +129,14 @@ function Track({ actions, interruption, totalMs }: TrackProps): ReactNode {
             key={`${action.key} ${action.node} ${action.startMs}`}
             className={`${/stop|demote/.test(action.operation) ? 'stops' : 'starts'} ${action.isMeasured ? '' : 'unmeasured'}`}
             style={place(action)}
-            title={`${action.operation} on ${action.node}: ${formatSpan(action.durationMs)}`}
+            title={`${action.operation} on ${action.node}: ${action.isMeasured ? formatSpan(action.durationMs) : 'not yet measured'}`}
           />
         ))}
       </span>
       {interruption === undefined ? (
         <span className="hint">–</span>
       ) : (
-        <strong>{interruption.durationMs === null ? 'stops' : formatSpan(interruption.durationMs)}</strong>
+        <strong>{formatDowntime(interruption)}</strong>
       )}
     </>
   );

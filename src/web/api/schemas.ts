@@ -182,6 +182,8 @@ export const PLAN = z.strictObject({
       durationMs: z.number().nullable(),
       isMeasured: z.boolean().describe('Otherwise timeouts stand in for a part of the duration'),
       boundMs: z.number().nullable().describe('The longest interruption if all actions succeed'),
+      measuredMs: z.number().nullable().describe('The duration without the actions that have never run'),
+      unmeasured: NAMES.describe('The operations that measuredMs lacks'),
     }),
   ),
   token: z.string(),
