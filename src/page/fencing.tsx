@@ -59,7 +59,9 @@ const Nodes = ({ overview, nodes, history }: PageProps & Fencing): ReactNode => 
   <Sheet title="Nodes" hint="with the devices that this node can use">
     <Table columns={['Node', 'Devices', 'Last success', '']}>
       {nodes.map(({ name, devices }) => {
-        const time = history.find(({ target, state }) => target === name && state === 'success')?.time;
+        const time = history.find(
+          ({ target, action, state }) => target === name && action !== 'on' && state === 'success',
+        )?.time;
         const isLost = overview.nodes.some(node => node.name === name && node.state === 'lost');
         return (
           <tr key={name}>

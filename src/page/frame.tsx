@@ -17,6 +17,7 @@ import { SearchField, useKeys } from './keyboard.tsx';
 import { OverviewPage } from './overview/overview.tsx';
 import { Button, Link, type PageProps } from './parts/controls.tsx';
 import { dialogStore } from './parts/dialog.tsx';
+import { useFocusKeeper } from './parts/focus.ts';
 import { StateSymbol } from './parts/symbols.tsx';
 import { count, Time } from './parts/text.tsx';
 import { WhatIfPage } from './what-if.tsx';
@@ -57,6 +58,7 @@ export function Frame({ pages = [], toolbar, children }: FrameProps): ReactNode 
   const { page } = useSelection();
   const dialog = useStore(dialogStore);
   const changes = useDraftSize();
+  useFocusKeeper();
   useKeys([...MAIN_PAGES, ...pages]);
   if (overview === undefined) return <p className="waiting">Waiting for the cluster …</p>;
   const View = [...MAIN_PAGES, ...pages].find(({ name }) => name === page)?.View ?? OverviewPage;

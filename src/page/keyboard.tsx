@@ -7,6 +7,7 @@ import { select, selection, useSelection } from './data/selection.ts';
 import type { PageEntry } from './frame.tsx';
 import { selectSubject, startStep } from './overview/actions.tsx';
 import { listAliases } from './overview/matrix-rows.ts';
+import { closePanel } from './overview/panel.tsx';
 import { type PageProps, Table } from './parts/controls.tsx';
 import { Dialog, dialogStore } from './parts/dialog.tsx';
 
@@ -18,6 +19,11 @@ function selectNextProblem(): void {
   selectSubject(subjects[(subjects.indexOf(resource || node) + 1) % subjects.length] ?? '');
 }
 
+function clearSelection(): void {
+  closePanel();
+  select({ find: '' });
+}
+
 export function useKeys(pages: readonly PageEntry[]): void {
   const previousKey = useRef('');
   const actions = new Map<string, () => void>([
@@ -25,7 +31,7 @@ export function useKeys(pages: readonly PageEntry[]): void {
     ['d', () => select({ page: 'draft' })],
     ['n', selectNextProblem],
     ['?', () => dialogStore.set(<Help pages={pages} />)],
-    ['Escape', () => select({ find: '', resource: '', node: '' })],
+    ['Escape', clearSelection],
     ...pages.map(({ key, name }) => [`g ${key}`, () => select({ page: name })] as const),
   ]);
   const handleKey = useEffectEvent((event: KeyboardEvent) => {

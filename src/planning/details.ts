@@ -1,6 +1,7 @@
 /** Facts about single resources, nodes and objects of the configuration, as plain data. */
 
 import { type CrmObject, getMemberIds, listObjects, type ObjectKind } from '../core/crm-language/objects.ts';
+import { listHostNodes } from '../core/health/node-checks.ts';
 import { judgeTicket } from '../core/health/tickets.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { EXECUTION, OCF } from '../core/model/operation-status.ts';
@@ -41,9 +42,11 @@ export function listOperations({ nodeHistories }: ClusterStatus, resource: strin
   return operations.reverse().sort((left, right) => right.time - left.time);
 }
 
-export function describeNode({ nodeByName }: ClusterStatus, name: string) {
-  const node = nodeByName.get(name);
+export function describeNode(status: ClusterStatus, name: string) {
+  const node = status.nodeByName.get(name);
   return {
+    /** Only a host has a check. */
+    isHost: listHostNodes(status).some(host => host === node),
     attributes: [...(node?.attributes ?? [])].filter(([key]) => !/^#(?!health)/.test(key)),
     utilization: [...(node?.utilization ?? [])],
   };

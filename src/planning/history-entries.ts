@@ -21,6 +21,9 @@ import type { Difference } from './statements.ts';
 
 export const ENTRY_KINDS = ['transition', 'failure', 'configuration', 'request', 'node', 'fencing'] as const;
 
+/** `fenced` and `failed-fencing` are not about an unfencing. */
+export const ENTRY_OUTCOMES = ['failed-operation', 'lost-node', 'fenced', 'failed-fencing'] as const;
+
 export interface JournalEntry {
   /** Increases with the place in the record. The same on all nodes. */
   readonly id: number;
@@ -30,6 +33,8 @@ export interface JournalEntry {
   readonly text: string;
   readonly details: string;
   readonly isProblem: boolean;
+  /** For the counts of faults. */
+  readonly outcome?: (typeof ENTRY_OUTCOMES)[number];
   /** A promotion score, or a note of an agent or of the cluster in the configuration. */
   readonly isBackground?: true;
   /** Resources, nodes and other objects. */
@@ -147,6 +152,7 @@ function describeSingle(event: ClusterEvent): Description {
       return {
         kind: 'node',
         text: event.isBeingFenced ? text : `${event.node} was lost`,
+        ...(!event.isBeingFenced && { outcome: 'lost-node' }),
         details: describeLossCause(event),
         subjects: [event.node],
       };
@@ -174,6 +180,7 @@ function describeSingle(event: ClusterEvent): Description {
       if (event.outcome === 'active') return { kind: 'node', text };
       return {
         kind: 'failure',
+        outcome: 'failed-operation',
         text: `${event.resource} failed on ${event.node}`,
         details: `The ${event.operation} ${formatOutcome(event)}`,
       };
@@ -191,6 +198,7 @@ function describeSingle(event: ClusterEvent): Description {
 function describeFencing({ node, action, client, origin, failure }: EventOfKind<'fencing'>): Description {
   return {
     kind: 'fencing',
+    ...(action !== 'on' && { outcome: failure === undefined ? 'fenced' : 'failed-fencing' }),
     text:
       failure === undefined
         ? `${node} was ${action === 'on' ? 'unfenced' : 'fenced'}`

@@ -159,7 +159,9 @@ async function putInStandby(scene: Scene): Promise<void> {
   await findActiveCell(page, `b on ${node}`).waitFor();
   await waitUntilIdle(demo);
   await press(page, new RegExp(`^${node}.* active$`));
-  await press(page, 'Empty this node…');
+  await press(page, 'Drain…');
+  await page.getByLabel('How').selectOption('standby');
+  await press(page, 'Show the plan');
   await page.getByText('The cluster would accept').waitFor();
   await inspect(page, 'draft');
   await press(page, 'List');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { HealingCluster } from '../support/clusters/healing-cluster.ts';
-import { inspect, skip, waitUntilComplete } from './browsing.ts';
+import { inspect, press, skip, waitUntilComplete } from './browsing.ts';
 import { openSimulatedPage } from './simulated-page.ts';
 
 const MONITOR = 'op monitor interval=10s';
@@ -29,6 +29,9 @@ interface Scene {
 const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   'the panel of a member has the address, the check, the nodes and the downtime of its service': showService,
   'the search for an address opens the database that has it': findAddress,
+  'a node has one action to drain it, and commands to copy': drainNode,
+  'the focus stays in its place after each step': keepFocus,
+  'a lost node has one word, its problem has buttons, and failed attempts are no fencings': loseNode,
 };
 
 test('services and nodes in the overview', { skip, timeout: 900_000 }, async context => {
@@ -72,6 +75,12 @@ async function showService({ page, cluster }: Scene): Promise<void> {
   cluster.run(90_000);
   await expectFact(page, 'Downtime', /^[\d.]+ s \(at most\) in 1 interruption/);
   await page.keyboard.press('Escape');
+  await page
+    .getByRole('region', { name: 'Problems' })
+    .getByRole('button', { name: 'Log of shop-unit on n2' })
+    .click();
+  await page.getByRole('dialog', { name: /shop-unit/ }).waitFor();
+  await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'shop', exact: true }).click();
   await inspect(page, 'service');
 
@@ -90,4 +99,94 @@ async function findAddress({ page }: Scene): Promise<void> {
   await expectFact(page, 'Nodes', /n1, n2: replica.*n3: primary/);
   await waitUntilComplete(page);
   await inspect(page, 'database');
+}
+
+async function drainNode({ page }: Scene): Promise<void> {
+  const dialog = page.getByRole('dialog');
+  await press(page, /^n2.* active$/);
+  await page.getByRole('heading', { name: 'Check of the host' }).waitFor();
+  const actions = await page.locator('.panel > .actions').getByRole('button').allInnerTexts();
+  assert.deepEqual(actions, ['Drain…', 'Maintenance…', 'Fence…', 'Reboot or stop…']);
+  await inspect(page, 'node');
+
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await press(page, 'Reboot or stop…');
+  await press(page, /^Copy crm cluster roll/);
+  assert.equal(await page.evaluate('navigator.clipboard.readText()'), 'crm cluster roll --reboot --node n2');
+  await inspect(page, 'node-commands');
+  await page.keyboard.press('Escape');
+
+  await press(page, 'Drain…');
+  await dialog.getByText('shop-unit moves from n2 to n1').first().waitFor();
+  await inspect(page, 'drain');
+  await dialog.getByLabel('How').selectOption('standby');
+  await dialog.getByText('crm node standby n2').waitFor();
+  await inspect(page, 'drain-without-checks');
+  await press(page, 'Show the plan');
+  await page.getByText(/^Based on revision \d+ of the configuration/).waitFor();
+  await press(page, /^Discard/);
+
+  await page.keyboard.type('go');
+  await press(page, 'Add or reboot hosts…');
+  await dialog.getByText('crm cluster join -c n1').waitFor();
+  await inspect(page, 'cluster-commands');
+}
+
+const expectFocus = (page: Page, place: Locator): Promise<void> =>
+  place.and(page.locator(':focus')).waitFor();
+
+async function keepFocus({ page, cluster }: Scene): Promise<void> {
+  const button = (name: string | RegExp): Locator => page.getByRole('button', { name });
+  const node = button(/^n1.* active$/);
+  await node.press('Enter');
+  await expectFocus(page, page.locator('.panel'));
+  await button('Reboot or stop…').press('Enter');
+  await page.getByRole('dialog').waitFor();
+  await page.keyboard.press('Escape');
+  await expectFocus(page, button('Reboot or stop…'));
+  await page.keyboard.press('Escape');
+  await expectFocus(page, node);
+
+  cluster.kill('shop-unit');
+  cluster.run(30_000);
+  await button('Clear the failure…').press('Enter');
+  await page.getByText('The cluster would accept').waitFor();
+  await expectFocus(page, page.getByRole('main'));
+  await button(/^Commit, /).press('Enter');
+  await page.getByRole('region', { name: 'Committed' }).waitFor();
+  await page.locator('main:focus-within').waitFor();
+  cluster.run(90_000);
+}
+
+async function loseNode({ page, cluster }: Scene): Promise<void> {
+  cluster.breakFencing();
+  cluster.destroy('n2');
+  cluster.run(90_000);
+  const problem = page.getByRole('listitem').filter({ hasText: 'n2 is lost.' });
+  await problem.getByRole('button', { name: 'Confirm as off…' }).waitFor();
+  await problem.getByText('Monitoring warns of this.').waitFor();
+  assert.match(
+    (await problem.getByRole('link', { name: 'Manual' }).getAttribute('href')) ?? '',
+    /troubleshooting/,
+  );
+  await page.getByText(/1 lost node, \d+ failed attempts to fence/).waitFor();
+
+  const expectPlainWords = async (): Promise<void> => {
+    await waitUntilComplete(page);
+    const text = (await page.getByRole('main').textContent()) ?? '';
+    assert.doesNotMatch(text, /unclean|no longer part|crm node fence|stonith_admin|\d fencing/i);
+  };
+  await press(page, 'n2 is lost.');
+  await page.locator('.panel header').getByText('lost', { exact: true }).waitFor();
+  await expectPlainWords();
+  await inspect(page, 'lost-node');
+
+  await page.getByRole('gridcell', { name: /^shop-unit on n2/ }).click();
+  await page.locator('.reasons').getByText('n2 is lost').first().waitFor();
+  await expectFact(page, 'State', /^May be down since/);
+  await expectFact(page, 'Nodes', /n2: lost/);
+  await expectPlainWords();
+  await inspect(page, 'service-on-lost-node');
+  await page.keyboard.press('Escape');
+  await inspect(page, 'problems');
 }

@@ -26,6 +26,7 @@ import {
 import { Editor, Graph, Recipes } from '../parts/lazy.tsx';
 import { useAbility } from '../parts/permitted.tsx';
 import { readChosenFile } from '../parts/read-file.ts';
+import { formatRevision } from '../parts/revision.ts';
 import { importText } from './import.tsx';
 import { Relations } from './relations.tsx';
 import { Tickets } from './tickets.tsx';
@@ -66,7 +67,7 @@ export function ConfigurationPage({ overview }: PageProps): ReactNode {
       </Title>
       <div className={mayChange ? 'columns narrow-side' : ''}>
         <Sheet
-          title={`Version ${draft?.version ?? ''}`}
+          title={`Configuration, ${formatRevision(draft?.version ?? '')}`}
           hint={view === '' && mayChange && <span className="wide">Ctrl+Space completes, Ctrl+F finds</span>}
           tools={<Tabs options={VIEWS} value={view} onChange={view => select({ view })} />}
         >

@@ -10,6 +10,7 @@ import { showFailure } from '../data/live.ts';
 import { Button, type PageProps, saveFile } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
 import { Permitted } from '../parts/permitted.tsx';
+import { formatRevision } from '../parts/revision.ts';
 import { StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';
 import type { DraftPlan } from './draft.tsx';
@@ -49,7 +50,7 @@ export function Footer(props: FooterProps): ReactNode {
             <>
               {dangers.length > 0 && <strong>{count(dangers.length, 'risk')}. </strong>}
               {warnings > 0 && <strong>{count(warnings, 'warning')}. </strong>}
-              Based on version <strong>{draft.version}</strong>
+              Based on {formatRevision(draft.version)} of the configuration
             </>
           )}
         </span>

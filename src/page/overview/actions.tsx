@@ -1,13 +1,14 @@
 /** The buttons for resources and nodes. All of them add a step to the draft, except a retry, fencing and the grant or revocation of a ticket. */
 
 import type { ReactNode } from 'react';
+import { flushSync } from 'react-dom';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
-import { DEFAULT_LIFETIME_MS, formatStep, type Step, type Verb } from '../../planning/steps.ts';
+import { DEFAULT_LIFETIME_MS, formatStep, isTicketVerb, type Step, type Verb } from '../../planning/steps.ts';
 import { propose } from '../data/draft.ts';
 import { backend, live, notice, useLive } from '../data/live.ts';
 import { usePlanner } from '../data/queries.ts';
-import { select, useSelection } from '../data/selection.ts';
+import { type Selection, select, useSelection } from '../data/selection.ts';
 import { Command } from '../parts/command.tsx';
 import { Button, Choice, Pending } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
@@ -31,7 +32,7 @@ const TITLES: Readonly<Record<Verb, string>> = {
   refresh: 'Probe again',
   retry: 'Try now',
   delete: 'Delete',
-  standby: 'Empty this node',
+  standby: 'Standby',
   online: 'End standby',
   maintenance: 'Maintenance',
   ready: 'End maintenance',
@@ -60,9 +61,15 @@ const BOOTH_DANGERS = {
     'booth takes the ticket from the site that has it. Its services are then stopped, or their nodes fenced, and run at no site until you grant it again.',
 };
 
+/** On a phone, the panel covers the control that has opened it. So the focus follows. */
+export function openPanel(place: Pick<Selection, 'resource' | 'node'>): void {
+  flushSync(() => select({ page: '', ...place }));
+  document.querySelector<HTMLElement>('.panel')?.focus();
+}
+
 export function selectSubject(subject: string): void {
   const isNode = live.get().overview?.nodes.some(({ name }) => name === subject);
-  select({ page: '', node: isNode ? subject : '', resource: isNode ? '' : subject });
+  openPanel({ node: isNode ? subject : '', resource: isNode ? '' : subject });
 }
 
 /** An attempt interrupts nothing, so it needs no plan. */
@@ -113,6 +120,7 @@ function MoveDialog({ verb, subject }: Step): ReactNode {
   return (
     <Dialog
       title={`${TITLES[verb]} ${role === undefined ? '' : 'the primary of '}${subject}`}
+      manual="operating/maintenance.md#move-one-service"
       action="Show the plan"
       onSubmit={({ node, lifetime }) =>
         propose({ steps: [{ verb, subject, node, role, lifetimeMs: Number(lifetime) }] })
@@ -141,6 +149,11 @@ function DangerDialog(step: Step): ReactNode {
   return (
     <Dialog
       title={`${TITLES[verb]}: ${subject}`}
+      manual={
+        isTicketVerb(verb)
+          ? 'operating/two-sites.md#move-to-the-other-site'
+          : 'operating/troubleshooting.md#a-node-is-unclean'
+      }
       action={TITLES[verb]}
       confirmation={subject}
       onSubmit={async () => {

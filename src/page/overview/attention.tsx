@@ -10,16 +10,23 @@ import {
   listDownServices,
   qualifyOutageBegin,
 } from '../../core/health/summary.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import { sortByRelevance } from '../../core/report/explanation/relevance.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
 import { parseStep } from '../../planning/steps.ts';
 import { propose } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory, usePlanner } from '../data/queries.ts';
+import { Command } from '../parts/command.tsx';
 import { Button, Link } from '../parts/controls.tsx';
+import { formatReason } from '../parts/effects.tsx';
+import { ManualLink } from '../parts/manual-link.tsx';
 import { PROBLEM_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
 import { Time } from '../parts/text.tsx';
+import { LogButton } from '../resource-log/log-button.tsx';
 import { StepButton, selectSubject } from './actions.tsx';
+import { Advice } from './advice.tsx';
+import { CheckButton, HostCommandsButton } from './host-buttons.tsx';
 import { LastChange, listDown } from './last-change.tsx';
 
 const MAX_SHOWN = 5;
@@ -44,7 +51,10 @@ export function Attention({ overview }: { readonly overview: Overview }): ReactN
                   {problem.text}.
                 </button>
               )}{' '}
-              {problem.details || (problem.severity === 'failed' && <Reasons resource={problem.subject} />)}
+              <Advice text={problem.details} />
+              {problem.details === '' && problem.severity === 'failed' && (
+                <Reasons resource={problem.subject} />
+              )}
               {problem.outlook !== undefined && <Outlook {...problem.outlook} />}
               {problem.since !== null && (
                 <>
@@ -53,8 +63,12 @@ export function Attention({ overview }: { readonly overview: Overview }): ReactN
                 </>
               )}
               {problem.service !== undefined && <LastChange resource={problem.service} />}
+              <Guidance {...problem} />
             </p>
-            <Remedy {...problem} />
+            <span className="actions">
+              <ProblemLog {...problem} />
+              <Remedy {...problem} />
+            </span>
           </li>
         ))}
         {problems.some(({ outlook }) => outlook?.retry?.next) && (
@@ -96,6 +110,27 @@ function DownServices({ services }: { readonly services: readonly DownService[] 
   );
 }
 
+/** The program's own output can explain these. */
+const KINDS_WITH_LOG: readonly Problem['kind'][] = [
+  'failed-operation',
+  'not-serving',
+  'unstable',
+  'fenced-failure',
+];
+
+const ProblemLog = ({ kind, subject, failure, nodes }: Cause): ReactNode =>
+  (failure !== undefined || KINDS_WITH_LOG.includes(kind)) && (
+    <LogButton resource={stripInstanceNumber(subject)} node={failure?.node ?? nodes[0]} />
+  );
+
+/** A cause can be `failed` by its effects, of which the monitoring warns. */
+const Guidance = ({ severity, warns, page }: Cause): ReactNode => (
+  <small className="guidance">
+    {warns || severity === 'failed' ? 'Monitoring warns of this.' : 'Monitoring does not warn of this.'}{' '}
+    <ManualLink page={page} />
+  </small>
+);
+
 /** The text of the problem has the time zone of the server. */
 const Outlook = ({ text, retry }: Problem): ReactNode =>
   retry?.next ? (
@@ -104,18 +139,15 @@ const Outlook = ({ text, retry }: Problem): ReactNode =>
       Attempt {retry.attempts + 1} follows at <Time value={retry.next} />.
     </>
   ) : (
-    ` ${text}.`
+    <Advice text={` ${text}.`} />
   );
 
 const MAX_REASONS = 2;
 
 function Reasons({ resource }: { readonly resource: string }): ReactNode {
   const reasons = usePlanner('why', { subject: { about: 'resource', resource } }).answer?.[0]?.reasons ?? [];
-  const shown = sortByRelevance(reasons)
-    .slice(0, MAX_REASONS)
-    .map(({ text }) => text)
-    .join('; ');
-  return shown && `${shown}${reasons.length > MAX_REASONS ? ' …' : '.'}`;
+  const shown = sortByRelevance(reasons).slice(0, MAX_REASONS).map(formatReason).join('; ');
+  return shown && <Advice text={`${shown}${reasons.length > MAX_REASONS ? ' …' : '.'}`} />;
 }
 
 function Remedy({ kind, commands, subject }: Cause): ReactNode {
@@ -138,6 +170,10 @@ function Remedy({ kind, commands, subject }: Cause): ReactNode {
         {kind === 'healing-disabled' ? 'Switch it on…' : 'End it…'}
       </Button>
     );
+  if (kind === 'node-offline' && abilities.includes('operate'))
+    return <HostCommandsButton node={subject}>Start…</HostCommandsButton>;
+  if (kind === 'node-unchecked' && abilities.includes('operate')) return <CheckButton />;
+  if (command !== '' && step === undefined && update === undefined) return <Command text={command} />;
   if (subject !== '') return <Button onClick={() => selectSubject(subject)}>Details</Button>;
   return (
     (kind === 'fencing-disabled' || kind === 'no-fence-device') && (

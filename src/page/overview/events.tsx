@@ -8,7 +8,8 @@ import { useHistory } from '../data/queries.ts';
 import { select } from '../data/selection.ts';
 import { Empty, Link, Pending, Sheet } from '../parts/controls.tsx';
 import { StateSymbol, type SymbolName } from '../parts/symbols.tsx';
-import { count, DAY_MS, Time, toPercent } from '../parts/text.tsx';
+import { DAY_MS, Time, toPercent } from '../parts/text.tsx';
+import { formatTally } from './tally.ts';
 
 type Entries = readonly JournalEntry[];
 
@@ -136,14 +137,7 @@ const MAX_RECENT = 4;
 export function RecentEvents(): ReactNode {
   const { entries: all, error } = useEntries(DAY_MS);
   const entries = all?.filter(({ isBackground }) => !isBackground);
-  const countKind = (kind: JournalEntry['kind'], noun: string): string =>
-    count(entries?.filter(entry => entry.kind === kind).length ?? 0, noun);
-  const summary = (
-    <span className="hint">
-      {countKind('failure', 'failure')}, {countKind('configuration', 'change')},{' '}
-      {countKind('fencing', 'fencing')}
-    </span>
-  );
+  const summary = <span className="hint">{formatTally(entries ?? [])}</span>;
   return (
     <Sheet title="Last 24 hours" tools={summary} hint={<Link to={{ page: 'history' }}>All events</Link>}>
       {entries === undefined && <Pending error={error} />}

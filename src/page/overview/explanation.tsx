@@ -14,6 +14,7 @@ import { Button, Pending } from '../parts/controls.tsx';
 import { Reasons } from '../parts/effects.tsx';
 import { StateSymbol } from '../parts/symbols.tsx';
 import { Time, toPercent } from '../parts/text.tsx';
+import { Advice } from './advice.tsx';
 
 const MAX_ANSWERS = 3;
 
@@ -33,7 +34,7 @@ export function Explanation({ isActive, ...place }: Place & { readonly isActive:
       {parts.map(({ subject, statement, reasons }) => (
         <div key={subject} className="answer">
           <p>{statement}.</p>
-          <Reasons reasons={reasons} />
+          <Reasons reasons={reasons} Text={Advice} />
         </div>
       ))}
       {!isActive && answer !== undefined && <Remedy {...place} />}

@@ -16,6 +16,7 @@ import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { Places } from '../../planning/places.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { CELL_TEXTS, type EmptyCell, NODE_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
+import { openPanel } from './actions.tsx';
 import { isNotWell, listVisibleRows, type MatrixRow, showOnHosts } from './matrix-rows.ts';
 
 const isPhone = matchMedia('(max-width: 700px)');
@@ -194,7 +195,7 @@ function Heading({ overview, selection }: Pick<MatrixProps, 'overview' | 'select
             className={`node ${state}`}
             title={phrase}
             aria-pressed={selection.resource === '' && selection.node === name}
-            onClick={() => select({ node: name, resource: '' })}
+            onClick={() => openPanel({ node: name, resource: '' })}
           >
             <strong>
               <StateSymbol name={NODE_SYMBOLS[state]} />

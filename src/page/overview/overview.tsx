@@ -5,6 +5,7 @@ import type { PageProps } from '../parts/controls.tsx';
 import { CELL_TEXTS, StateSymbol } from '../parts/symbols.tsx';
 import { Attention } from './attention.tsx';
 import { RecentEvents } from './events.tsx';
+import { HostCommandsButton } from './host-buttons.tsx';
 import { Matrix } from './matrix.tsx';
 import { Panel } from './panel.tsx';
 
@@ -26,6 +27,9 @@ export function OverviewPage({ overview }: PageProps): ReactNode {
             </span>
           ))}
           <span>Choose any cell to see the reasons.</span>
+        </p>
+        <p className="actions below-matrix">
+          <HostCommandsButton>Add or reboot hosts…</HostCommandsButton>
         </p>
         <RecentEvents />
       </div>

@@ -1,9 +1,10 @@
 /** Details about the selected resource or node. */
 
-import { type ReactNode, useState } from 'react';
+import { type FocusEvent, type ReactNode, useState } from 'react';
 import type { NodeSummary } from '../../core/health/overview.ts';
 import type { ResourceRow } from '../../core/health/rows.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
+import { isServiceUnit } from '../../core/model/service-units.ts';
 import { formatNames } from '../../planning/names.ts';
 import { parseStep, type Verb } from '../../planning/steps.ts';
 import { usePlanner } from '../data/queries.ts';
@@ -12,10 +13,12 @@ import { FormButtons } from '../draft/forms/resource-form.tsx';
 import { Button, Link, type PageProps } from '../parts/controls.tsx';
 import { Service } from '../parts/lazy.tsx';
 import { Permitted } from '../parts/permitted.tsx';
-import { NODE_SYMBOLS, StateSymbol, type SymbolName } from '../parts/symbols.tsx';
+import { NODE_SYMBOLS, PROBLEM_SYMBOLS, StateSymbol, type SymbolName } from '../parts/symbols.tsx';
 import { Time } from '../parts/text.tsx';
+import { LogButton } from '../resource-log/log-button.tsx';
 import { StepButton } from './actions.tsx';
 import { Explanation, Operations } from './explanation.tsx';
+import { CheckButton, HostCommandsButton, ReloadButton } from './host-buttons.tsx';
 import { LastChange } from './last-change.tsx';
 import { ProcedureButton } from './procedures.tsx';
 
@@ -34,14 +37,27 @@ interface FrameProps {
   readonly children: ReactNode;
 }
 
+/** The control from which the focus has entered the panel. */
+let opener: HTMLElement | undefined;
+
+function recordOpener({ currentTarget, relatedTarget }: FocusEvent): void {
+  const isOutside = relatedTarget instanceof HTMLElement && !currentTarget.contains(relatedTarget);
+  if (isOutside && relatedTarget.closest('dialog') === null) opener = relatedTarget;
+}
+
+export function closePanel(): void {
+  if (document.activeElement?.closest('.panel')) opener?.focus();
+  select({ resource: '', node: '' });
+}
+
 const Frame = ({ title, subtitle, symbol, children }: FrameProps): ReactNode => (
-  <section className="panel" aria-label={title} tabIndex={-1}>
+  <section className="panel" aria-label={title} tabIndex={-1} onFocus={recordOpener}>
     <header>
       <h2>
         <StateSymbol name={symbol} />
         {title}
       </h2>
-      <button type="button" aria-label="Close" onClick={() => select({ resource: '', node: '' })}>
+      <button type="button" aria-label="Close" onClick={closePanel}>
         ×
       </button>
       <p>{subtitle}</p>
@@ -77,7 +93,7 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
   return (
     <Frame title={id} subtitle={subtitle.filter(Boolean).join(', ')} symbol={state}>
       <Permitted to="operate">
-        <ResourceActions {...resource} />
+        <ResourceActions {...resource} hasUnit={hasActiveUnit(overview.resources, resource)} />
       </Permitted>
       <Service resource={id} />
       {state === 'failed' && <LastChange resource={id} />}
@@ -103,7 +119,21 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
   );
 }
 
-function ResourceActions({ id, kind, state, remark, cells }: ResourceRow): ReactNode {
+function hasActiveUnit(rows: readonly ResourceRow[], row: ResourceRow): boolean {
+  if (row.kind !== 'primitive')
+    return rows.some(member => member.parent === row.id && hasActiveUnit(rows, member));
+  const [standard = '', type = ''] = row.agent.split(':');
+  return isServiceUnit({ standard, type }) && Object.values(row.cells).includes('running');
+}
+
+function ResourceActions({
+  id,
+  kind,
+  state,
+  remark,
+  cells,
+  hasUnit,
+}: ResourceRow & { readonly hasUnit: boolean }): ReactNode {
   const [showsMore, setShowsMore] = useState(false);
   const isPromotable = kind === 'clone' && Object.values(cells).some(cell => cell.endsWith('promoted'));
   const usual: readonly Verb[] = state === 'off' ? ['start'] : ['move', 'restart', 'stop'];
@@ -122,8 +152,10 @@ function ResourceActions({ id, kind, state, remark, cells }: ResourceRow): React
   const toButton = (verb: Verb) => <StepButton key={verb} verb={verb} subject={id} />;
   return (
     <div className="actions">
+      <LogButton resource={stripInstanceNumber(id)} />
       {maySwitch && <ProcedureButton kind="switchover" resource={stripInstanceNumber(id)} />}
       {usual.map(toButton)}
+      {hasUnit && <ReloadButton resource={stripInstanceNumber(id)} />}
       <Permitted to="configure">
         <Link className="button" to={{ page: 'draft', view: 'form', resource: id }}>
           Edit
@@ -145,6 +177,7 @@ function ResourceActions({ id, kind, state, remark, cells }: ResourceRow): React
 function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary }): ReactNode {
   const { name, phrase, isStandby, state, kind, host } = node;
   const place = kind === 'cluster' ? '' : `${kind} node${host === undefined ? '' : ` on ${host}`}, `;
+  const isDown = state === 'offline' || state === 'lost';
   const { answer } = usePlanner('node', name);
   const active = overview.resources.filter(
     ({ kind, cells }) => kind === 'primitive' && cells[name] !== undefined,
@@ -153,18 +186,20 @@ function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary 
     <Frame title={name} subtitle={`${place}${phrase}`} symbol={NODE_SYMBOLS[state]}>
       {!node.isReplica && (
         <div className="actions">
-          {state === 'online' && <ProcedureButton kind="drain" node={name} />}
-          <StepButton verb={isStandby ? 'online' : 'standby'} subject={name} />
+          {isStandby ? (
+            <StepButton verb="online" subject={name} />
+          ) : (
+            <ProcedureButton kind="drain" node={name} />
+          )}
           <StepButton verb={state === 'maintenance' ? 'ready' : 'maintenance'} subject={name} />
           {kind !== 'guest' && <StepButton verb="fence" subject={name} />}
           {state === 'lost' && kind !== 'guest' && <StepButton verb="confirm" subject={name} />}
+          {kind !== 'guest' && (
+            <HostCommandsButton node={name}>{isDown ? 'Start…' : 'Reboot or stop…'}</HostCommandsButton>
+          )}
         </div>
       )}
-      {node.checkedAt !== undefined && (
-        <p className="hint">
-          Last check of the host: <Time value={node.checkedAt} />
-        </p>
-      )}
+      {answer?.isHost && !isDown && <HostCheck overview={overview} node={node} />}
       <h3>Active resources</h3>
       {active.length === 0 && <p className="hint">None.</p>}
       <ul className="links">
@@ -180,6 +215,37 @@ function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary 
       <Pairs title="Attributes" pairs={answer?.attributes ?? []} />
       <Pairs title="Capacity" pairs={answer?.utilization ?? []} />
     </Frame>
+  );
+}
+
+function HostCheck({
+  overview,
+  node: { name, checkedAt },
+}: PageProps & { readonly node: NodeSummary }): ReactNode {
+  const findings = overview.problems.filter(
+    ({ kind, nodes }) => (kind === 'node-check' || kind === 'service-check') && nodes.includes(name),
+  );
+  return (
+    <>
+      <h3>Check of the host</h3>
+      <p className="host-check">
+        <span className="hint">
+          {checkedAt === undefined ? (
+            'No current result'
+          ) : (
+            <>
+              Last at <Time value={checkedAt} />
+            </>
+          )}
+        </span>
+        <CheckButton node={name} />
+      </p>
+      {findings.map(({ severity, text }) => (
+        <p key={text}>
+          <StateSymbol name={PROBLEM_SYMBOLS[severity]} /> {text}.
+        </p>
+      ))}
+    </>
   );
 }
 

@@ -5,6 +5,8 @@ import { formatLongest } from '../../core/rehearsal/forecast.ts';
 import type { Result } from '../../planning/planner.ts';
 import { formatProcedure, type ProcedureRun } from '../../planning/procedure-run.ts';
 import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
+import { formatStep } from '../../planning/steps.ts';
+import { showEdit } from '../data/draft.ts';
 import { backend, showFailure, useLive } from '../data/live.ts';
 import { useRequest } from '../data/queries.ts';
 import { useSelection } from '../data/selection.ts';
@@ -17,6 +19,16 @@ import { Permitted } from '../parts/permitted.tsx';
 type Planned = Result<'procedurePlan'>;
 
 const TITLES = { switchover: 'Switch over', drain: 'Drain' };
+
+const MANUALS = {
+  switchover: 'operating/maintenance.md#move-one-service',
+  drain: 'operating/maintenance.md#patch-and-reboot-a-server',
+};
+
+const DRAIN_METHODS = [
+  ['drain', 'with checks, step by step'],
+  ['standby', 'without checks: only standby'],
+] as const;
 
 const formatTitle = (request: ProcedureRequest): string =>
   `${TITLES[request.kind]} ${request.kind === 'drain' ? request.node : request.resource}`;
@@ -48,6 +60,7 @@ function PlanDialog(given: ProcedureRequest): ReactNode {
     .map(({ name }) => name);
   const { node: selected } = useSelection();
   const [target, setTarget] = useState(targets.includes(selected) ? selected : '');
+  const [method, setMethod] = useState('drain');
   const request = given.kind === 'drain' ? given : { ...given, node: target || undefined };
   const { line, query } = createCall(request);
   const { answer, error } = useRequest<Planned>(line, undefined, { query: { ...query, plan: '' } });
@@ -55,12 +68,42 @@ function PlanDialog(given: ProcedureRequest): ReactNode {
     const { run } = await backend.request<{ run: ProcedureRun }>(line, { query });
     dialogStore.set(<ProgressDialog title={formatTitle(request)} first={run} />);
   };
+  const methodChoice = (
+    <Choice
+      label="How"
+      value={method}
+      onChange={event => setMethod(event.target.value)}
+      options={DRAIN_METHODS}
+    />
+  );
+
+  if (request.kind === 'drain' && method === 'standby') {
+    const step = { verb: 'standby', subject: request.node } as const;
+    return (
+      <Dialog
+        title={formatTitle(request)}
+        manual={MANUALS.drain}
+        action="Show the plan"
+        onSubmit={() => showEdit({ steps: [step] })}
+      >
+        {methodChoice}
+        <p>
+          The node goes into standby, even if a service then has no other node, or loses its last healthy
+          copy. This becomes a draft, whose plan shows what stops.
+        </p>
+        <Command text={formatStep(step)} />
+      </Dialog>
+    );
+  }
+
   return (
     <Dialog
       title={formatTitle(request)}
+      manual={MANUALS[request.kind]}
       {...(answer?.refusals.length === 0 && { action: TITLES[request.kind] })}
       onSubmit={begin}
     >
+      {request.kind === 'drain' && methodChoice}
       {request.kind === 'switchover' && (
         <Choice
           label="To"

@@ -139,7 +139,7 @@ function Check({ url, results }: ServiceCheck): ReactNode {
       <p>
         <code>{url}</code>
       </p>
-      {results.length === 0 && <p className="hint">No result, because it does not run.</p>}
+      {results.length === 0 && <p className="hint">No current result.</p>}
       {[...byOutcome].map(([key, same]) => {
         const { state, since, reason } = same[0] as CheckResult;
         const [symbol, text] = CHECK_RESULTS[state];
@@ -196,7 +196,7 @@ function Nodes({ nodes }: Pick<ServiceFacts, 'nodes'>): ReactNode {
   });
 }
 
-function Downtime({ id, checks }: ServiceFacts): ReactNode {
+function Downtime({ id, checks, since: stateSince }: ServiceFacts): ReactNode {
   const { answer, error } = useRequest<ServiceDowntime>(`GET resources/${id}/downtime`, useLive().revision);
   if (answer === undefined)
     return (
@@ -212,7 +212,8 @@ function Downtime({ id, checks }: ServiceFacts): ReactNode {
       {hasNone && <p>None</p>}
       {downSince !== null && (
         <p>
-          Away since <Time value={downSince} />
+          {/* The state has a time from another source, which can differ by seconds. */}
+          Away {stateSince === undefined ? <Since time={Date.parse(downSince)} /> : 'now'}
         </p>
       )}
       {interruptions > 0 && (

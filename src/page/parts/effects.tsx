@@ -1,4 +1,4 @@
-import type { ReactNode } from 'react';
+import type { FunctionComponent, ReactNode } from 'react';
 import type { Overview } from '../../core/health/overview.ts';
 import { formatUnscored } from '../../core/rehearsal/agent-attributes.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
@@ -6,6 +6,7 @@ import type { NodeLoss } from '../../core/rehearsal/node-loss.ts';
 import type { AnswerReason } from '../../core/report/explanation/answer.ts';
 import { formatLastResort } from '../../core/report/status/retries.ts';
 import { formatNames } from '../../planning/names.ts';
+import { live } from '../data/live.ts';
 import { State } from './controls.tsx';
 import { StateSymbol } from './symbols.tsx';
 
@@ -54,12 +55,27 @@ export function LossCell({ loss }: { readonly loss: NodeLoss | undefined }): Rea
   );
 }
 
-export const Reasons = ({ reasons }: { readonly reasons: readonly AnswerReason[] }): ReactNode => (
+const MUST_BE_FENCED = 'must be fenced';
+
+/** The tools call a node "unclean". The page has the word of the grid and of the problem. */
+export function formatReason({ kind, node, text }: AnswerReason): string {
+  if (kind !== 'node-unclean') return text;
+  const { state, phrase = '' } = live.get().overview?.nodes.find(({ name }) => name === node) ?? {};
+  return state === 'lost' && phrase !== MUST_BE_FENCED ? `${node} is ${phrase}` : `${node} ${MUST_BE_FENCED}`;
+}
+
+interface ReasonsProps {
+  readonly reasons: readonly AnswerReason[];
+  /** Shows the text of a reason. */
+  readonly Text?: FunctionComponent<{ readonly text: string }> | undefined;
+}
+
+export const Reasons = ({ reasons, Text }: ReasonsProps): ReactNode => (
   <ul className="reasons">
-    {reasons.map(({ text, because = [] }) => (
-      <li key={text}>
-        {text}
-        {because.length > 0 && <Reasons reasons={because} />}
+    {reasons.map(reason => (
+      <li key={reason.text}>
+        {Text ? <Text text={formatReason(reason)} /> : formatReason(reason)}
+        {reason.because?.[0] && <Reasons reasons={reason.because} Text={Text} />}
       </li>
     ))}
   </ul>

@@ -19,3 +19,8 @@ export const Graph = loadLater(async () => (await import('./graph.tsx')).Graph);
 export const Editor = loadLater(async () => (await import('../configuration/editor.tsx')).Editor);
 export const Recipes = loadLater(async () => (await import('../draft/forms/recipes.tsx')).Recipes);
 export const Service = loadLater(async () => (await import('../overview/service.tsx')).Service);
+
+const loadHostDialogs = () => import('../overview/host-dialogs.tsx');
+export const CheckDialog = loadLater(async () => (await loadHostDialogs()).CheckDialog);
+export const HostCommandsDialog = loadLater(async () => (await loadHostDialogs()).HostCommandsDialog);
+export const ReloadDialog = loadLater(async () => (await loadHostDialogs()).ReloadDialog);

@@ -5,7 +5,7 @@ import { HOLDS } from '../../core/cib/retry-note.ts';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problem-table.ts';
 import { SERVICE_STATES } from '../../core/health/service-states.ts';
-import { ENTRY_KINDS } from '../../planning/history-entries.ts';
+import { ENTRY_KINDS, ENTRY_OUTCOMES } from '../../planning/history-entries.ts';
 import { INCIDENT_STATES } from '../../planning/incident-summaries.ts';
 import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import { VERBS } from '../../planning/steps.ts';
@@ -238,6 +238,7 @@ export const ENTRY = z.strictObject({
   text: z.string(),
   details: z.string(),
   isProblem: z.boolean(),
+  outcome: z.enum(ENTRY_OUTCOMES).optional().describe('Only of these four. An unfencing has none'),
   isBackground: z
     .literal(true)
     .optional()
