@@ -3,7 +3,10 @@
  * source file, and `also` a text of `replies.ts` that would hide its absence. A model that passes without a rule does not check that rule.
  */
 import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 const RULES = {
   // The CIB of a minority can win by its version.
@@ -61,18 +64,30 @@ const RULES = {
   },
 };
 
-const { file, from, to, also = ['', ''] } = RULES[process.env.REMOVED_RULE];
+const CIB_MANAGER = join(import.meta.dirname, '../../src/core/daemons/cib-manager');
+
+/** The changed sources, by URL. */
+const sources = new Map<string, string>();
+
+/** Runs before the model loads, so that a file that was renamed fails like a text that was changed. */
+function replaceOnce(file: string, from: string, to: string): void {
+  const paths = globSync(`**/${file}`, { cwd: CIB_MANAGER });
+  assert.equal(paths.length, 1, `the CIB manager must have one file ${file}`);
+
+  const url = pathToFileURL(join(CIB_MANAGER, paths[0]));
+  const source = sources.get(url.href) ?? readFileSync(url, 'utf8');
+  const parts = source.split(from);
+  assert.equal(parts.length, 2, `${file} must contain this text once: ${from}`);
+  sources.set(url.href, parts.join(to));
+}
+
+const { file, from, to, also } = RULES[process.env.REMOVED_RULE];
+replaceOnce(file, from, to);
+if (also !== undefined) replaceOnce('replies.ts', ...also);
 
 registerHooks({
   load: (url, context, nextLoad) => {
     const loaded = nextLoad(url, context);
-    if (!url.includes('/cib-manager/')) return loaded;
-    const source = url.endsWith('/replies.ts')
-      ? String(loaded.source).replace(...also)
-      : String(loaded.source);
-    if (!url.endsWith(`/${file}`)) return { ...loaded, source };
-    const parts = source.split(from);
-    assert.equal(parts.length, 2, `${file} must contain this text once: ${from}`);
-    return { ...loaded, source: parts.join(to) };
+    return sources.has(url) ? { ...loaded, source: sources.get(url) } : loaded;
   },
 });
