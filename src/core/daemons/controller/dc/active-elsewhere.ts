@@ -11,7 +11,7 @@
 import { listClusterNodes, listNodeStates } from '../../../cib/cluster-nodes.ts';
 import { findNodeState, hasNeverJoined, isBanned } from '../../../cib/node-state.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
-import { stripInstanceNumber } from '../../../model/names.ts';
+import { type NodeName, stripInstanceNumber } from '../../../model/names.ts';
 import { OCF } from '../../../model/operation-status.ts';
 import { isReloadOfPromoted } from '../../../operation-history/format-record.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
@@ -29,31 +29,50 @@ import type { ControllerState } from '../state.ts';
 import { hasJoined } from '../turn.ts';
 
 export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction): boolean {
-  const { options, cib, view } = state;
+  const { options, cib } = state;
+
   // Without fencing, the administrator has accepted that an absent node counts as off.
   if (!options.fencingEnabled || cib === undefined) return false;
-  const isClone = getActionAttribute(action, 'CRM_meta_clone') !== undefined;
-  const role = action.operation === 'promote' ? 'promoted' : 'active';
+
   // Instances of a clone may be active on several nodes. Only the promoted role is exclusive.
-  if (!['start', 'promote'].includes(action.operation) || (isClone && role === 'active')) return false;
+  const isClone = getActionAttribute(action, 'CRM_meta_clone') !== undefined;
+  const isExclusive = action.operation === 'promote' || (action.operation === 'start' && !isClone);
+  if (!isExclusive) return false;
+
   // Devices and connections may start: the cluster needs them to get a proof about such a node.
-  if (action.resource?.class !== 'stonith' && action.resource?.type !== 'remote' && hasUnknownRemoteNode(cib))
-    return true;
+  const isDeviceOrConnection = action.resource?.class === 'stonith' || action.resource?.type === 'remote';
+  if (!isDeviceOrConnection && hasUnknownRemoteNode(cib)) return true;
+
+  const role = action.operation === 'promote' ? 'promoted' : 'active';
   const id = stripInstanceNumber(action.resource?.id ?? '');
-  return [...listClusterNodes(cib), ...listNodeStates(cib)].some(({ name }) => {
-    const isLost = !view.members.has(name);
-    if (isLost ? view.quorate : hasJoined(state, name)) return false;
-    const nodeState = findNodeState(cib, name);
-    // The CIB has no history of the node. Only `startup-fencing=false` declares an absent one as off.
-    if (nodeState === undefined || (hasNeverJoined(nodeState) && !isBanned(nodeState)))
-      return options.startupFencing || !isLost;
-    if (!isLost && !isJoining(nodeState)) return false;
-    // It was fenced, or has left cleanly.
-    if (attribute(nodeState, 'expected') !== 'member') return false;
-    const histories = historiesOf(nodeState, id).filter(entries => entries.length > 0);
-    // Without a probe, nothing proves that the resource is stopped.
-    return histories.length === 0 || histories.some(entries => mayHaveRole(role, entries));
-  });
+  const nodes = [...listClusterNodes(cib), ...listNodeStates(cib)];
+  return nodes.some(({ name }) => mayHaveRoleOn(state, name, id, role));
+}
+
+type ExclusiveRole = 'active' | 'promoted';
+
+/** Whether the resource `id` may have the role on a cluster node, without an action of the transition that ends it first. */
+function mayHaveRoleOn(state: ControllerState, node: NodeName, id: string, role: ExclusiveRole): boolean {
+  const { options, cib, view } = state;
+
+  // With quorum, the transition fences a lost node first. It also orders the stop on a node that has joined.
+  const isLost = !view.members.has(node);
+  if (isLost ? view.quorate : hasJoined(state, node)) return false;
+
+  // The CIB has no history of the node. Only `startup-fencing=false` declares an absent one as off.
+  const nodeState = findNodeState(cib, node);
+  if (nodeState === undefined || (hasNeverJoined(nodeState) && !isBanned(nodeState)))
+    return options.startupFencing || !isLost;
+
+  // Any other member counts as online or as offline, and the scheduler has planned for that.
+  if (!isLost && !isJoining(nodeState)) return false;
+
+  // The node was fenced, or has left cleanly.
+  if (attribute(nodeState, 'expected') !== 'member') return false;
+
+  // Without a probe, nothing proves that the resource is stopped.
+  const histories = historiesOf(nodeState, id).filter(records => records.length > 0);
+  return histories.length === 0 || histories.some(records => mayHaveRole(role, records));
 }
 
 const hasUnknownRemoteNode = (cib: XmlElement): boolean =>
@@ -82,13 +101,15 @@ function latestOperations(records: readonly OperationRecord[]): readonly Operati
   );
 }
 
-export const mayHaveRole = (role: 'active' | 'promoted', records: readonly OperationRecord[]): boolean =>
+/** A demotion or a stop ends the role only by its success. */
+export const mayHaveRole = (role: ExclusiveRole, records: readonly OperationRecord[]): boolean =>
   latestOperations(records).some(record => {
     const { operation, exitStatus } = record;
     if (role === 'promoted') {
       if (operation === 'demote') return exitStatus !== OCF.ok;
       return operation === 'promote' || exitStatus === OCF.runningPromoted || isReloadOfPromoted(record);
     }
+
     if (operation === 'monitor') return exitStatus === OCF.ok || exitStatus === OCF.runningPromoted;
     return operation !== 'stop' || isPending(record) || exitStatus !== OCF.ok;
   });

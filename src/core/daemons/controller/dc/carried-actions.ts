@@ -7,6 +7,9 @@
  *    ended since (`transition/held-actions.ts`).
  * 3. Held actions are dropped. The scheduler runs again after the action that they have waited for, and after each
  *    action of an aborted transition.
+ *
+ * An action is open while it waits or runs. It is held if it depends on an open action of an earlier transition. A synapse is
+ * an entry of the graph: actions, and the inputs that they wait for.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -41,8 +44,11 @@ export const isOpen = (transition: ActiveTransition, id: number): boolean =>
 export function findOrderedAction(dcState: DcState | undefined, keyText: string): GraphAction | undefined {
   const transition = dcState?.activeTransition;
   if (dcState === undefined || transition === undefined) return undefined;
+
   const adoptedId = dcState.adopted.get(keyText);
   if (adoptedId !== undefined) return findAction(transition, adoptedId);
+
+  // Ids repeat from one transition to the next. So a key counts only from the transition on that has planned the action.
   const key = parseTransitionKey(keyText);
   if (key?.run !== dcState.run) return undefined;
   const since = dcState.carried.get(key.action)?.since ?? transition.graph.id;
@@ -76,7 +82,8 @@ export function carryActions(
   graph: TransitionGraph,
   inFlightIds: readonly number[],
 ): Continuation {
-  const [dcState, previous] = [getDcState(turn), getTransition(turn)];
+  const dcState = getDcState(turn);
+  const previous = getTransition(turn);
   const configuration = getConfiguration(turn.state);
   const findOrigin = (id: number): CarriedAction =>
     dcState.carried.get(id) ?? {
@@ -84,6 +91,8 @@ export function carryActions(
       configuration: dcState.plannedConfiguration ?? configuration,
       isAwaited: false,
     };
+
+  // The scheduler has planned without the results of these actions, so their successors are provisional (invariant 2).
   const inFlight = inFlightIds.flatMap(id => findAction(previous, id) ?? []);
   const earlierConfigurations = inFlightIds.map(id => findOrigin(id).configuration);
   const held = findHeldActions(graph.synapses, {
@@ -92,30 +101,39 @@ export function carryActions(
     earlierConfigurations,
     cib: turn.state.cib,
   });
-  const waiting = groupByCause(listActions(graph.synapses), held, inFlight);
-  const isAwaited = (id: number) => previous.abortPriority > 0 || findOrigin(id).isAwaited || waiting.has(id);
-  const open = listOpenSynapses(previous);
+
+  // The scheduler has to run after an action whose successors were held or aborted (invariant 3).
+  const heldByCause = groupByCause(listActions(graph.synapses), held, inFlight);
+  const isAwaited = (id: number) =>
+    previous.abortPriority > 0 || findOrigin(id).isAwaited || heldByCause.has(id);
+  const openSynapses = listOpenSynapses(previous);
   const carried = new Map(
-    listActions(open).map(({ id }) => [id, { ...findOrigin(id), isAwaited: isAwaited(id) }]),
+    listActions(openSynapses).map(({ id }) => [id, { ...findOrigin(id), isAwaited: isAwaited(id) }]),
   );
+
+  // One transition has the open actions and the new ones that are not held (invariant 1).
   const independent = graph.synapses.filter(({ actions }) => !actions.some(({ id }) => held.has(id)));
-  const synapses = appendSynapses(open, independent);
-  const running = getRunningActions(previous).map(({ id }) => id);
-  const begun = beginTransition({ ...graph, synapses }, putMonitorsLast, running);
+  const synapses = appendSynapses(openSynapses, independent);
+  const runningIds = getRunningActions(previous).map(({ id }) => id);
+  const transition = beginTransition({ ...graph, synapses }, putMonitorsLast, runningIds);
   assert(
-    running.every(id => carried.has(id) && findAction(begun, id) === findAction(previous, id)),
+    runningIds.every(id => carried.has(id) && findAction(transition, id) === findAction(previous, id)),
     'each running action is carried on with its id',
   );
-  const ended = inFlight.find(({ id }) => !carried.has(id) && isAwaited(id));
+
   const adopted = new Map([...dcState.adopted].filter(([, id]) => carried.has(id)));
   updateDcState(turn, { carried, adopted });
-  for (const cause of inFlight) logWaiting(turn, cause, findOrigin(cause.id), waiting.get(cause.id));
-  const reason = `${ended?.operationKey} has ended`;
-  return {
-    activeTransition:
-      ended === undefined ? begun : abortActions(begun, { priority: 0, completion: 'restart', reason }),
-    started: listActions(synapses.slice(open.length)).filter(({ kind }) => kind !== 'pseudo_event'),
-  };
+  for (const cause of inFlight) logWaiting(turn, cause, findOrigin(cause.id), heldByCause.get(cause.id));
+
+  const started = listActions(synapses.slice(openSynapses.length)).filter(
+    ({ kind }) => kind !== 'pseudo_event',
+  );
+  const ended = inFlight.find(({ id }) => !carried.has(id) && isAwaited(id));
+  if (ended === undefined) return { activeTransition: transition, started };
+
+  // An awaited action has ended during the scheduler run, so another run is due. The priority 0 stops no action.
+  const abort = { priority: 0, completion: 'restart', reason: `${ended.operationKey} has ended` } as const;
+  return { activeTransition: abortActions(transition, abort), started };
 }
 
 /** The held actions by the id of their cause, without those that only repeat an action in flight. */
@@ -152,6 +170,7 @@ function logWaiting(
 ): void {
   const names = [...new Set(actions.map(describeSubject))].filter(name => name !== describeSubject(cause));
   if (names.length === 0) return;
+
   const more = names.length > MAX_LOGGED_NAMES ? ` and ${names.length - MAX_LOGGED_NAMES} more` : '';
   const awaited =
     cause.resource === undefined

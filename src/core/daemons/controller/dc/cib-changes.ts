@@ -26,26 +26,36 @@ export function findCibChanges(before: XmlElement | undefined, after: XmlElement
   const changes: CibChange[] = [];
   if (before === undefined || sectionOf(before, 'configuration') !== sectionOf(after, 'configuration'))
     changes.push({ kind: 'configuration' });
-  const [oldStatus, newStatus] = [childOf(before, 'status'), child(after, 'status')];
+
+  const oldStatus = childOf(before, 'status');
+  const newStatus = child(after, 'status');
   if (newStatus === undefined) return changes;
+
   if (childOf(oldStatus, 'tickets') !== child(newStatus, 'tickets')) changes.push({ kind: 'tickets' });
-  if (
-    [RETRIES, FENCED_FAILURES].some(name => childOf(oldStatus, name) !== child(newStatus, name)) ||
-    (hasProcedureEnded(oldStatus, newStatus) &&
-      readHealingNotes(after).retries.some(retry => getHoldKind(retry) === 'procedure'))
-  )
+
+  if (concernsHealing(oldStatus, newStatus, after)) {
     changes.push({
       kind: 'healing',
       hasReleasedBrake: readHealingNotes(after).fenced.length < readHealingNotes(before).fenced.length,
       requested: listRequests(after).filter(id => !listRequests(before).includes(id)),
     });
+  }
+
   for (const [oldState, newState] of changedChildren(oldStatus, newStatus, 'node_state')) {
-    const state = newState ?? oldState;
-    const node = state && attribute(state, 'uname');
-    if (node !== undefined)
-      for (const change of findNodeChanges(node, oldState, newState)) changes.push(change);
+    const nodeState = newState ?? oldState;
+    const node = nodeState && attribute(nodeState, 'uname');
+    if (node === undefined) continue;
+    for (const change of findNodeChanges(node, oldState, newState)) changes.push(change);
   }
   return changes;
+}
+
+/** Whether the notes of `self-heal` have changed, or a procedure has ended while a retry waits for one. */
+function concernsHealing(oldStatus: MaybeElement, newStatus: XmlElement, cib: XmlElement): boolean {
+  if ([RETRIES, FENCED_FAILURES].some(name => childOf(oldStatus, name) !== child(newStatus, name)))
+    return true;
+  if (!hasProcedureEnded(oldStatus, newStatus)) return false;
+  return readHealingNotes(cib).retries.some(retry => getHoldKind(retry) === 'procedure');
 }
 
 type MaybeElement = XmlElement | undefined;
@@ -60,9 +70,11 @@ type Pair = readonly [old: MaybeElement, new: MaybeElement];
 /** Pairs of children with the same name and id that differ between two versions of an element. */
 function* changedChildren(before: MaybeElement, after: MaybeElement, name: string): Generator<Pair> {
   if (before === after) return;
+
   // After a result, nearly all children are the same at the same position.
   const listMoved = (parent: MaybeElement, other: MaybeElement) =>
     parent?.children.filter((xml, i) => xml !== other?.children[i] && xml.name === name) ?? [];
+
   const oldChildren = new Map(listMoved(before, after).map(xml => [idOf(xml), xml]));
   for (const newChild of listMoved(after, before)) {
     const oldChild = oldChildren.get(idOf(newChild));
@@ -80,6 +92,7 @@ const hasProcedureEnded = (before: MaybeElement, after: XmlElement): boolean =>
 function* findNodeChanges(node: string, before: MaybeElement, after: MaybeElement): Generator<CibChange> {
   if (childOf(before, 'transient_attributes') !== childOf(after, 'transient_attributes'))
     yield { kind: 'attributes', node };
+
   const resources = changedChildren(findHistoryElement(before), findHistoryElement(after), 'lrm_resource');
   for (const [old, present] of resources) {
     if (present !== undefined) yield* findResults(node, old, present);
@@ -96,6 +109,8 @@ function* findResults(node: string, before: MaybeElement, after: XmlElement): Ge
       if (old && isLastFailure(old)) yield { kind: 'failure-deleted', node, resource: idOf(after) ?? '' };
       continue;
     }
+
+    // A node writes the whole history of a resource, also its unchanged results.
     const identity = resultIdentity(record);
     if (identities.has(identity) || (old && resultIdentity(old) === identity)) continue;
     identities.add(identity);

@@ -33,17 +33,21 @@ export function writeClusterProperties(turn: Turn, cib: XmlElement): void {
     ['dc-version', `${PACEMAKER_VERSION} (${BUILD})`],
     ['cluster-infrastructure', clusterInfrastructure],
   ]);
+
   // An administrator can give the cluster another name than Corosync has.
   if (clusterName !== undefined && !names.has('cluster-name')) properties.set('cluster-name', clusterName);
+
   const added = [...properties]
     .filter(([name]) => !names.has(name))
     .map(([name, value]) => element('nvpair', { id: `${BOOTSTRAP_SET}-${name}`, name, value }));
+
   // One set at a time, since the set of the tools can be in the list twice.
   const changed = [
     ...sets.map(set => createSet(idOf(set), listCorrections(set, properties))),
     createSet(BOOTSTRAP_SET, added),
   ].find(({ children }) => children.length > 0);
   if (changed === undefined) return;
+
   const input = element('crm_config', {}, [changed]);
   writeClusterState(turn, { operation: 'modify', section: 'crm_config', input, allowCreate: true });
 }

@@ -99,7 +99,7 @@ export interface Join {
   readonly probation?: { readonly until: Instant; readonly limit: Instant } | undefined;
 }
 
-interface FencingRequest {
+export interface FencingRequest {
   readonly target: NodeName;
   readonly action: 'on' | 'off' | 'reboot';
   /** Id of the fencing action. It is running until the answer, so each new transition carries it on. */

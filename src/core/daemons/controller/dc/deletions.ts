@@ -1,4 +1,9 @@
-/** The DC supervises the stops before a deletion, whose client can die: see `core/cib/deletion-request.ts`. */
+/**
+ * The DC supervises the stops before a deletion, whose client can die: see `core/cib/deletion-request.ts`.
+ *
+ * Before a client deletes running resources, it adds a request to the configuration. That stops them by `target-role`, and gives
+ * the resources that depend on them a shield: these are unmanaged, so that they continue.
+ */
 import { addDuration, earliest, type Instant, seconds } from '../../../base/time.ts';
 import {
   createOwnerLookup,
@@ -40,15 +45,20 @@ export function endUnsafeShields(turn: Turn, graph: TransitionGraph): boolean {
   if (cib === undefined) return false;
   const requests = listDeletionRequests(cib);
   const shielded = requests.flatMap(request => request.shielded);
+
+  // Shields that have ended stay so until their requests are gone. The next deletion has its shields again.
   const { ignoresShields } = getDcState(turn);
   if (ignoresShields && shielded.length === 0) updateDcState(turn, { ignoresShields: false });
   if (ignoresShields || shielded.length === 0) return false;
+
+  // The client has planned for one situation of the cluster, and for the stops of these resources.
   const foreseen = new Set(requests.flatMap(({ stopped, affected }) => [...stopped, ...affected]));
   const actions = graph.synapses.flatMap(synapse => synapse.actions);
   const isSafe =
     requests.every(({ situation }) => situation === digestSituation(cib)) &&
     listOwners(cib, actions, ENDING_OPERATIONS).every(id => foreseen.has(id));
   if (isSafe) return false;
+
   log(turn, 'notice', `deletion: the cluster has other work, so it manages ${shielded.join(', ')} again`);
   updateDcState(turn, { ignoresShields: true });
   return true;
@@ -58,27 +68,40 @@ export function endUnsafeShields(turn: Turn, graph: TransitionGraph): boolean {
 export const dropEndedShields = (turn: Turn): XmlElement =>
   getDcState(turn).ignoresShields ? withoutOverrides(getCib(turn), 'is-managed') : getCib(turn);
 
-/** `actions` are those of a transition for the present configuration. */
+/**
+ * Takes back the requests whose client has not gone on after the stops. Otherwise its resources would stay stopped or
+ * unmanaged for ever. `actions` are those of a transition for the present configuration.
+ */
 export function endAbandonedDeletions(turn: Turn, actions: readonly GraphAction[]): void {
-  const [{ cib }, { deletionDeadlines }, { now }] = [turn.state, getDcState(turn), turn.env];
+  const { cib } = turn.state;
+  const { deletionDeadlines } = getDcState(turn);
+  const { now } = turn.env;
   if (cib === undefined) return;
   const requests = listDeletionRequests(cib);
   if (requests.length === 0 && deletionDeadlines === undefined) return;
-  const busy = new Set(listOwners(cib, actions, [...ENDING_OPERATIONS, 'start', 'promote']));
+
+  const busyResources = new Set(listOwners(cib, actions, [...ENDING_OPERATIONS, 'start', 'promote']));
   const deadlines = new Map<string, Instant>();
-  let changed = cib;
+  let changedCib = cib;
   for (const { key, stopped, affected } of requests) {
-    if ([...stopped, ...affected].some(id => busy.has(id))) continue;
+    // The time of the client begins when the cluster has done its part.
+    if ([...stopped, ...affected].some(id => busyResources.has(id))) continue;
+
     const deadline = deletionDeadlines?.get(key) ?? addDuration(now, CLIENT_TIMEOUT);
-    if (stopped.length === 0) changed = withoutDeletionRequests(changed, key);
-    else if (deadline > now) deadlines.set(key, deadline);
-    else {
+    if (stopped.length === 0) {
+      // The stops are withdrawn and their resources have started, so the shields can end.
+      changedCib = withoutDeletionRequests(changedCib, key);
+    } else if (deadline > now) {
+      deadlines.set(key, deadline);
+    } else {
+      // The shields stay for now: without them, the resources that depend on the stopped ones would stop.
       log(turn, 'warning', `deletion: no client has deleted ${stopped.join(', ')}, so the stop is withdrawn`);
-      changed = withoutOverrides(changed, 'target-role', key);
+      changedCib = withoutOverrides(changedCib, 'target-role', key);
     }
   }
-  writeChange(turn, changed);
-  const retryAt = changed === cib ? undefined : addDuration(now, RETRY_DELAY);
+  writeChange(turn, changedCib);
+
+  const retryAt = changedCib === cib ? undefined : addDuration(now, RETRY_DELAY);
   updateDcState(turn, {
     deletionDeadlines: deadlines.size > 0 ? deadlines : undefined,
     recheckAt: earliest(getDcState(turn).recheckAt, retryAt, ...deadlines.values()),

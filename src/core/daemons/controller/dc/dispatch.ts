@@ -38,7 +38,7 @@ import { endRecall, findQueuePlaces, findRecipient, isQueued, recordQueuedOrders
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
-/** For actions without `CRM_meta_timeout`. */
+/** The timeout of an action without `CRM_meta_timeout`. */
 const DEFAULT_TIMEOUT = 20_000;
 const DEFAULT_CLUSTER_DELAY = 60_000;
 
@@ -47,18 +47,23 @@ interface Orders {
   readonly queued: QueuedOrder[];
 }
 
-/** The actions already count as running. All orders for a node share one message. */
+/** Sends the actions, which already count as running. All orders for a node share one message. */
 export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): void {
   if (actions.length === 0) return;
   const { index } = getTransition(turn);
   const messages = new Map<NodeName, Orders>();
   assertCurrentCib(turn.state);
+
   for (const action of actions) {
     assertDispatch(turn.state, action);
+
+    // A second order would make the executor run this delayed monitor at once.
     if (isWaitingForFirstRun(turn.state.cib, action)) {
       completeAction(turn, action.id, { failed: false });
       continue;
     }
+
+    // Fencings, shutdowns and changes of the history are no orders.
     const node = findRecipient(turn.state, action);
     const order = action.kind === 'rsc_op' ? createOrder(turn, action) : undefined;
     if (order === undefined || node === undefined) {
@@ -67,6 +72,8 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
       dispatchOtherAction(turn, action);
       continue;
     }
+
+    // A queued action gets more time, because it may wait for its start and for the results of others.
     const place = isQueued(turn.state, action) ? findQueuePlaces(index).get(action.id) : undefined;
     const message = messages.get(node) ?? { orders: [], queued: [] };
     messages.set(node, message);
@@ -86,11 +93,14 @@ function sendOrders(turn: Turn, messages: Map<NodeName, Orders>): void {
 }
 
 function dispatchOtherAction(turn: Turn, action: GraphAction): void {
-  const failed = action.kind === 'rsc_op';
-  if (failed)
+  if (action.kind === 'rsc_op') {
     log(turn, 'err', `${action.operationKey} cannot run: the transition names no node or no resource for it`);
+    completeAction(turn, action.id, { failed: true });
+    return;
+  }
+
   const isRunning = action.kind === 'crm_event' && startClusterAction(turn, action);
-  if (!isRunning) completeAction(turn, action.id, { failed });
+  if (!isRunning) completeAction(turn, action.id, { failed: false });
 }
 
 function createOrder(turn: Turn, action: GraphAction): ResourceOrder | undefined {
@@ -108,16 +118,19 @@ function createOrder(turn: Turn, action: GraphAction): ResourceOrder | undefined
 
 type Returned = Extract<ControllerMessage, { readonly kind: 'lrm_returned' }>;
 
+/** A node has returned queued orders that it has not started. Their actions are waiting again. */
 export function handleReturnedOrders(turn: Turn, from: NodeName, returned: Returned): void {
   if (returned.isRecalled) endRecall(turn, from);
   const { dcState } = turn.state;
   const activeTransition = dcState?.activeTransition;
   if (dcState === undefined || activeTransition === undefined) return;
+
   const ids = returned.transitionKeys.flatMap(key => findRunningAction(dcState, key)?.id ?? []);
   updateDcState(turn, {
     activeTransition: returnActions(activeTransition, ids),
     actionDeadlines: ids.reduce(withoutEntry, dcState.actionDeadlines),
   });
+
   // Their own transition may have been aborted.
   if (ids.some(id => dcState.carried.has(id)))
     requestTransition(turn, `${from} has returned carried actions`);
@@ -135,40 +148,50 @@ const transitionKeyOf = (turn: Turn, action: GraphAction): string =>
 export function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0): void {
   const setting = getTransition(turn).graph.settings['cluster-delay'];
   const clusterDelay = parseInterval(setting ?? '') ?? DEFAULT_CLUSTER_DELAY;
+
   const timeout = extendTimeout(
     action.operation,
     Number(getActionAttribute(action, 'CRM_meta_timeout')) || DEFAULT_TIMEOUT,
     findExecutorOptions(turn.state.executorOptions.table, action.resource?.id ?? ''),
   );
   const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay')) || 0;
+
   const start = addDuration(turn.env.now, milliseconds(queueTime));
   const deadline = addDuration(start, milliseconds(timeout + startDelay + clusterDelay));
   updateDcState(turn, { actionDeadlines: withEntry(getDcState(turn).actionDeadlines, action.id, deadline) });
 }
 
-/** Returns whether the action is still running. */
+/** Starts an action that runs no agent of a resource. Returns whether it is still running. */
 function startClusterAction(turn: Turn, action: GraphAction): boolean {
   const node = nodeName(action.node?.name ?? '');
   const resource = action.node && action.resource && resourceId(action.resource.id);
+
   switch (action.operation) {
     case 'stonith':
       requestFencing(turn, action);
       return true;
+
     case 'do_shutdown':
+      // A node that has left needs no order.
       if (!turn.state.view.peers.has(node)) return false;
-      // The action ends when the node has left the cluster.
+
+      // The order is sent when the CIB expects the node to be down. The action ends when the node has left the cluster.
       setActionDeadline(turn, action);
       updateDcState(turn, { shutdownOrders: withEntry(getDcState(turn).shutdownOrders, node, 'unsent') });
       return true;
+
     case 'clear_failcount':
       if (resource === undefined) return false;
       clearFailCounts(turn, { resource, node });
+
       // Without its failure, a deleted resource would count as running. Its whole history is deleted after the stop.
       if (hasOpenStop(getTransition(turn), action) && !isConfigured(turn.state.cib, resource)) return false;
       sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource });
       return false;
+
     case 'lrm_delete': {
       if (resource === undefined) return false;
+
       // A peer deletes the resource from its own history; for other nodes the DC deletes it from the CIB.
       const transitionKey = transitionKeyOf(turn, action);
       const isSent = sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource, transitionKey });
@@ -176,6 +199,7 @@ function startClusterAction(turn: Turn, action: GraphAction): boolean {
       else deleteClusterState(turn, xpathOfResource(action.node?.uuid ?? '', resource));
       return isSent;
     }
+
     default:
       // Pacemaker has no others. An action of a later release must not block the rest of the transition.
       log(turn, 'warning', `skipping unknown cluster action ${action.operation}`);

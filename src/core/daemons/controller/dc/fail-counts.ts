@@ -61,7 +61,10 @@ export const listServedNodes = ({ cib, view }: ControllerState, peer: NodeName):
   ),
 ];
 
-/** `ignored`: sets `last-failure` only (`on-fail=ignore`). Returns whether the failure counts. */
+/**
+ * Sends a failure to the attribute managers.
+ * `ignored`: sets `last-failure` only (`on-fail=ignore`). Returns whether the failure counts.
+ */
 export function countFailure(
   turn: Turn,
   node: NodeName,
@@ -72,17 +75,21 @@ export function countFailure(
   const parsed = parseOperationKey(operationKey);
   if (parsed === undefined) return false;
   const { resource, operation, interval } = parsed;
-  // Failures by `crm_resource --fail` count for all operations.
+
+  // The failure of a probe or a notification does not count. Failures by `crm_resource --fail` count for all operations.
   const isReportedByTool = parseTransitionKey(record.transitionKey)?.transition === OUTSIDE_TRANSITION;
-  // The failure of a probe or a notification does not count.
   if (interval === 0 && !COUNTED_OPERATIONS.includes(operation) && !isReportedByTool) return false;
+
+  // An infinite count keeps the resource away from this node.
   const isFatal = operation === 'stop' || (operation === 'start' && turn.state.options.startFailureIsFatal);
   const count = isFatal ? 'INFINITY' : 'value++';
+
   log(turn, 'info', `${operationKey} failed on ${node}`);
   const failure = {
     kind: 'failure',
     node,
     operation: `${resource}#${operation}_${interval}`,
+    // The attribute managers count each id once (invariant 1).
     failureId: resultIdentity(record),
     // Not before the time in the history, even if that node's clock is ahead.
     epochSeconds: Math.max(epochSeconds(turn), record.lastChange ?? 0),

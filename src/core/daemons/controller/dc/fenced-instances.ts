@@ -22,11 +22,12 @@ export function addFencedNode(turn: Turn, node: string): void {
     const isPromoted = mayHaveRole('promoted', records);
     return mayBeActive(records) ? { resource: idOf(history) ?? '', node, isPromoted } : [];
   });
+
   const others = dcState?.fencedInstances.filter(instance => instance.node !== node) ?? [];
   if (added.length > 0) updateDcState(turn, { fencedInstances: [...others, ...added] });
 }
 
-/** For the actions of a new graph, also the held ones. */
+/** Keeps the instances that a new graph announces. Its held actions count, too. */
 export const keepPlannedInstances = (turn: Turn, actions: readonly GraphAction[]): void =>
   filterInstances(turn, instance => actions.some(action => announces(action, instance)));
 
@@ -40,6 +41,7 @@ function filterInstances(turn: Turn, isKept: (instance: FencedInstance) => boole
 
 function announces(action: GraphAction, { resource, node }: FencedInstance): boolean {
   if (action.operation !== 'notify' || !action.operationKey.endsWith('_post_notify_stop_0')) return false;
+
   const [resources, nodes] = ['resource', 'uname'].map(name =>
     getActionAttribute(action, `CRM_meta_notify_stop_${name}`)?.split(' '),
   );

@@ -31,6 +31,7 @@ export function countFencingFailure(turn: Turn, target: NodeName, refusal: Fenci
   const count = (earlier?.count ?? 0) + 1;
   const needsPause = count >= state.options.maxFencingAttempts || refusal === 'no-device';
   const pause = needsPause ? findNextPause(turn, earlier) : NO_PAUSE;
+
   const failures: FencingFailures = {
     incarnation: readIncarnation(state.cib, target),
     count,
@@ -43,6 +44,7 @@ export function countFencingFailure(turn: Turn, target: NodeName, refusal: Fenci
   return failures;
 }
 
+/** The failures of an earlier incarnation, and old ones, do not count. */
 function findPresentFailures({ state, env }: Turn, target: NodeName): FencingFailures | undefined {
   const failures = state.fencingFailures.get(target);
   if (failures?.incarnation !== readIncarnation(state.cib, target)) return undefined;
@@ -60,9 +62,11 @@ function doublePause({ options }: ControllerState, pause: Duration): Duration {
   return milliseconds(Math.min(Math.max(2 * pause, FIRST_PAUSE), longest));
 }
 
+/** A silent device has answered again, which shortens the pause (invariant 2). */
 export function handleDeviceAnswer(turn: Turn, target: NodeName): void {
   const failures = turn.state.fencingFailures.get(target);
   if (failures?.retryAt === undefined) return;
+
   const { failedAt, shortestPause } = failures;
   const retryAt = addDuration(failedAt, shortestPause);
   if (retryAt >= failures.retryAt) return;
@@ -74,6 +78,8 @@ export function retryDueFencings(turn: Turn): void {
   for (const [target, failures] of turn.state.fencingFailures) {
     if (failures.retryAt === undefined || failures.retryAt > turn.env.now) continue;
     setFailures(turn, target, { ...failures, retryAt: undefined });
+
+    // A pending request is the next attempt already.
     const requests = [...(turn.state.dcState?.fencingRequests.values() ?? [])];
     if (!requests.some(request => request.target === target))
       requestTransition(turn, `the next attempt to fence ${target} is due`);

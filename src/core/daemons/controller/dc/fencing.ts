@@ -31,6 +31,7 @@ import {
   updateDcState,
   writeNodeAttribute,
 } from '../turn.ts';
+import type { FencingRequest } from './dc-state.ts';
 import { addFencedNode } from './fenced-instances.ts';
 import { clearFencingFailures, countFencingFailure } from './fencing-retries.ts';
 import { recheckAfterFencing } from './healing.ts';
@@ -44,15 +45,18 @@ const FENCER_TIMEOUT_FACTOR = 20;
 export function requestFencing(turn: Turn, action: GraphAction): void {
   if (action.node === undefined) return;
   const { nextRequest: request } = turn.state;
+  updateState(turn, { nextRequest: request + 1 });
+
   const fencing = { target: nodeName(action.node.name), action: getFencingAction(action) };
   const { settings } = getTransition(turn).graph;
-  const timeout =
-    parseInterval(settings['fencing-timeout'] ?? settings['stonith-timeout'] ?? '') || DEFAULT_TIMEOUT;
+  const timeoutText = settings['fencing-timeout'] ?? settings['stonith-timeout'] ?? '';
+  const timeout = parseInterval(timeoutText) || DEFAULT_TIMEOUT;
   const delay = seconds(Number(getActionAttribute(action, 'CRM_meta_priority_fencing_delay') ?? 0) || 0);
-  updateState(turn, { nextRequest: request + 1 });
+
   const deadline = addDuration(turn.env.now, milliseconds(timeout * FENCER_TIMEOUT_FACTOR + delay));
   const entry = { ...fencing, actionId: action.id, deadline };
   updateDcState(turn, { fencingRequests: withEntry(getDcState(turn).fencingRequests, request, entry) });
+
   log(turn, 'info', `requesting fencing of ${fencing.target} (${fencing.action})`);
   const body = { kind: 'fence', request, ...fencing, timeout: milliseconds(timeout) } as const;
   turn.effects.push({ kind: 'send-to-fencer', body: delay > 0 ? { ...body, delay } : body });
@@ -60,31 +64,44 @@ export function requestFencing(turn: Turn, action: GraphAction): void {
 
 /** Handles the fencer's answer to a request of this DC. */
 export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
+  // The request can have timed out, or be from a DC term that has ended.
   const { dcState } = turn.state;
   const request = dcState?.fencingRequests.get(outcome.request);
   if (dcState === undefined || request === undefined) return;
   const { target, actionId } = request;
   updateDcState(turn, { fencingRequests: withoutEntry(dcState.fencingRequests, outcome.request) });
-  // After a failure, the actions that wait for the fencing do not run: the services of the target stay down.
+
+  // After a failure, the actions that wait for the fencing do not run: the services of the target stay down (invariant 1).
   completeAction(turn, actionId, { failed: !outcome.ok });
-  if (outcome.ok) {
-    clearFencingFailures(turn, target);
-    if (request.action === 'on') recordUnfencedNode(turn, target, findAction(getTransition(turn), actionId));
-    else updateDcState(turn, { fencedNodes: new Set(dcState.fencedNodes).add(target) });
+  if (!outcome.ok) {
+    planNextAttempt(turn, request, outcome);
     return;
   }
-  const level = outcome.refusal === 'timeout' ? 'warning' : 'info';
-  log(turn, level, `fencing of ${target} failed: ${outcome.message}`);
-  const { count, pause, retryAt } = countFencingFailure(turn, target, outcome.refusal);
+
+  clearFencingFailures(turn, target);
+  if (request.action === 'on') recordUnfencedNode(turn, target, findAction(getTransition(turn), actionId));
+  else updateDcState(turn, { fencedNodes: new Set(dcState.fencedNodes).add(target) });
+}
+
+/** Repeats a failed fencing at once, or after a pause (invariant 2). */
+function planNextAttempt(
+  turn: Turn,
+  { target, action }: FencingRequest,
+  { refusal, message }: Extract<FenceOutcome, { readonly ok: false }>,
+): void {
+  log(turn, refusal === 'timeout' ? 'warning' : 'info', `fencing of ${target} failed: ${message}`);
+  const { count, pause, retryAt } = countFencingFailure(turn, target, refusal);
   if (retryAt === undefined) {
     requestTransition(turn, `fencing of ${target} failed`);
     return;
   }
-  // Another transition would only try the same fencing again.
-  const verb = request.action === 'on' ? 'unfence' : 'fence';
+
+  // Another transition would only try the same fencing again. `retryDueFencings` requests one after the pause.
+  const verb = action === 'on' ? 'unfence' : 'fence';
   log(turn, 'err', `cannot ${verb} ${target}: next attempt in ${pause / 1000} s`);
   abortTransition(turn, { priority: INFINITE_PRIORITY, completion: 'wait', reason: 'fencing is impossible' });
-  // The fencer of a peer may be about to register its device.
+
+  // This pause is for a missing device, which the fencer of a peer may be about to register.
   if (count < turn.state.options.maxFencingAttempts) requestFollowUp(turn);
 }
 
@@ -112,37 +129,43 @@ function recordUnfencedNode(turn: Turn, target: NodeName, action: GraphAction | 
 /** Handles the end of any fencing in the cluster. For a request of this DC, `handleFencingOutcome` is called afterwards. */
 export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
   const { target, action, ok, origin, targetIncarnation: incarnation, isManual } = event;
-  // The DC counts the outcomes of its requests. After a success of an administrator, it may still need its own attempt.
+
+  // Any other node counts the failures of the DC's requests, so that it continues their pauses as the next DC.
+  // After a success of an administrator, the DC may still need its own attempt.
   if (event.client === CONTROLLER_CLIENT && turn.state.dcState === undefined) {
     if (ok) clearFencingFailures(turn, target);
     else countFencingFailure(turn, target, event.failure?.refusal ?? 'failed');
   }
-  // Only a success that names an incarnation proves that services have ended.
+
+  // Only a success that names an incarnation proves that services have ended (invariant 1).
   if (!ok || action === 'on' || incarnation === undefined) return;
+
   if (target === turn.env.node.name) {
     // A result for an earlier boot is no news. In this boot, other nodes may already run the services of this one.
     if (isSameBoot(incarnation, turn.env.host.incarnation)) handleOwnFencing(turn, origin);
     return;
   }
-  const { dcState, unrecordedFencings } = turn.state;
+
+  // The target has rebooted, and may have started services before this late result (invariant 1).
   if (incarnation !== findLastIncarnation(turn.state, target)) {
-    // The target has rebooted, and may have started services before this late result.
     requestTransition(turn, `${target} may have joined again during its fencing`);
     return;
   }
+
+  // Every peer keeps the result until the CIB has it, since the DC may end first.
+  const { dcState, unrecordedFencings } = turn.state;
   updateState(turn, {
     unrecordedFencings: withEntry(unrecordedFencings, target, { incarnation, isManual }),
   });
-  // Every peer keeps the result until the CIB has it, since the DC may end first. A request of the DC continues its own
-  // transition.
-  const isRequested = [...(dcState?.fencingRequests.values() ?? [])].some(
-    request => request.target === target,
-  );
-  if (isRequested) {
+
+  // A request of the DC continues its own transition. Any other fencing needs a new one, which recovers the services.
+  const requests = [...(dcState?.fencingRequests.values() ?? [])];
+  if (requests.some(request => request.target === target)) {
     addFencedNode(turn, target);
     recheckAfterFencing(turn);
-  } else if (!isRecordedAsFenced(findNodeState(turn.state.cib, target)))
+  } else if (!isRecordedAsFenced(findNodeState(turn.state.cib, target))) {
     requestTransition(turn, `${target} was fenced`);
+  }
 }
 
 /** The DC has the incarnation of a node a moment before the CIB. */
@@ -157,7 +180,10 @@ const isRecordedAsFenced = (nodeState: XmlElement | undefined): boolean =>
 /** Drops the fencings that the CIB shows, and those whose target has joined with another incarnation. */
 export function dropSettledFencings(turn: Turn): void {
   const { unrecordedFencings, cib, cibAgreed, isRingChanging } = turn.state;
+
+  // Meanwhile the CIB of another node can replace this one, with the record of the fencing.
   if (unrecordedFencings.size === 0 || !cibAgreed || isRingChanging) return;
+
   const remaining = [...unrecordedFencings].filter(([target, { incarnation, isManual }]) => {
     const nodeState = findNodeState(cib, target);
     const needsConfirmation = isManual && nodeState !== undefined && !isRemoteState(nodeState);

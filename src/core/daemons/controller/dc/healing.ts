@@ -47,36 +47,43 @@ export function markOutdatedPeers({ state, env }: Turn, cib: XmlElement): XmlEle
 }
 
 export function takeHealingStep(turn: Turn, { notes, clearings }: HealingStep): void {
-  for (const input of formatHealingNotes(notes)) {
-    const present = findNotesElement(turn.state.cib, input.name);
-    const xpath = `/cib/status/${input.name}`;
-    if (input.children.length === 0) {
-      if (present !== undefined) deleteClusterState(turn, xpath);
-    } else if (present === undefined) {
-      writeClusterState(turn, {
-        operation: 'modify',
-        section: 'status',
-        input: element('status', {}, [input]),
-        allowCreate: true,
-      });
-    } else if (!isEqualTree(present, input)) writeClusterState(turn, { operation: 'replace', xpath, input });
-  }
+  for (const input of formatHealingNotes(notes)) writeNotes(turn, input);
+
   for (const clearing of clearings) {
-    const [resource, node] = [resourceId(clearing.resource), nodeName(clearing.node)];
+    const resource = resourceId(clearing.resource);
+    const node = nodeName(clearing.node);
     log(turn, 'info', `self-heal: clearing the failures of ${resource} on ${node}`);
     sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource });
     if (!clearing.keepsCount) clearFailCounts(turn, { resource, node });
   }
+
+  // Between several clearings, the scheduler would plan for a state that was not rehearsed (invariant 3).
   if (clearings.length < 2) return;
   const places = clearings.filter(({ keepsCount }) => !keepsCount);
   updateDcState(turn, { awaitedClearings: { places, until: addDuration(turn.env.now, CLEARING_TIMEOUT) } });
   confirmClearings(turn);
 }
 
+/** Writes one kind of notes if it has changed. Actions and the scheduler wait for each write of the cluster state (invariant 2). */
+function writeNotes(turn: Turn, input: XmlElement): void {
+  const present = findNotesElement(turn.state.cib, input.name);
+  const xpath = `/cib/status/${input.name}`;
+
+  if (input.children.length === 0) {
+    if (present !== undefined) deleteClusterState(turn, xpath);
+  } else if (present === undefined) {
+    const status = element('status', {}, [input]);
+    writeClusterState(turn, { operation: 'modify', section: 'status', input: status, allowCreate: true });
+  } else if (!isEqualTree(present, input)) {
+    writeClusterState(turn, { operation: 'replace', xpath, input });
+  }
+}
+
 /** Called when attributes have changed in the CIB. */
 export function confirmClearings(turn: Turn): void {
   const { cib, dcState } = turn.state;
   if (cib === undefined || dcState?.awaitedClearings === undefined) return;
+
   const hasCount = ({ resource, node }: Place): boolean => {
     const state = findNodeState(cib, node);
     const sets = (state && child(state, 'transient_attributes'))?.children ?? [];
@@ -87,17 +94,21 @@ export function confirmClearings(turn: Turn): void {
   if (!dcState.awaitedClearings.places.some(hasCount)) updateDcState(turn, { awaitedClearings: undefined });
 }
 
-/** The running transition continues. A change during a scheduler run is that of an administrator. */
+/** Lets the scheduler read the changed notes, without an abort if possible. */
 export function handleChangedNotes(
   turn: Turn,
   { hasReleasedBrake, requested }: Extract<CibChange, { readonly kind: 'healing' }>,
 ): void {
-  // Notes that are on their way to the CIB lack these requests, and will replace them.
+  // Notes whose write is pending lack these requests, and will replace them.
   if (isWriting(turn.state, 'cluster-state'))
     for (const id of requested) writeClusterState(turn, createRetryRequest(id));
+
   const { computing, activeTransition } = getDcState(turn);
   // After `multiple-active=stop_only`, a further run would start the resource.
   if (activeTransition?.graph.isFinal) return;
+
+  // A change during a scheduler run is that of an administrator, and outdates the step of that run (invariant 1).
+  // Otherwise the running transition continues, unless a brake was released.
   if (computing !== undefined || activeTransition === undefined || hasReleasedBrake)
     requestTransition(turn, 'the notes of self-heal changed');
   else updateDcState(turn, { recheckAt: turn.env.now });
@@ -107,6 +118,7 @@ export function handleChangedNotes(
 export function recheckAfterFencing(turn: Turn): void {
   const { retries } = readHealingNotes(turn.state.cib);
   if (retries.some(hasDelayedStart)) requestTransition(turn, 'an attempt needs new probes before its start');
+
   if (!retries.some(retry => getHoldKind(retry) === 'fencing')) return;
   const due = addDuration(turn.env.now, RECHECK_AFTER_FENCING);
   updateDcState(turn, { recheckAt: earliest(getDcState(turn).recheckAt, due) });

@@ -35,18 +35,22 @@ const MIN_JOIN_TIME = seconds(1);
 export function offerJoin(turn: Turn, peers: readonly NodeName[]): void {
   const { dcState } = turn.state;
   if (dcState === undefined || peers.length === 0) return;
+
   const id = dcState.lastJoinId + 1;
   const joins = new Map(dcState.joins);
   const joinLimits = new Map(turn.state.joinLimits);
   for (const name of peers) {
     joins.set(name, { id, phase: 'offered', awaitedUntil: findEndOfWait(turn, name) });
+    // A further offer does not renew the limit (invariant 3).
     if (!joinLimits.has(name)) joinLimits.set(name, addDuration(turn.env.now, turn.state.options.joinLimit));
   }
   updateState(turn, { joinLimits });
   updateDcState(turn, { lastJoinId: id, joins });
+
   for (const name of peers) send(turn, name, { kind: 'join_offer', join: id, featureSet: FEATURE_SET });
 }
 
+/** The scheduler does not wait for an overdue node: each of its attempts to join would delay its fencing. */
 const findEndOfWait = ({ state, env }: Turn, name: NodeName): Instant | undefined =>
   isOverdue(state, name) ? undefined : addDuration(env.now, JOIN_WAIT);
 
@@ -59,6 +63,7 @@ export const markOverdue = (turn: Turn, name: NodeName): void =>
 export function handleJoinAnnounce(turn: Turn, from: NodeName): void {
   const { dcState, view } = turn.state;
   if (dcState === undefined || !view.peers.has(from)) return;
+
   // An earlier offer has not reached the peer, or its join has ended by an election or by the loss of its executor.
   if (dcState.joins.get(from)?.phase !== 'refused') offerJoin(turn, [from]);
 }
@@ -68,27 +73,37 @@ type Message<Kind extends ControllerMessage['kind']> = Extract<ControllerMessage
 export function handleJoinRequest(turn: Turn, from: NodeName, message: Message<'join_request'>): void {
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'offered') return;
+
+  // The oldest feature set wins the election, so a node with an older one may not support the orders of this DC (invariant
+  // 2).
   const { featureSet } = message;
   const hasSameMajor = featureSet.split('.')[0] === FEATURE_SET.split('.')[0];
   if (hasSameMajor && compareFeatureSets(featureSet, FEATURE_SET) >= 0) {
     setJoin(turn, from, { ...join, phase: 'integrated' });
     return;
   }
+
   const reason = `feature set ${featureSet} is incompatible with ${FEATURE_SET}`;
   log(turn, 'err', `refusing the join of ${from}: ${reason}`);
   setJoin(turn, from, { id: join.id, phase: 'refused' });
   send(turn, from, { kind: 'join_ack_nack', join: join.id, accepted: false, reason });
 }
 
+/** From now on the CIB has the history of the node, and the node gets orders. */
 export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'join_confirm'>): void {
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
+
+  // The join limit ends, but `continueLimitsOfShortJoins` restores it if the join does not last (invariant 3).
   const limit = turn.state.joinLimits.get(from);
   const probation =
     typeof limit === 'number' ? { until: addDuration(turn.env.now, MIN_JOIN_TIME), limit } : undefined;
   setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation: message.incarnation, probation });
   updateState(turn, { joinLimits: withoutEntry(turn.state.joinLimits, from) });
+
+  // The scheduler no longer waits for this join, so it may have run without the node.
   if (join.awaitedUntil === undefined) requestTransition(turn, `${from} has joined`);
+
   countRecordedFailures(turn, from);
   clearFencingFailures(turn, from);
   replaceRunningActions(turn, from, message.running);
@@ -113,6 +128,7 @@ export function continueLimitsOfShortJoins(turn: Turn, departed: readonly NodeNa
   for (const name of departed) {
     const probation = joins.get(name)?.probation;
     if (probation === undefined || probation.until <= turn.env.now) continue;
+
     const hasCrashed = turn.state.view.members.has(name) && !shutdownOrders.has(name);
     if (hasCrashed)
       updateState(turn, { joinLimits: new Map(turn.state.joinLimits).set(name, probation.limit) });
@@ -129,22 +145,29 @@ export function deleteJoins(turn: Turn, nodes: readonly NodeName[]): void {
 export function continueJoins(turn: Turn): boolean {
   const { now } = turn.env;
   for (const [name, join] of getDcState(turn).joins) {
-    if (join.phase !== 'integrated') {
+    const isRequested = join.phase === 'integrated';
+    if (!isRequested) {
       // A slow node must not delay the recovery on the others for longer. It gets no action until it has joined.
-      if (join.awaitedUntil !== undefined && join.awaitedUntil <= now)
-        setJoin(turn, name, { ...join, awaitedUntil: undefined });
+      const isWaitOver = join.awaitedUntil !== undefined && join.awaitedUntil <= now;
+      if (isWaitOver) setJoin(turn, name, { ...join, awaitedUntil: undefined });
     } else if (isBeingFenced(getDcState(turn), name)) {
-      // The node must get no action now: the result of its fencing would delete the record of it.
+      // The node must get no action now: the result of its fencing would delete the record of it (invariant 1).
       if (!join.isDeferred) setJoin(turn, name, { id: join.id, phase: 'integrated', isDeferred: true });
-    } else acceptJoin(turn, name, join);
+    } else {
+      acceptJoin(turn, name, join);
+    }
   }
+
   return [...getDcState(turn).joins.values()].some(({ awaitedUntil }) => awaitedUntil !== undefined);
 }
 
 function acceptJoin(turn: Turn, name: NodeName, { id, isDeferred }: Join): void {
   assert(!isBeingFenced(getDcState(turn), name), 'no node joins during its fencing');
+
+  // After its fencing, the scheduler waits even for an overdue node (invariant 1).
   const awaitedUntil = isDeferred ? addDuration(turn.env.now, JOIN_WAIT) : findEndOfWait(turn, name);
   if (isDeferred) resumeJoinLimits(turn, [name]);
+
   setJoin(turn, name, { id, phase: 'accepted', awaitedUntil });
   send(turn, name, { kind: 'join_ack_nack', join: id, accepted: true });
 }
@@ -156,21 +179,24 @@ export const isBeingFenced = ({ fencingRequests }: DcState, name: NodeName): boo
 export function resumeJoinLimits(turn: Turn, nodes = [...turn.state.joinLimits.keys()]): void {
   const { now } = turn.env;
   const joinLimits = new Map(turn.state.joinLimits);
-  for (const [name, limit] of joinLimits)
-    if (nodes.includes(name) && limit !== 'overdue' && limit <= now)
-      joinLimits.set(name, addDuration(now, JOIN_WAIT));
+  for (const [name, limit] of joinLimits) {
+    const hasPassed = limit !== 'overdue' && limit <= now;
+    if (hasPassed && nodes.includes(name)) joinLimits.set(name, addDuration(now, JOIN_WAIT));
+  }
   updateState(turn, { joinLimits });
 }
 
+/** Marks the members that have not joined in time as overdue, so that the scheduler has them fenced (invariant 3). */
 export function enforceJoinLimits(turn: Turn): void {
+  // No node can join without an agreed CIB.
   if (!turn.state.cibAgreed) return;
+
   for (const [name, limit] of turn.state.joinLimits) {
-    if (
-      limit === 'overdue' ||
-      !hasTimedOut(turn.env, limit) ||
-      turn.state.dcState?.joins.get(name)?.isDeferred
-    )
-      continue;
+    if (limit === 'overdue' || !hasTimedOut(turn.env, limit)) continue;
+
+    // The DC itself delays this join, until the end of a fencing (invariant 1).
+    if (turn.state.dcState?.joins.get(name)?.isDeferred) continue;
+
     const reason = `${name} has not joined within ${formatDuration(turn.state.options.joinLimit)}`;
     log(turn, 'err', `${reason}: its pacemakerd or its pacemaker-execd does not work`);
     markOverdue(turn, name);

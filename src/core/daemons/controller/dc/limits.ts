@@ -26,7 +26,10 @@ import { mayBeActiveElsewhere } from './active-elsewhere.ts';
 import { isOpen } from './carried-actions.ts';
 import { createCapacityCheck, findBatchLimit, findRecipient } from './queues.ts';
 
-/** `ready`: the CIB has the present state of the cluster, see `transitions.ts`. */
+/**
+ * Returns the checks that decide which due actions may start now.
+ * `ready`: the CIB has the present state of the cluster, see `transitions.ts`.
+ */
 export function limitsFor(state: ControllerState, transition: ActiveTransition, ready: boolean): Limits {
   const hasCapacity = createCapacityCheck(state, transition);
   return {
@@ -34,27 +37,52 @@ export function limitsFor(state: ControllerState, transition: ActiveTransition, 
     isLaneFull: (action, progress) => !ready || !hasCapacity(action, progress),
     hasRoom: (action, progress) => {
       if (!ready) return false;
+
+      // Invariant 1: a probe or a migration can still bring a resource that needs a stop.
       const node = nodeOf(action);
-      if (action.operation === 'do_shutdown') {
+      if (action.operation === 'do_shutdown')
         return !hasOpenActions(transition, node) && !hasIncomingMigration(state, node);
-      }
+
+      // Until the stop, only the failure shows that the service may have ended (invariant 4).
       if (action.operation === 'clear_failcount') return !followsStop(transition, action);
+
+      // The other limits concern the agents of resources. A fencing must not wait for them.
       if (action.kind !== 'rsc_op') return true;
-      if (node === undefined || !state.view.peers.has(node) || !hasJoined(state, node)) return false;
-      if (action.routerNode !== undefined && !hasJoined(state, findRecipient(state, action) ?? node))
-        return false;
+      if (node === undefined || !hasJoinedRecipient(state, action, node)) return false;
+
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
-      return (
-        hasCapacity(action, progress) &&
-        // After an abort no connection starts. The order is rejected, which ends it.
-        (transition.abortPriority > 0 || !waitsForConnection(state, action, progress)) &&
-        !(action.operation === 'promote' && hasOpenProbe(state, transition, action)) &&
-        !precedesFencingOfHolder(state, transition, action) &&
-        !mayBeActiveElsewhere(state, action) &&
-        !isOnUnknownNode(state, action)
-      );
+      if (!hasCapacity(action, progress)) return false;
+
+      // After an abort no connection starts. So the order is sent and rejected, which ends it.
+      const isAborted = transition.abortPriority > 0;
+      if (!isAborted && waitsForConnection(state, action, progress)) return false;
+
+      return !isUnsafeActivation(state, transition, action);
     },
   };
+}
+
+/** The CIB shows what a peer runs only after its join. The present holder of a remote node can differ from the planned `node`. */
+function hasJoinedRecipient(state: ControllerState, action: GraphAction, node: NodeName): boolean {
+  if (!state.view.peers.has(node) || !hasJoined(state, node)) return false;
+
+  const isOnRemoteNode = action.routerNode !== undefined;
+  return !isOnRemoteNode || hasJoined(state, findRecipient(state, action) ?? node);
+}
+
+/** Whether a start, promotion or migration has to wait for a proof about another node. */
+function isUnsafeActivation(
+  state: ControllerState,
+  transition: ActiveTransition,
+  action: GraphAction,
+): boolean {
+  // The probe may find another promoted instance (invariant 1).
+  if (action.operation === 'promote' && hasOpenProbe(state, transition, action)) return true;
+
+  if (precedesFencingOfHolder(state, transition, action)) return true;
+
+  // The service could run twice: beside an old copy (invariant 2), or beside one that another partition starts (invariant 3).
+  return mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action);
 }
 
 type ThrottleMessage = Extract<ControllerMessage, { readonly kind: 'throttle' }>;
@@ -67,9 +95,11 @@ export function handleLoadReport(turn: Turn, from: NodeName, { kind: _, ...repor
 function isOnUnknownNode({ view, options, quorumMembers }: ControllerState, action: GraphAction): boolean {
   // With quorum, no other partition recovers resources. The two options give that protection up.
   if (view.quorate || options.ignoresQuorum || !options.fencingEnabled) return false;
+
   // A fence device may be active on several nodes.
   if (action.resource?.class === 'stonith') return false;
   if (!['start', 'promote', 'migrate_to'].includes(action.operation)) return false;
+
   const target = getActionAttribute(action, 'CRM_meta_migrate_target');
   const node = action.operation === 'migrate_to' && target !== undefined ? nodeName(target) : nodeOf(action);
   return node !== undefined && !quorumMembers.has(node);
@@ -82,8 +112,10 @@ function precedesFencingOfHolder(
   action: GraphAction,
 ): boolean {
   if (action.operation !== 'start') return false;
+
   const { holder } = readRemoteStates(cib).get(action.resource?.id ?? '') ?? {};
   if (holder === undefined || view.members.has(holder)) return false;
+
   return transition.index.actions.some(
     ({ id, operation, node }) => operation === 'stonith' && node?.name === holder && isOpen(transition, id),
   );
@@ -99,7 +131,7 @@ const followsStop = (transition: ActiveTransition, action: GraphAction): boolean
   hasOpenStop(transition, action) &&
   !transition.graph.synapses.some(({ inputs }) => inputs.some(input => input.id === action.id));
 
-/** Of the same resource on the same node. */
+/** Whether the transition has still to stop the resource of this action on its node. */
 export const hasOpenStop = (transition: ActiveTransition, { resource, node }: GraphAction): boolean =>
   transition.index.actions.some(
     action =>
@@ -122,11 +154,13 @@ function hasOpenProbe(
   { resource }: GraphAction,
 ): boolean {
   const id = stripInstanceNumber(resource?.id ?? '');
+  const isOnReachableNode = ({ routerNode, node }: GraphAction): boolean =>
+    routerNode === undefined || readRemoteStates(cib).get(node?.name ?? '')?.isExpectedUp === true;
+
   return transition.index.actions.some(
     action =>
       isProbe(action) &&
-      (action.routerNode === undefined ||
-        readRemoteStates(cib).get(action.node?.name ?? '')?.isExpectedUp === true) &&
+      isOnReachableNode(action) &&
       stripInstanceNumber(action.resource?.id ?? '') === id &&
       isOpen(transition, action.id),
   );

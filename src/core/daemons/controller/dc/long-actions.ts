@@ -1,4 +1,9 @@
-/** When the scheduler runs although the transition has not ended: see `carried-actions.ts` for the next transition. */
+/**
+ * When the scheduler runs although the transition has not ended: see `carried-actions.ts` for the next transition.
+ *
+ * A database can need ten minutes to start, and the recovery of a web server must not wait for that. A family is a set of
+ * resources that groups, clones and constraints connect. A follow-up is a scheduler run that no change has requested.
+ */
 
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
@@ -21,11 +26,13 @@ const MAX_RUNNING_AT_FOLLOW_UP = 20;
 export function recordDispatch(turn: Turn, actions: readonly GraphAction[]): void {
   const { now } = turn.env;
   const recent = turn.state.dcState?.recentDispatches.filter(({ longAt }) => longAt > now) ?? [];
+
   // No recovery waits for the result of a retry.
   const awaited = actions.filter(
     ({ resource, node }) =>
       !(resource && node && isRetriedAt(turn.state.cib, { resource: resource.id, node: node.name })),
   );
+
   const dispatch = { ids: awaited.map(({ id }) => id), longAt: addDuration(now, LONG_ACTION) };
   updateDcState(turn, { recentDispatches: [...recent, dispatch] });
 }
@@ -33,6 +40,7 @@ export function recordDispatch(turn: Turn, actions: readonly GraphAction[]): voi
 /** From when all running actions count as long. Some of them may not have started, until their node has answered a recall. */
 export function findLongAt({ activeTransition, recentDispatches, recalls }: DcState): Instant | undefined {
   if (activeTransition === undefined) return undefined;
+
   // The last actions of a dispatch are the most likely ones to be running.
   const isRunning = (id: number) => getActionPhase(activeTransition, id) === 'running';
   const longAt = recentDispatches.findLast(({ ids }) => ids.findLast(isRunning) !== undefined)?.longAt;
@@ -45,12 +53,22 @@ export function findEarlyRun(
   transition: ActiveTransition,
   now: Instant,
 ): 'change' | 'follow-up' | undefined {
-  if ((findLongAt(dcState) ?? now) > now || transition.runningCount === 0) return undefined;
+  // Short actions are worth waiting for. Without any running action, the transition ends or stalls by itself.
+  const hasShortActions = (findLongAt(dcState) ?? now) > now;
+  if (hasShortActions || transition.runningCount === 0) return undefined;
+
+  // A recovery must not wait for the long actions.
   const { carried, recheckAt, followUps, plannedConfiguration } = dcState;
-  if (transition.completion === 'restart' || (recheckAt !== undefined && recheckAt <= now)) return 'change';
+  const isRecheckDue = recheckAt !== undefined && recheckAt <= now;
+  if (transition.completion === 'restart' || isRecheckDue) return 'change';
+
+  // The actions that were held for this one can be planned now.
   for (const [id, { isAwaited }] of carried) if (isAwaited && !isOpen(transition, id)) return 'change';
-  if (followUps >= MAX_EARLY_FOLLOW_UPS || transition.abortPriority > 0 || plannedConfiguration === undefined)
-    return undefined;
+
+  // Without a change, a family that has finished gets the follow-up that the end of the transition would bring.
+  const isAborted = transition.abortPriority > 0;
+  if (followUps >= MAX_EARLY_FOLLOW_UPS || isAborted || plannedConfiguration === undefined) return undefined;
+
   // An undisturbed transition runs as it was planned and shown to the administrator.
   if (carried.size === 0 || transition.runningCount > MAX_RUNNING_AT_FOLLOW_UP) return undefined;
   return hasFinishedFamily(plannedConfiguration)(transition) ? 'follow-up' : undefined;

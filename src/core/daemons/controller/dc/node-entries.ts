@@ -22,34 +22,35 @@ const overlaps = (left: NodeEntry, right: NodeEntry): boolean =>
 const isEqual = (left: NodeEntry, right: NodeEntry): boolean =>
   left.id === right.id && left.name === right.name;
 
-/** Returns whether anything had to be written. */
+/** Adds, renames and deletes the entries of nodes. Returns whether anything had to be written. */
 export function writeNodeEntries(turn: Turn, cib: XmlElement): boolean {
   const { view, dcState } = turn.state;
-  const [entries, states] = [listClusterNodes(cib), listNodeStates(cib)];
+  const entries = listClusterNodes(cib);
   const members = [...view.members].map(([name, id]) => ({ id, name }));
   const listedNodes = dcState?.hasAddedListedNodes ? [] : selectListedNodes(turn, cib, members);
   const nodes = [...members, ...listedNodes];
-  const missing = nodes.filter(
-    node =>
-      !entries.some(entry => isEqual(entry, node)) &&
-      (view.peers.has(node.name) ||
-        listedNodes.includes(node) ||
-        entries.some(entry => overlaps(entry, node))),
-  );
-  const isOutdated = (entry: NodeEntry) =>
+
+  // A member without `pacemakerd` gets an entry only in the place of one with its id or its name (invariants 1 and 2).
+  const needsEntry = (node: NodeEntry): boolean =>
+    view.peers.has(node.name) || listedNodes.includes(node) || entries.some(entry => overlaps(entry, node));
+  const missing = nodes.filter(node => !entries.some(entry => isEqual(entry, node)) && needsEntry(node));
+
+  const isOutdated = (entry: NodeEntry): boolean =>
     nodes.some(node => overlaps(entry, node)) && !nodes.some(node => isEqual(entry, node));
-  const outdated = { nodes: entries.filter(isOutdated), status: states.filter(isOutdated) };
-  if (missing.length + outdated.nodes.length + outdated.status.length === 0) {
+  const outdatedEntries = entries.filter(isOutdated);
+  const outdatedStates = listNodeStates(cib).filter(isOutdated);
+
+  if (missing.length + outdatedEntries.length + outdatedStates.length === 0) {
+    // The CIB has the listed nodes now, so this DC does not read the node list again (invariant 2).
     if (dcState?.hasAddedListedNodes === false) updateDcState(turn, { hasAddedListedNodes: true });
     return false;
   }
+
   const findName = (id: string) => nodes.find(node => node.id === id)?.name;
-  for (const entry of outdated.nodes) correctEntry(turn, entry, findName(entry.id));
-  for (const { id } of outdated.status) {
-    const input = element('node_state', { id, uname: findName(id) });
-    if (findName(id) === undefined) deleteClusterState(turn, xpathOfNodeState(id));
-    else writeClusterState(turn, { operation: 'modify', section: 'status', input });
-  }
+  for (const entry of outdatedEntries) correctEntry(turn, entry, findName(entry.id));
+  for (const { id } of outdatedStates) correctNodeState(turn, id, findName(id));
+
+  // The merge by the id also renames an entry.
   if (missing.length > 0) {
     const added = missing.map(({ id, name }) => element('node', { id, uname: name }));
     const input = element('nodes', {}, added);
@@ -58,12 +59,25 @@ export function writeNodeEntries(turn: Turn, cib: XmlElement): boolean {
   return true;
 }
 
+/** Without a new name, no node has this id any more. */
+function correctNodeState(turn: Turn, id: string, newName: string | undefined): void {
+  if (newName === undefined) {
+    deleteClusterState(turn, xpathOfNodeState(id));
+    return;
+  }
+
+  const input = element('node_state', { id, uname: newName });
+  writeClusterState(turn, { operation: 'modify', section: 'status', input });
+}
+
+/** The nodes of the node list that have no entry, without those that would replace a node with resources (invariant 3). */
 function selectListedNodes({ state }: Turn, cib: XmlElement, members: Entries): Entries {
   const expectedNodes = listNodeStates(cib).filter(
     ({ id }) => readNodeField(cib, id, 'expected') === 'member',
   );
   const otherNodes = [...members, ...expectedNodes];
   const entries = listClusterNodes(cib);
+
   return state.configuredNodes
     .filter(isNamed)
     .flatMap(({ id, name }) => (id === undefined ? [] : [{ id, name }]))
@@ -76,5 +90,7 @@ function correctEntry(turn: Turn, { id, name }: NodeEntry, newName: string | und
   if (newName === undefined) {
     log(turn, 'warning', `${name} has a new id: deleting the entry with the id ${id}, and its attributes`);
     deleteClusterState(turn, `/cib/configuration/nodes/node[@id=${quoteXPath(id)}]`);
-  } else log(turn, 'notice', `the node with the id ${id} is now named ${newName}, and no longer ${name}`);
+  } else {
+    log(turn, 'notice', `the node with the id ${id} is now named ${newName}, and no longer ${name}`);
+  }
 }

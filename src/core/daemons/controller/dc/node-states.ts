@@ -10,6 +10,9 @@
  *    run services since. So a node that has never joined loses its `node_state`, and the attribute `shutdown` ends with the
  *    `pacemakerd` that has requested it. Without a majority, a node that is lost while it returns is expected again: it can
  *    have quorum, too.
+ *
+ * `in_ccm`: the host is a member of the cluster layer. `crmd`: its `pacemakerd` runs, so it is a peer. `join`: it has joined the DC.
+ * `expected`: `member` while it may run services. A member is overdue if it has not joined within the join limit (`joins.ts`).
  */
 
 import { instant } from '../../../base/time.ts';
@@ -58,21 +61,30 @@ interface MembershipFields {
 
 const OFFLINE = { in_ccm: 'false', crmd: 'offline', join: 'down' } as const;
 
+/** Writes whatever the `node_state` elements lack of the present membership and of the fencings. */
 export function writeNodeStates(turn: Turn): void {
   endJoinsOfFencedMembers(turn);
+
   const { view, unrecordedFencings } = turn.state;
   const nodes = listNodes(turn.state, getCib(turn));
   writeFields(turn, nodes);
+
+  // Without a `node_state`, the scheduler fences such a node before it starts a resource (invariant 3).
   for (const { id, name, nodeState } of nodes) {
     const isLost = !view.members.has(name) && !unrecordedFencings.has(name);
     if (isLost && nodeState && hasNeverJoined(nodeState)) deleteClusterState(turn, xpathOfNodeState(id));
   }
+
   for (const node of nodes) deleteAttributesIfDeparted(turn, node);
+
   // Nothing in the history of a fenced node is active any more.
   for (const { id, name, nodeState } of nodes)
     if (unrecordedFencings.has(name) && nodeState && child(nodeState, 'lrm'))
       deleteClusterState(turn, xpathOfLrm(id));
+
   writeRemoteStates(turn, getCib(turn));
+
+  // The request of a `pacemakerd` that has ended would spare its node a fencing (invariant 3).
   for (const node of nodes)
     if (!view.peers.has(node.name)) deleteShutdownAttribute(turn, node, { kind: 'cluster-state' });
 }
@@ -84,12 +96,15 @@ function writeFields(turn: Turn, nodes: readonly Node[]): void {
     const { id, name, nodeState } = node;
     const fields = computeFields(turn, node);
     if (fields === undefined || hasFields(nodeState, fields)) continue;
+
     const { in_ccm, crmd, ...others } = fields;
     const origin = { 'crm-debug-origin': 'do_state_transition' };
     updates.push(element('node_state', { id, uname: name, in_ccm, crmd, ...origin, ...others }));
+
     const wasMember = ((nodeState && attribute(nodeState, 'in_ccm')) ?? 'false') !== 'false';
     if (wasMember && in_ccm === 'false') log(turn, 'info', `node ${name} has left the cluster`);
   }
+
   if (updates.length === 0) return;
   const input = element('status', {}, updates);
   writeClusterState(turn, { operation: 'modify', section: 'status', input, allowCreate: true });
@@ -118,38 +133,57 @@ function listNodes({ view }: ControllerState, cib: XmlElement): readonly Node[] 
   return [...ids].map(([name, id]) => ({ name, id, nodeState: nodeStateOf(cib, id) }));
 }
 
+/** The fields that a node must have now; `undefined` if it keeps the recorded ones. */
 function computeFields(turn: Turn, node: Node): MembershipFields | undefined {
   const { name, nodeState } = node;
   const dcState = getDcState(turn);
-  const { view, unrecordedFencings, configuredNodes } = turn.state;
+  const { view, unrecordedFencings } = turn.state;
   const fencing = unrecordedFencings.get(name);
+
   // A fencing comes first: Corosync can still list the dead host as a member.
   if (fencing?.isManual) return { ...OFFLINE, expected: 'down', 'crm-debug-origin': MANUAL_ORIGIN };
   if (fencing !== undefined) return { ...OFFLINE, expected: 'down', 'crm-debug-origin': FENCING_ORIGIN };
+
+  // A node that the DC shuts down is expected to be down before it gets the order, so that its exit causes no fencing.
   const expected = dcState.shutdownOrders.has(name) ? 'down' : undefined;
-  if (!view.members.has(name)) {
-    // Offline fields would declare a node as off that was never probed (invariant 3).
-    if (nodeState === undefined || hasNeverJoined(nodeState)) return undefined;
-    // It may have quorum too, and start services: so it is fenced (invariant 3).
-    const isRival =
-      isReturning(nodeState) && view.quorate && !hasMajority(view.members.keys(), configuredNodes);
-    return { ...OFFLINE, expected: expected ?? (isRival ? 'member' : undefined) };
-  }
+  if (!view.members.has(name)) return computeLostFields(turn.state, node, expected);
+
+  // An overdue member counts as lost, so that the scheduler fences it (invariant 2).
   const isDown = (expected ?? (nodeState && attribute(nodeState, 'expected'))) === 'down';
   if (isOverdue(turn.state, name)) {
     // A node that runs nothing is not fenced again and again. As a pending node, it would block all starts.
     return isDown ? { ...OFFLINE, expected } : { ...OFFLINE, in_ccm: 'true', expected: 'member' };
   }
+
+  // A lost node that returns during its fencing stays lost (invariant 2).
   const isUnclean = hasFields(nodeState, { crmd: 'offline', expected: 'member' });
   if (isUnclean && isBeingFenced(dcState, name) && !hasJoined(turn.state, name)) return undefined;
+
   if (view.peers.has(name)) return computePeerFields(dcState, node);
-  const isInGracePeriod = (view.graceEnds.get(name) ?? turn.env.now) > turn.env.now;
+
+  // This member has no `pacemakerd`. A restart of that must not get the node fenced (invariant 1).
   // The attribute manager may have created the `node_state`, without these fields.
-  const recorded = nodeState && attribute(nodeState, 'in_ccm');
-  // A restart of `pacemakerd` must not get the node fenced (invariant 1).
-  if (recorded !== undefined && isInGracePeriod && !isDown) return undefined;
-  const isNew = recorded === undefined || recorded === 'false';
-  return { ...OFFLINE, in_ccm: isNew ? String(epochSeconds(turn)) : recorded, expected };
+  const recordedInCcm = nodeState && attribute(nodeState, 'in_ccm');
+  const isInGracePeriod = (view.graceEnds.get(name) ?? turn.env.now) > turn.env.now;
+  if (recordedInCcm !== undefined && isInGracePeriod && !isDown) return undefined;
+
+  // The time of a new member starts its `node-pending-timeout`.
+  const isNew = recordedInCcm === undefined || recordedInCcm === 'false';
+  return { ...OFFLINE, in_ccm: isNew ? String(epochSeconds(turn)) : recordedInCcm, expected };
+}
+
+function computeLostFields(
+  { view, configuredNodes }: ControllerState,
+  { nodeState }: Node,
+  expected: 'down' | undefined,
+): MembershipFields | undefined {
+  // Offline fields would declare a node as off that was never probed (invariant 3).
+  if (nodeState === undefined || hasNeverJoined(nodeState)) return undefined;
+
+  // The node may have quorum too, and start services: so it is fenced (invariant 3).
+  const isRival =
+    isReturning(nodeState) && view.quorate && !hasMajority(view.members.keys(), configuredNodes);
+  return { ...OFFLINE, expected: expected ?? (isRival ? 'member' : undefined) };
 }
 
 function computePeerFields({ shutdownOrders, joins }: DcState, { name, nodeState }: Node): MembershipFields {
@@ -158,12 +192,9 @@ function computePeerFields({ shutdownOrders, joins }: DcState, { name, nodeState
   const { phase, incarnation } = joins.get(name) ?? {};
   if (phase === 'refused') return { ...online, join: 'banned', expected };
   if (phase === 'confirmed')
-    return {
-      ...online,
-      join: 'member',
-      expected: expected ?? 'member',
-      incarnation,
-    };
+    return { ...online, join: 'member', expected: expected ?? 'member', incarnation };
+
+  // A member stays one while it joins again, for example after an election.
   const isMember = nodeState !== undefined && attribute(nodeState, 'join') === 'member';
   return { ...online, join: isMember ? undefined : 'down', expected: undefined };
 }
@@ -184,20 +215,21 @@ const mayHaveMissedQuorum = ({ view, configuredNodes }: ControllerState, cib: Xm
  */
 function mayHaveMissedJoin(turn: Turn, cib: XmlElement): boolean {
   const { view, configuredNodes, hasMetMajority } = turn.state;
+
   // Any two majorities share a node, so the agreement with one has brought every such join.
   if (hasMetMajority || hasMajority(view.peers, configuredNodes)) return false;
-  return listNodes(turn.state, cib).some(node => {
+
+  const isSavedPeerLost = (node: Node): boolean => {
     const { name, nodeState } = node;
-    if (nodeState === undefined || view.peers.has(name) || child(nodeState, 'lrm') !== undefined)
-      return false;
-    const isSaved = hasFields(nodeState, {
-      in_ccm: 'true',
-      crmd: 'online',
-      join: 'down',
-      expected: 'member',
-    });
-    return isSaved && computeFields(turn, node)?.crmd === 'offline';
-  });
+    if (nodeState === undefined || view.peers.has(name)) return false;
+
+    // The saved status has neither the join nor the history of another node.
+    const isFromSavedStatus =
+      child(nodeState, 'lrm') === undefined &&
+      hasFields(nodeState, { in_ccm: 'true', crmd: 'online', join: 'down', expected: 'member' });
+    return isFromSavedStatus && computeFields(turn, node)?.crmd === 'offline';
+  };
+  return listNodes(turn.state, cib).some(isSavedPeerLost);
 }
 
 /**
@@ -207,27 +239,31 @@ function mayHaveMissedJoin(turn: Turn, cib: XmlElement): boolean {
 function awaitMajority(turn: Turn): boolean {
   const { view, configuredNodes } = turn.state;
   if (!view.quorate || !hasMajority([...view.peers, ...view.graceEnds.keys()], configuredNodes)) return false;
+
   const until = getDcState(turn).majorityAwaitedUntil ?? instant(Math.max(...view.graceEnds.values()));
   updateDcState(turn, { majorityAwaitedUntil: until });
   return turn.env.now < until;
 }
 
 /**
- * In these two cases a node that this CIB has as stopped may run services. So it counts as never seen, unless an administrator
- * has confirmed that it is off, or this DC has fenced it since the missed join. Must run before the CIB has the new quorum and the new
- * node states. Returns whether those must wait.
+ * After a missed quorum or a missed join, a node that this CIB has as stopped may run services. So it counts as never
+ * seen, unless an administrator has confirmed that it is off, or this DC has fenced it since the missed join. Must run
+ * before the CIB has the new quorum and the new node states. Returns whether those must wait.
  */
 export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
   const { view } = turn.state;
   const hasMissedQuorum = mayHaveMissedQuorum(turn.state, cib);
   if (!hasMissedQuorum && !mayHaveMissedJoin(turn, cib)) return false;
+
   const stoppedNodes = listNodes(turn.state, cib).filter(({ name, nodeState }) => {
     if (view.members.has(name) || nodeState === undefined || isConfirmedManually(nodeState)) return false;
     if (!hasMissedQuorum && getDcState(turn).fencedNodes.has(name)) return false;
     return attribute(nodeState, 'expected') === 'down';
   });
   if (stoppedNodes.length === 0) return false;
-  if (!awaitMajority(turn)) for (const { id } of stoppedNodes) deleteClusterState(turn, xpathOfNodeState(id));
+
+  if (awaitMajority(turn)) return true;
+  for (const { id } of stoppedNodes) deleteClusterState(turn, xpathOfNodeState(id));
   return true;
 }
 
@@ -235,8 +271,12 @@ export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
 function deleteAttributesIfDeparted(turn: Turn, { id, name, nodeState }: Node): void {
   const { view, unrecordedFencings } = turn.state;
   if (nodeState === undefined || child(nodeState, 'transient_attributes') === undefined) return;
+
+  // A member keeps its attributes while its `pacemakerd` restarts.
   const hasShutDown = !view.peers.has(name) && attribute(nodeState, 'expected') === 'down';
-  if (view.members.has(name) && !hasShutDown && !unrecordedFencings.has(name)) return;
+  const hasDeparted = !view.members.has(name) || hasShutDown || unrecordedFencings.has(name);
+  if (!hasDeparted) return;
+
   deleteAttributes(turn, name);
   deleteClusterState(turn, `${xpathOfNodeState(id)}/transient_attributes`);
 }

@@ -18,28 +18,32 @@ const findBelow = (
   matches: (entry: XmlElement) => boolean,
 ): XmlElement | undefined => root && [...walk(root)].find(matches);
 
-/** For each result. A new DC gets the last one of a running primary again. */
+/** Checks each result for a promotion. A new DC gets the last result of a running primary again. */
 export function deleteOutdatedScores(turn: Turn, node: NodeName, record: OperationRecord): void {
   const { cib, view } = turn.state;
+
+  // Only the successful promotion on a present node counts.
   const resource = /^(.+)_promote_0$/.exec(record.operationKey)?.[1];
   if (resource === undefined || cib === undefined || isFailure(record) || !view.peers.has(node)) return;
+
   const findHistory = (name: NodeName) =>
     findBelow(findNodeState(cib, name), entry => entry.name === 'lrm_resource' && idOf(entry) === resource);
   const history = findHistory(node);
   if (!hasPerishableScore(history && attribute(history, 'type'))) return;
+
   const score = `master-${resource}`;
   for (const { id, name } of listClusterNodes(cib)) {
-    // A fenced node can be a peer again, but has no history yet.
+    // A peer with a history has not missed the promotion. A fenced node can be a peer again, but has no history yet.
     if (view.peers.has(name) && findHistory(name) !== undefined) continue;
-    const pair = findBelow(
-      child(sectionOf(cib, 'nodes') ?? cib, 'node', id),
-      entry => attribute(entry, 'name') === score,
-    );
+
+    const entry = child(sectionOf(cib, 'nodes') ?? cib, 'node', id);
+    const pair = findBelow(entry, xml => attribute(xml, 'name') === score);
+
+    // A negative score wins no promotion.
     if (pair === undefined || attribute(pair, 'value')?.startsWith('-')) continue;
+
     log(turn, 'notice', `deleting ${score} of ${name}, which has missed the promotion on ${node}`);
-    deleteClusterState(
-      turn,
-      `/cib/configuration/nodes/node[@id=${quoteXPath(id)}]/instance_attributes/nvpair[@name=${quoteXPath(score)}]`,
-    );
+    const xpathOfEntry = `/cib/configuration/nodes/node[@id=${quoteXPath(id)}]`;
+    deleteClusterState(turn, `${xpathOfEntry}/instance_attributes/nvpair[@name=${quoteXPath(score)}]`);
   }
 }

@@ -28,9 +28,10 @@ import type { ControllerState } from '../state.ts';
 import { getDcState, hasJoined, send, type Turn, updateDcState } from '../turn.ts';
 import { listCarriedAgents } from './carried-actions.ts';
 
-/** In the whole cluster. The DC encodes so many in about 0.1 s. Further ones follow the results. */
+/** The limit for the whole cluster. The DC encodes so many orders in about 0.1 s. Further ones follow the results. */
 const MAX_QUEUED_ORDERS = 4096;
 
+/** Whether the action waits in the queue of its node (invariant 1). */
 export function isQueued({ dcState }: ControllerState, action: GraphAction): boolean {
   if (isMigration(action) || action.routerNode !== undefined) return false;
   return dcState?.joins.get(nodeName(action.node?.name ?? ''))?.phase === 'confirmed';
@@ -48,24 +49,28 @@ export function findBatchLimit({ dcState, view }: ControllerState, transition: A
 /** Returns a function that checks the limits of the action's nodes. */
 export function createCapacityCheck(state: ControllerState, transition: ActiveTransition): Limits['hasRoom'] {
   const migrationLimit = Number(transition.graph.settings['migration-limit'] ?? -1);
+
   // Under a batch limit, the queue of a busy node would take the places of the other nodes.
   const hasBatchLimit = findBatchLimit(state, transition) > 0;
-  const share = hasBatchLimit ? 0 : Math.ceil(MAX_QUEUED_ORDERS / Math.max(1, state.view.peers.size));
-  const carried = Map.groupBy(
+  const queueLength = hasBatchLimit ? 0 : Math.ceil(MAX_QUEUED_ORDERS / Math.max(1, state.view.peers.size));
+
+  // The limit of a node leaves room beside its carried actions, so that a long action does not block all others.
+  const carriedByNode = Map.groupBy(
     listCarriedAgents(state.dcState, transition).flatMap(findBusyNodes),
     node => node,
   );
   const findLimit = (node: NodeName) =>
-    getNodeLimit(state.dcState?.loads.get(node) ?? UNKNOWN_LOAD, carried.get(node)?.length ?? 0);
+    getNodeLimit(state.dcState?.loads.get(node) ?? UNKNOWN_LOAD, carriedByNode.get(node)?.length ?? 0);
+
   return (action, progress) => {
     // Probes leave room for the starts that become due meanwhile.
-    const queued = isQueued(state, action) ? share * (action.operation === 'monitor' ? 1 : 2) : 0;
+    const queueFactor = action.operation === 'monitor' ? 1 : 2;
+    const queuePlaces = isQueued(state, action) ? queueLength * queueFactor : 0;
+
     return findBusyNodes(action).every(node => {
       const { actions, migrations } = getNodeWork(progress, node);
-      return (
-        actions < findLimit(node) + queued &&
-        (migrationLimit <= 0 || !isMigration(action) || migrations < migrationLimit)
-      );
+      if (actions >= findLimit(node) + queuePlaces) return false;
+      return migrationLimit <= 0 || !isMigration(action) || migrations < migrationLimit;
     });
   };
 }
@@ -82,9 +87,9 @@ export const dependsOn = ({ cib }: ControllerState, action: GraphAction, node: N
 type QueuePlace = Omit<QueuedOrder, 'order'>;
 
 /**
- * By action. The ranks are the order in which the DC starts actions that are due, except that the first start of a resource
- * follows the probes of the others: all nodes wait for these. A result counts as awaited if more than a monitor follows it.
- * That of a probe does not: a start waits for the probes on all nodes, which are equally busy.
+ * The place of each action in its node's queue, by its id. The ranks are the order in which the DC starts actions that are due, except
+ * that the first start of a resource follows the probes of the others: all nodes wait for these. A result counts as awaited if more than a
+ * monitor follows it. The result of a probe does not: a start waits for the probes on all nodes, which are equally busy.
  */
 export const findQueuePlaces = memoize(
   ({ synapses, actions }: ActiveTransition['index']): ReadonlyMap<number, QueuePlace> => {
@@ -94,11 +99,13 @@ export const findQueuePlaces = memoize(
         synapse.actions.every(({ operation }) => operation === 'monitor') ? [] : inputs,
       ),
     );
+
     const places = new Map<number, QueuePlace>();
     for (const [place, { actions: positions, inputs }] of synapses.entries()) {
       for (const position of positions) {
         const { id, operation } = actions[position] as GraphAction;
         const isFirstStart = operation === 'start' && inputs.length > 0 && inputs.every(isProbeAt);
+        // Recurring monitors come last, too.
         const isLate = isFirstStart || (operation === 'monitor' && !isProbeAt(position));
         places.set(id, {
           rank: isLate ? synapses.length + place : place,
@@ -120,16 +127,18 @@ export function recordQueuedOrders(turn: Turn, node: NodeName): void {
     updateDcState(turn, { filledQueues: new Set(filledQueues).add(node) });
 }
 
-/** `ready`: the CIB has the present state of the cluster. */
+/** Recalls the queued orders after an abort, or when the CIB lacks the present state of the cluster (`ready` is false). */
 export function recallQueuedOrders(turn: Turn, ready: boolean): void {
   const dcState = getDcState(turn);
   if (dcState.activeTransition === undefined || dcState.filledQueues.size === 0) return;
   if (ready && dcState.activeTransition.abortPriority === 0) return;
+
   const busyNodes = new Set(getRunningActions(dcState.activeTransition).map(nodeOf));
   const recalls = new Map(dcState.recalls);
   for (const node of dcState.filledQueues) {
     // A node returns its orders at the end of its join.
     if (!busyNodes.has(node) || !hasJoined(turn.state, node)) continue;
+
     recalls.set(node, addDuration(turn.env.now, MAX_RECALL_TIME));
     send(turn, node, { kind: 'lrm_recall' });
   }

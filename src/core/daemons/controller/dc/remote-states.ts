@@ -48,6 +48,7 @@ import { addFencedNode } from './fenced-instances.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
+/** Records the fencings of remote nodes (invariant 1), and deletes the outdated parts of their `node_state`. */
 export function writeRemoteStates(turn: Turn, cib: XmlElement): void {
   const { unrecordedFencings } = turn.state;
   const remotes = readRemoteStates(cib);
@@ -55,23 +56,36 @@ export function writeRemoteStates(turn: Turn, cib: XmlElement): void {
     if (isRemoteNode(cib, name) && remotes.get(name)?.isFenced !== true)
       recordFencing(turn, name, incarnation);
   }
-  for (const remote of remotes.values()) {
-    const { name, holder, isFenced, xml } = remote;
-    const [xpath, hasHistory] = [xpathOfNodeState(name), child(xml, 'lrm') !== undefined];
-    if (holder !== undefined && isGone(turn.state, cib, holder)) clearHolder(turn, remote);
-    if (holder === undefined)
-      deleteShutdownAttribute(turn, { id: nodeId(name), name }, { kind: 'cluster-state' });
-    if (holder === undefined && isObsolete(cib, remote)) {
+
+  for (const remote of remotes.values()) cleanRemoteState(turn, cib, remote);
+}
+
+function cleanRemoteState(turn: Turn, cib: XmlElement, remote: RemoteState): void {
+  const { name, holder, isFenced, xml } = remote;
+  const xpath = xpathOfNodeState(name);
+
+  // No other node connects while `holder` has a name. So the name of a holder that can give no orders must go.
+  if (holder !== undefined && isGone(turn.state, cib, holder)) clearHolder(turn, remote);
+
+  if (holder === undefined) {
+    // The request for a shutdown ends with its connection. It would stop the next one.
+    deleteShutdownAttribute(turn, { id: nodeId(name), name }, { kind: 'cluster-state' });
+
+    if (isObsolete(cib, remote)) {
       deleteClusterState(turn, xpath);
       deleteAttributes(turn, name);
-      continue;
+      return;
     }
-    if (child(xml, SAVED_HISTORY) && (isFenced || hasHistory))
-      deleteClusterState(turn, `${xpath}/${SAVED_HISTORY}`);
-    if (!isFenced || !hasHistory) continue;
-    // The condition spares the history of a connection that has started meanwhile.
-    deleteClusterState(turn, `${xpath}[@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`);
   }
+
+  // The saved history stands in for a lost one, until the node has a new history or is fenced.
+  const hasHistory = child(xml, 'lrm') !== undefined;
+  if (child(xml, SAVED_HISTORY) && (isFenced || hasHistory))
+    deleteClusterState(turn, `${xpath}/${SAVED_HISTORY}`);
+
+  // A fenced node runs nothing (invariant 1). The condition in the XPath spares the history of a connection that has started meanwhile.
+  if (isFenced && hasHistory)
+    deleteClusterState(turn, `${xpath}[@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`);
 }
 
 /** The incarnation is written, too: the fencing must not count for a connection that is recorded at the same moment. */
@@ -82,7 +96,10 @@ function recordFencing(turn: Turn, name: NodeName, incarnation: string): void {
   writeClusterState(turn, createRemoteStateUpdate(name, fields));
 }
 
-/** While a cluster node has a history of the connection, the scheduler would fence a node without a `node_state`. */
+/**
+ * Whether a node is down and no longer configured.
+ * While a cluster node has a history of the connection, the scheduler would fence a node without a `node_state`.
+ */
 function isObsolete(cib: XmlElement, { name, isExpectedUp }: RemoteState): boolean {
   if (isExpectedUp || listConfiguredRemoteNodes(cib).includes(name)) return false;
   const histories = sectionOf(cib, 'status')?.children.flatMap(listHistories) ?? [];
@@ -97,6 +114,7 @@ function isGone({ view, options }: ControllerState, cib: XmlElement, holder: Nod
     if (attribute(nodeState, 'crmd') === 'online') return false;
     return attribute(nodeState, 'expected') === 'down' || !options.fencingEnabled;
   }
+
   // A node without a `node_state` is fenced first, unless it was removed or the options forbid that.
   const isConfigured = listClusterNodes(cib).some(({ name }) => name === holder);
   return !view.members.has(holder) && !(isConfigured && options.fencingEnabled && options.startupFencing);
@@ -125,6 +143,8 @@ const listNodeChanges = memoize(({ actions }: ActiveTransition['index']): readon
 
 function applyPseudoAction(turn: Turn, { operation, downed = [], maintenance = [] }: GraphAction): void {
   const { cib } = turn.state;
+
+  // Only a guest node is fenced by a pseudo action (invariant 1).
   for (const name of operation === 'stonith' ? downed.map(nodeName) : []) {
     if (!isRemoteNode(cib, name)) continue;
     log(turn, 'notice', `the guest node ${name} counts as fenced: its container has ended`);
@@ -132,6 +152,7 @@ function applyPseudoAction(turn: Turn, { operation, downed = [], maintenance = [
     const fencing = { incarnation: readIncarnation(cib, name), isManual: false };
     updateState(turn, { unrecordedFencings: new Map(turn.state.unrecordedFencings).set(name, fencing) });
   }
+
   for (const { id, maintenance: node_in_maintenance } of maintenance) {
     // With a `node_state`, a node that was never connected would count as known to be down.
     if (readRemoteStates(cib).has(id))
@@ -139,7 +160,7 @@ function applyPseudoAction(turn: Turn, { operation, downed = [], maintenance = [
   }
 }
 
-/** On every node. The DC and the holder send the alerts. */
+/** Handles each change of the CIB, on every node. */
 export function handleRemoteStateChanges(
   turn: Turn,
   before: XmlElement | undefined,
@@ -147,35 +168,51 @@ export function handleRemoteStateChanges(
 ): void {
   const previousStates = readRemoteStates(before);
   keepExpectedNodes(turn, previousStates, after);
-  for (const remote of before === undefined ? [] : readRemoteStates(after).values()) {
-    const { name, isConnected, incarnation, holder, isExpectedUp } = remote;
-    const previous = previousStates.get(name);
-    if (previous === remote) continue;
-    const wasConnected = previous?.isConnected === true;
-    // A transition from before was computed without the attributes of the node, even without its name.
-    if (isConnected && !wasConnected) requestTransition(turn, `${name} is connected`);
-    const isSender = turn.state.dcState !== undefined || (holder ?? previous?.holder) === turn.env.node.name;
-    const state = isConnected ? 'member' : 'lost';
-    if (isSender && isConnected !== wasConnected)
-      sendAlerts(turn, { kind: 'node', node: name, nodeId: nodeId(name), state });
-    const isSame = incarnation === previous?.incarnation && holder === previous?.holder;
-    if (isSame && isExpectedUp === previous?.isExpectedUp) continue;
-    endOutdatedActions(turn, remote);
-    // Otherwise the running transition continues: it has usually caused the change.
-    const { transitionRequest = `the connection to ${name} has changed` } = turn.state.dcState ?? {};
-    updateDcState(turn, { transitionRequest });
+
+  // The first CIB of this `pacemakerd` shows states, not changes.
+  if (before === undefined) return;
+
+  for (const remote of readRemoteStates(after).values()) {
+    const previous = previousStates.get(remote.name);
+    if (previous !== remote) handleRemoteStateChange(turn, previous, remote);
   }
 }
 
-/** No result comes from a fenced node. And the DC follows an action by the holder for which it was planned. */
+function handleRemoteStateChange(turn: Turn, previous: RemoteState | undefined, remote: RemoteState): void {
+  const { name, isConnected, incarnation, holder, isExpectedUp } = remote;
+  const wasConnected = previous?.isConnected === true;
+
+  // A transition from before was computed without the attributes of the node, even without its name.
+  if (isConnected && !wasConnected) requestTransition(turn, `${name} is connected`);
+
+  // The DC and the holder send the alerts.
+  const isSender = turn.state.dcState !== undefined || (holder ?? previous?.holder) === turn.env.node.name;
+  const state = isConnected ? 'member' : 'lost';
+  if (isSender && isConnected !== wasConnected)
+    sendAlerts(turn, { kind: 'node', node: name, nodeId: nodeId(name), state });
+
+  const isSameConnection = incarnation === previous?.incarnation && holder === previous?.holder;
+  if (isSameConnection && isExpectedUp === previous?.isExpectedUp) return;
+  endOutdatedActions(turn, remote);
+
+  // The scheduler runs again, but without an abort: the running transition has usually caused the change.
+  const { transitionRequest = `the connection to ${name} has changed` } = turn.state.dcState ?? {};
+  updateDcState(turn, { transitionRequest });
+}
+
+/** Aborts a transition whose actions on a remote node can have no result. */
 function endOutdatedActions(turn: Turn, { name, holder, isFenced }: RemoteState): void {
   const transition = turn.state.dcState?.activeTransition;
   if (transition === undefined) return;
   const isOnNode = ({ kind, node }: GraphAction): boolean => kind === 'rsc_op' && node?.name === name;
+
+  // No result comes from a fenced node.
   for (const { id } of isFenced ? getRunningActions(transition).filter(isOnNode) : []) {
     completeAction(turn, id, { failed: true });
     requestTransition(turn, `${name} was fenced`);
   }
+
+  // The DC follows an action by the holder for which it was planned.
   const isMisrouted = (action: GraphAction): boolean =>
     isOnNode(action) && action.routerNode !== holder && isOpen(transition, action.id);
   if (holder !== undefined && !isFenced && transition.index.actions.some(isMisrouted))
@@ -189,6 +226,7 @@ function keepExpectedNodes(turn: Turn, previous: ReadonlyMap<string, RemoteState
     const xml = readRemoteStates(cib).get(name)?.xml;
     const isForgotten = isExpectedUp && (xml === undefined || attribute(xml, 'expected_up') === undefined);
     if (!isForgotten || !listConfiguredRemoteNodes(cib).includes(name)) continue;
+
     const history = findLastHistory(remote);
     const saved = history === undefined ? [] : [element(SAVED_HISTORY, { id: name }, [history])];
     writeCib(turn, createRemoteStateUpdate(name, { expected_up: 'true' }, saved), { kind: 'other' });

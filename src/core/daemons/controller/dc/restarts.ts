@@ -15,10 +15,12 @@ export function completeRestarts(turn: Turn, actions: readonly GraphAction[]): v
   const { cib, dcState } = turn.state;
   const requests = cib === undefined ? [] : listRestartRequests(cib);
   if (cib === undefined || requests.length === 0) return;
+
   const stopping = listStoppingResources(actions);
   const completed = requests.filter(({ resource }) => !stopping.has(resource));
   const call = createRestartEnd(cib, completed);
   if (call === undefined) return;
+
   log(turn, 'notice', `restart: ${completed.map(({ resource }) => resource).join(', ')} may start again`);
   writeCib(turn, call, { kind: 'other' });
   updateDcState(turn, { recheckAt: earliest(dcState?.recheckAt, addDuration(turn.env.now, RETRY_DELAY)) });

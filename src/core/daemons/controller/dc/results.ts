@@ -39,6 +39,7 @@ import { deleteOutdatedScores } from './outdated-scores.ts';
 import { dependsOn } from './queues.ts';
 import { abortTransition, requestTransition } from './transition-requests.ts';
 
+/** Decides for each change of the CIB whether it continues the transition or needs a new one. */
 export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): void {
   for (const change of changes) {
     switch (change.kind) {
@@ -54,12 +55,13 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
       case 'attributes':
         confirmFailCount(turn, change.node);
         confirmClearings(turn);
-        if (!isFencedByTransition(turn, change.node) && !isShutDownByTransition(turn, change.node)) {
+
+        // A fencing and a shutdown delete the attributes of their node (invariant 2).
+        if (!isFencedByTransition(turn, change.node) && !isShutDownByTransition(turn, change.node))
           requestTransition(turn, `attributes of ${change.node} changed`);
-        }
         break;
       case 'history-deleted':
-        // The next transition probes the resource.
+        // The next transition probes the resource, unless this one has caused the deletion (invariant 2).
         if (
           !isFencedByTransition(turn, change.node) &&
           !isDeletedByTransition(turn, change.node, change.resource)
@@ -101,6 +103,7 @@ const isFencedByTransition = (turn: Turn, node: string): boolean =>
 export function isShutDownByTransition({ state }: Turn, node: string): boolean {
   const transition = state.dcState?.activeTransition;
   if (transition === undefined || state.view.peers.has(nodeName(node))) return false;
+
   const actions = transition.index.actions.filter(
     action => action.kind !== 'pseudo_event' && nodeOf(action) === node,
   );
@@ -110,32 +113,46 @@ export function isShutDownByTransition({ state }: Turn, node: string): boolean {
   );
 }
 
+/** Handles a new or changed record of an operation: completes its action, and counts a failure. */
 function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void {
   const magic = parseTransitionMagic(record.transitionMagic);
   if (magic === undefined) return;
   const { dcState } = turn.state;
   const key = formatTransitionKey(magic.key);
   const running = findRunningAction(dcState, key);
+
+  // A pending record is no result. It only ends an action whose first run may be hours away (`long-delay.ts`).
   if (magic.executionStatus === EXECUTION.pending) {
     if (running !== undefined && isDelayedAction(running))
       completeAction(turn, running.id, { failed: false });
     return;
   }
+
   deleteOutdatedScores(turn, node, record);
+
   const description = `${record.operationKey} on ${node}`;
-  const action = findOrderedAction(dcState, key);
-  const ignored = isFailureIgnored(action);
+  const ordered = findOrderedAction(dcState, key);
+  const ignored = isFailureIgnored(ordered);
   if (running !== undefined) {
+    // With `on-fail=ignore`, the transition continues as after a success.
     const failed = isFailure(record) && !ignored;
     completeAction(turn, running.id, { failed });
     if (failed) abortAfterFailure(turn, running, `${description} failed`);
-  } else if (action === undefined || !isHandled(dcState, action, record)) {
+  } else if (ordered === undefined || !isHandled(dcState, ordered, record)) {
+    // The transition was computed without this result, such as the failure of a monitor (invariant 1).
     requestTransition(turn, `${description} ${describeOrigin(turn, magic.key, record)}`);
   }
-  if (isFailure(record) && countFailure(turn, node, record, { ignored })) awaitFailCount(turn, node);
+
+  // The scheduler needs the new fail count to choose the node of the recovery.
+  if (!isFailure(record)) return;
+  const isCounted = countFailure(turn, node, record, { ignored });
+  if (isCounted) awaitFailCount(turn, node);
 }
 
-/** For an action that is not running. Of a recurring operation that has had its first result, only a different one matters. */
+/**
+ * Whether the record only repeats the result of an action that has ended.
+ * After the first result of a recurring operation, only an unexpected one matters.
+ */
 function isHandled(dcState: DcState | undefined, { id }: GraphAction, record: OperationRecord): boolean {
   const { executionStatus, exitStatus, expectedExitStatus, interval } = record;
   if (dcState?.activeTransition === undefined || isOpen(dcState.activeTransition, id)) return false;
@@ -152,8 +169,10 @@ function describeOrigin({ state }: Turn, key: TransitionKey, { interval }: Opera
 export function handleAcknowledgement(turn: Turn, from: NodeName, key: string, outcome: OrderOutcome): void {
   const action = findRunningAction(turn.state.dcState, key);
   if (action === undefined) return;
+
   completeAction(turn, action.id, { failed: outcome.kind === 'lost' });
   if (outcome.kind !== 'lost') return;
+
   const reason = `${action.operationKey} on ${from} was lost: ${outcome.reason}`;
   log(turn, 'warning', reason);
   requestTransition(turn, reason);
@@ -180,8 +199,10 @@ function abortAfterFailure(turn: Turn, { id }: GraphAction, reason: string): voi
 export function failActionsOn(turn: Turn, nodes: readonly NodeName[]): void {
   const transition = turn.state.dcState?.activeTransition;
   if (transition === undefined || nodes.length === 0) return;
+
   for (const action of transition.index.actions) {
     if (action.kind !== 'rsc_op' || !isOpen(transition, action.id)) continue;
+
     // An action that has not begun can wait for the next holder.
     const isRunning = getActionPhase(transition, action.id) === 'running';
     if (nodes.some(node => (isRunning ? dependsOn(turn.state, action, node) : nodeOf(action) === node)))
@@ -192,7 +213,9 @@ export function failActionsOn(turn: Turn, nodes: readonly NodeName[]): void {
 /** Confirms the shutdown actions of these nodes: they have left the cluster. */
 export function completeNodeShutdowns(turn: Turn, departedPeers: readonly NodeName[]): void {
   const transition = turn.state.dcState?.activeTransition;
-  for (const { id, operation, node } of transition === undefined ? [] : getRunningActions(transition)) {
+  if (transition === undefined) return;
+
+  for (const { id, operation, node } of getRunningActions(transition)) {
     if (operation === 'do_shutdown' && departedPeers.some(name => name === node?.name))
       completeAction(turn, id, { failed: false });
   }
@@ -210,9 +233,11 @@ export function enforceActionTimeouts(turn: Turn): void {
   const { actionDeadlines } = getDcState(turn);
   const first = findFirstDeadline(actionDeadlines).at;
   if (first === undefined || !hasTimedOut(turn.env, first)) return;
+
   for (const [id, deadline] of actionDeadlines) {
     const action = findAction(getTransition(turn), id);
     if (deadline > turn.env.now || action === undefined) continue;
+
     const timeout = getActionAttribute(action, 'CRM_meta_timeout');
     const limit = timeout === undefined ? 'in time' : `within ${Number(timeout) / 1000} s`;
     const reason = `${action.operationKey}: no result from ${action.node?.name ?? 'the cluster'} ${limit}`;

@@ -30,24 +30,34 @@ import { dependsOn } from './queues.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
-/** In milliseconds. A record has no timeout. The executor enforces the real one. */
+/**
+ * The timeout of an action that is adopted from its record, in milliseconds.
+ * A record has none. The executor enforces the real one.
+ */
 const RECORDED_TIMEOUT = '3600000';
 
 /** `orders`: all that the node and its remote nodes carry out at its join. */
 export function replaceRunningActions(turn: Turn, node: NodeName, orders: readonly ResourceOrder[]): void {
   const { dcState } = turn.state;
   const reported = new Set(orders.map(({ transitionKey }) => findRunningAction(dcState, transitionKey)));
-  for (const action of dcState?.activeTransition ? getRunningActions(dcState.activeTransition) : []) {
+  const running = dcState?.activeTransition ? getRunningActions(dcState.activeTransition) : [];
+
+  // The result of an action that the node does not have would never arrive.
+  for (const action of running) {
     if (action.kind !== 'rsc_op' || !dependsOn(turn.state, action, node) || reported.has(action)) continue;
     completeAction(turn, action.id, { failed: true });
     requestTransition(turn, `${node} has joined without ${action.operationKey}`);
   }
+
   adoptActions(turn, node, orders);
 }
 
+/** Adds the orders that the DC does not have to its transition, as running actions. The next transition then waits for them. */
 export function adoptActions(turn: Turn, node: NodeName, orders: readonly ResourceOrder[]): void {
   const dcState = getDcState(turn);
-  // The first run of a monitor changes nothing, and may be hours away. So does a probe that no DC has ordered.
+
+  // Only an operation that does not recur has a key with `_0`. The first run of a monitor changes nothing, and may be hours away.
+  // A probe that no DC has ordered changes nothing either.
   const unknown = orders.filter(
     ({ transitionKey, operationKey }) =>
       operationKey.endsWith('_0') &&
@@ -55,15 +65,20 @@ export function adoptActions(turn: Turn, node: NodeName, orders: readonly Resour
       !findRunningAction(dcState, transitionKey),
   );
   if (unknown.length === 0) return;
-  const lastTransition = dcState.lastTransition + Number(dcState.activeTransition === undefined);
+
+  // Without a transition, the actions get an empty one with a number of its own.
+  const lastTransition = dcState.lastTransition + (dcState.activeTransition === undefined ? 1 : 0);
   const transition =
     dcState.activeTransition ?? beginTransition({ id: lastTransition, settings: {}, synapses: [] });
+
+  // The results will have the old keys, so `adopted` leads from these to the new ids.
   const firstId = findFreeId(transition.graph.synapses);
   const actions = unknown.map((order, index) => createAction(firstId + index, order, node));
   const adopted = new Map(dcState.adopted);
   for (const [index, { transitionKey }] of unknown.entries()) adopted.set(transitionKey, firstId + index);
   updateDcState(turn, { activeTransition: addRunningActions(transition, actions), lastTransition, adopted });
   for (const action of actions) setActionDeadline(turn, action);
+
   const names = unknown.map(({ operationKey }) => operationKey);
   log(turn, 'info', `still running on ${node}: ${names.join(', ')}`);
   requestTransition(turn, `${node} runs actions of an earlier transition`);
@@ -85,23 +100,29 @@ export function listRecordedOrders(state: ControllerState, peer: NodeName): read
   const { cib } = state;
   return listServedNodes(state, peer).flatMap(node => {
     const arrivals = [...findMigrationsTo(node.name, cib).values()];
+
     // Before its `migrate_from` is ordered, the target has a pending record with the key of `migrate_to`.
     const isOrdered = ({ operation, transitionKey }: OperationRecord, id: string) =>
       operation !== 'migrate_from' ||
       arrivals.some(to => to.resource === id && to.hasEnded && to.transitionKey !== transitionKey);
+
     return listHistories(nodeStateOf(cib, node.id)).flatMap(history => {
       const resource = { ...readAgent(history), id: idOf(history) ?? '' };
       return readOperationRecords(history)
         .filter(record => isPending(record) && isOrdered(record, resource.id))
-        .map(({ transitionKey, operation = '', operationKey, migrationSource, migrationTarget }) => {
-          const ends = migrationSource &&
-            migrationTarget && {
-              CRM_meta_migrate_source: migrationSource,
-              CRM_meta_migrate_target: migrationTarget,
-            };
-          const attributes = { CRM_meta_timeout: RECORDED_TIMEOUT, ...ends };
-          return { transitionKey, operation, operationKey, node, resource, attributes };
-        });
+        .map(record => createRecordedOrder(record, { node, resource }));
     });
   });
+}
+
+function createRecordedOrder(
+  { transitionKey, operation = '', operationKey, migrationSource, migrationTarget }: OperationRecord,
+  { node, resource }: Pick<ResourceOrder, 'node' | 'resource'>,
+): ResourceOrder {
+  const migrationNodes =
+    migrationSource && migrationTarget
+      ? { CRM_meta_migrate_source: migrationSource, CRM_meta_migrate_target: migrationTarget }
+      : {};
+  const attributes = { CRM_meta_timeout: RECORDED_TIMEOUT, ...migrationNodes };
+  return { transitionKey, operation, operationKey, node, resource, attributes };
 }

@@ -22,23 +22,22 @@ import type { CibChange } from './cib-changes.ts';
 export function writeServiceNotes(turn: Turn, notes: ServiceNotes): void {
   const present = findNotesElement(turn.state.cib, SERVICE_NOTES);
   const input = formatServiceNotes(notes);
+  const purpose = { kind: 'service-notes' } as const;
+
   // A write in flight is about to change the present notes.
   const isInFlight = isWriting(turn.state, 'service-notes');
-  if (present === undefined && !isInFlight)
-    writeCib(
-      turn,
-      { operation: 'modify', section: 'status', input: element('status', {}, [input]), allowCreate: true },
-      { kind: 'service-notes' },
-    );
-  else if (present === undefined || isInFlight || !isEqualTree(present, input))
-    writeCib(
-      turn,
-      { operation: 'replace', xpath: `/cib/status/${SERVICE_NOTES}`, input },
-      { kind: 'service-notes' },
-    );
+  if (present === undefined && !isInFlight) {
+    const status = element('status', {}, [input]);
+    writeCib(turn, { operation: 'modify', section: 'status', input: status, allowCreate: true }, purpose);
+  } else if (present === undefined || isInFlight || !isEqualTree(present, input)) {
+    writeCib(turn, { operation: 'replace', xpath: `/cib/status/${SERVICE_NOTES}`, input }, purpose);
+  }
 }
 
-/** Without a note, the recovery would look like an intended start. So the scheduler waits for this rare write. */
+/**
+ * Records the crashes whose failure was deleted before the scheduler has read it.
+ * Without a note, the recovery would look like an intended start. So the scheduler waits for this rare write.
+ */
 export function noteDeletedCrashes(
   turn: Turn,
   before: XmlElement | undefined,
@@ -49,9 +48,12 @@ export function noteDeletedCrashes(
     // The services of a fenced node are down anyway, and their failover must not wait.
     .filter(({ node }) => !hasLeft(turn, node));
   if (deletions.length === 0) return;
+
+  // Before the first transition of this DC, the notes name another one. A merge of CIBs can then replace all histories.
   const { probations, dc } = readServiceNotes(turn.state.cib);
-  // Before the first transition of this DC, a merge can replace all histories.
   if (dc !== turn.env.node.name) return;
+
+  // The notes already have a crash whose run has a probation.
   const crashes = deletions.flatMap(({ node, resource }) => {
     const history = findHistoryElement(findNodeState(before, node))?.children.find(
       xml => idOf(xml) === resource,
@@ -60,6 +62,7 @@ export function noteDeletedCrashes(
     return failure?.isCrash && !probations.some(({ run }) => run === failure.run) ? failure : [];
   });
   if (crashes.length === 0) return;
+
   const input = element('status', {}, [element(SERVICE_NOTES, {}, crashes.map(formatDeletedCrash))]);
   writeClusterState(turn, { operation: 'modify', section: 'status', input, allowCreate: true });
 }

@@ -6,6 +6,8 @@ import { getDcState, log, type Turn, updateDcState } from '../turn.ts';
 export function requestTransition(turn: Turn, reason: string): void {
   const { dcState } = turn.state;
   if (dcState === undefined) return;
+
+  // The first request keeps its reason and its time, so a stream of changes cannot put the scheduler off.
   if (dcState.transitionRequest === undefined) {
     log(turn, 'info', `new transition requested: ${reason}`);
     const { transitionDelay } = turn.state.options;
@@ -16,6 +18,7 @@ export function requestTransition(turn: Turn, reason: string): void {
       notBefore: instant(Math.max(dcState.notBefore, settledAt)),
     });
   }
+
   abortTransition(turn, { priority: INFINITE_PRIORITY, completion: 'restart', reason });
 }
 
@@ -34,15 +37,15 @@ const MAX_FOLLOW_UPS = 5;
 export function requestFollowUp(turn: Turn): void {
   const { transitionRequest, followUps } = getDcState(turn);
   if (transitionRequest !== undefined) return;
-  if (followUps < MAX_FOLLOW_UPS)
-    updateDcState(turn, {
-      transitionRequest: 'the previous transition has finished',
-      followUps: followUps + 1,
-    });
-  else
-    log(
-      turn,
-      'warning',
-      `more to do after ${MAX_FOLLOW_UPS} transitions in a row: waiting for the next recheck`,
-    );
+
+  if (followUps >= MAX_FOLLOW_UPS) {
+    const text = `more to do after ${MAX_FOLLOW_UPS} transitions in a row: waiting for the next recheck`;
+    log(turn, 'warning', text);
+    return;
+  }
+
+  updateDcState(turn, {
+    transitionRequest: 'the previous transition has finished',
+    followUps: followUps + 1,
+  });
 }

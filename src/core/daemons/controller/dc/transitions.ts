@@ -71,37 +71,57 @@ const PROMPT_RUNS = 2;
 /** Each round starts at least one action, because some actions end at once and allow others to start. */
 const MAX_ROUNDS = 100_000;
 
+/** Ends each step on the DC: enforces its timeouts, starts all actions that are due, and runs the scheduler if needed. */
 export function continueDcWork(turn: Turn): void {
   if (turn.state.dcState === undefined) return;
+
   enforceActionTimeouts(turn);
   enforceFencingTimeouts(turn);
   retryDueFencings(turn);
   enforceJoinLimits(turn);
+
+  // An action can change the node states. So the CIB is brought up to date again before each further action.
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const ready = prepareCib(turn);
     if (ready) sendShutdownOrders(turn);
     if (advanceTransition(turn, ready)) continue;
+
     recallQueuedOrders(turn, ready);
     if (ready) runScheduler(turn);
     return;
   }
 }
 
-/** Brings node states and cluster properties up to date. Returns whether the scheduler may run. */
+/**
+ * Brings node states and cluster properties up to date.
+ * Returns whether the scheduler may run and actions may start (invariant 1).
+ */
 function prepareCib(turn: Turn): boolean {
   const isAnyNodeJoining = continueJoins(turn);
   const { cibAgreed, isRingChanging, cib } = turn.state;
   const { retryWriteAt } = getDcState(turn);
-  if (!cibAgreed || isRingChanging || cib === undefined || isWriting(turn.state, 'cluster-state'))
-    return false;
-  if (retryWriteAt !== undefined && retryWriteAt > turn.env.now) return false;
-  if (retryWriteAt !== undefined) updateDcState(turn, { retryWriteAt: undefined });
+
+  // Without an agreement, the CIB of another node can replace this one. While Corosync's ring changes, the quorum may be outdated.
+  if (!cibAgreed || isRingChanging || cib === undefined) return false;
+
+  // The CIB does not show a pending write yet, so the comparisons below would repeat it.
+  if (isWriting(turn.state, 'cluster-state')) return false;
+
+  // A refused write is repeated after a pause.
+  if (retryWriteAt !== undefined) {
+    if (retryWriteAt > turn.env.now) return false;
+    updateDcState(turn, { retryWriteAt: undefined });
+  }
+
+  // A node that is recorded as stopped may have run services since. The check reads the old quorum and node states, so it comes first.
   if (deleteOutdatedNodeStates(turn, cib)) return false;
   writeRootAttributes(turn, cib);
   writeClusterProperties(turn, cib);
+
   // Node states are found by the ids and names of the entries.
   if (writeNodeEntries(turn, cib)) return false;
   writeNodeStates(turn);
+
   return !isWriting(turn.state, 'cluster-state') && !isAnyNodeJoining;
 }
 
@@ -119,16 +139,20 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
   const { view, options } = turn.state;
   const { activeTransition, joins, loads, lastInputs } = getDcState(turn);
   if (activeTransition === undefined) return false;
-  const inputs = [ready, view, options, joins, loads];
-  if (areSameInputs([activeTransition, ...inputs], lastInputs)) {
+
+  // The selection would have its last result again, and most steps change none of its inputs.
+  const limitInputs = [ready, view, options, joins, loads];
+  if (areSameInputs([activeTransition, ...limitInputs], lastInputs)) {
     checkForStall(turn, ready);
     return false;
   }
+
   const selection = selectActions(activeTransition, limitsFor(turn.state, activeTransition, ready));
   updateDcState(turn, {
     activeTransition: selection.activeTransition,
-    lastInputs: [selection.activeTransition, ...inputs],
+    lastInputs: [selection.activeTransition, ...limitInputs],
   });
+
   const hasChangedNodes = applyPseudoActions(turn, activeTransition, selection.activeTransition);
   dispatchActions(turn, selection.actions);
   if (selection.actions.length > 0) {
@@ -136,22 +160,28 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
     dropAnnouncedInstances(turn, selection.actions);
     return true;
   }
-  if (selection.verdict !== 'active') finishTransition(turn, selection.verdict);
-  else checkForStall(turn, ready);
+
+  if (selection.verdict === 'active') checkForStall(turn, ready);
+  else finishTransition(turn, selection.verdict);
+
+  // A pseudo action can fence a guest node. Then another round has to record that.
   return hasChangedNodes;
 }
 
 /** How long a transition may wait, without a running action, for nodes that have not joined. */
 const STALL_TIMEOUT = seconds(60);
 
+/** Replaces a transition whose remaining actions cannot start. Otherwise it would keep the scheduler from running for ever. */
 function checkForStall(turn: Turn, ready: boolean): void {
   const { stallDeadline } = getDcState(turn);
   if (getTransition(turn).runningCount > 0) {
     updateDcState(turn, { stallDeadline: undefined });
     return;
   }
+
   // A `pacemakerd` in a crash loop interrupts the agreement again and again, which must not renew the wait.
   if (!ready) return;
+
   if (stallDeadline === undefined) {
     updateDcState(turn, { stallDeadline: addDuration(turn.env.now, STALL_TIMEOUT) });
   } else if (stallDeadline <= turn.env.now) {
@@ -161,29 +191,44 @@ function checkForStall(turn: Turn, ready: boolean): void {
   }
 }
 
+/** Clears the transition, and decides when the scheduler runs next. A `terminated` transition has actions that can never run. */
 function finishTransition(turn: Turn, verdict: 'complete' | 'incomplete' | 'terminated'): void {
   const activeTransition = getTransition(turn);
   assert(activeTransition.runningCount === 0, 'a transition ends after its running actions');
+
+  // A graph that is being computed lacks the last results, and no carried action would hold it back. So it is replaced, too.
   const { carried, computing } = getDcState(turn);
   const hasHeldActions = computing !== undefined || [...carried].some(([, { isAwaited }]) => isAwaited);
   updateDcState(turn, NO_TRANSITION);
-  const { id } = activeTransition.graph;
-  const reason = activeTransition.reason === undefined ? '' : `: ${activeTransition.reason}`;
+
+  const { graph, reason, completion } = activeTransition;
   const level = verdict === 'terminated' ? 'err' : 'info';
-  log(turn, level, `transition ${id} is ${verdict}${reason}`);
-  publishTransition(turn, id, verdict);
-  if (activeTransition.completion === 'restart')
-    requestTransition(turn, activeTransition.reason ?? 'the transition was aborted');
-  else if (hasHeldActions) requestTransition(turn, 'the long actions have ended');
-  else if (hasRunActions(activeTransition) && !activeTransition.graph.isFinal) requestFollowUp(turn);
+  log(turn, level, `transition ${graph.id} is ${verdict}${reason === undefined ? '' : `: ${reason}`}`);
+  publishTransition(turn, graph.id, verdict);
+
+  if (completion === 'restart') {
+    requestTransition(turn, reason ?? 'the transition was aborted');
+  } else if (hasHeldActions) {
+    // The held actions were dropped, and only the scheduler can plan them again.
+    requestTransition(turn, 'the long actions have ended');
+  } else if (hasRunActions(activeTransition) && !graph.isFinal) {
+    // Invariant 4. After a final graph, the scheduler would start what `multiple-active=stop_only` has stopped.
+    requestFollowUp(turn);
+  }
   scheduleRecheck(turn, activeTransition);
+
+  // An aborted transition shows neither that the cluster is stalled nor that it works again.
+  if (verdict === 'incomplete') return;
   const isStalled = verdict === 'terminated' && !hasRunActions(activeTransition);
-  if (verdict !== 'incomplete') recordStalledActions(turn, isStalled ? activeTransition.index.actions : []);
+  recordStalledActions(turn, isStalled ? activeTransition.index.actions : []);
 }
 
 const MAX_NAMED_ACTIONS = 5;
 
-/** For the health. Without a change in the cluster, each further transition would end likewise. */
+/**
+ * Records for the health which actions cannot run.
+ * Without a change in the cluster, each further transition would end likewise.
+ */
 function recordStalledActions(turn: Turn, actions: readonly GraphAction[]): void {
   const { id } = turn.env.node;
   const text = actions
@@ -192,6 +237,7 @@ function recordStalledActions(turn: Turn, actions: readonly GraphAction[]): void
     .map(({ operation, resource, node }) => `${operation} of ${resource?.id ?? node?.name}`)
     .join(', ');
   if (text === (readNodeField(turn.state.cib, id, STALLED_ACTIONS) ?? '')) return;
+
   const input = element('status', {}, [element('node_state', { id, [STALLED_ACTIONS]: text })]);
   writeCib(turn, { operation: 'modify', section: 'status', input }, { kind: 'other' });
 }
@@ -218,22 +264,31 @@ function findRunReason(dcState: DcState, now: Instant): 'change' | 'follow-up' |
   const { transitionRequest, activeTransition, computing, recheckAt } = dcState;
   if (computing !== undefined || findEarliestRun(dcState) > now) return undefined;
   if (activeTransition !== undefined) return findEarlyRun(dcState, activeTransition, now);
+
   const isRecheckDue = recheckAt !== undefined && recheckAt <= now;
   return transitionRequest !== undefined || isRecheckDue ? 'change' : undefined;
 }
 
+/** Requests a graph from the scheduler if a run is due. `startTransition` gets the result. */
 function runScheduler(turn: Turn): void {
   const reason = findRunReason(getDcState(turn), turn.env.now);
   if (reason === undefined) return;
+
+  // A node that has not joined can still run actions. Without them, the new transition could start a service whose stop has not ended.
   adoptActionsOfAbsentNodes(turn);
   const dcState = getDcState(turn);
   const { nextEffect } = turn.state;
+
   assertCurrentCib(turn.state);
   assert(!isWriting(turn.state, 'cluster-state'), 'the scheduler gets the present node states');
   assert(dcState.computing === undefined, 'the scheduler computes one transition at a time');
+
+  // After a quiet time, the interval starts in the past. That leaves room for the prompt runs.
   const { activeTransition, notBefore } = dcState;
-  const inFlight = activeTransition === undefined ? [] : listActions(listOpenSynapses(activeTransition));
   const intervalStart = instant(Math.max(notBefore, turn.env.now - PROMPT_RUNS * SCHEDULER_INTERVAL));
+
+  // This run answers all requests so far. A later request shows that its graph is outdated (invariant 2).
+  const inFlight = activeTransition === undefined ? [] : listActions(listOpenSynapses(activeTransition));
   const transition = dcState.lastTransition + 1;
   updateDcState(turn, {
     transitionRequest: undefined,
@@ -245,17 +300,23 @@ function runScheduler(turn: Turn): void {
     computing: { effect: nextEffect, transition, inFlightIds: inFlight.map(({ id }) => id) },
     notBefore: addDuration(intervalStart, SCHEDULER_INTERVAL),
   });
+
   updateState(turn, { nextEffect: nextEffect + 1 });
   turn.effects.push({
     kind: 'compute-transition',
     effect: nextEffect,
-    cib: addFencedInstances(
-      addQuorumLoss(turn.state, markOutdatedPeers(turn, dropEndedShields(turn))),
-      dcState.fencedInstances,
-    ),
+    cib: createSchedulerInput(turn),
     now: hostNow(turn.env),
     transition,
   });
+}
+
+/** The CIB with the facts that only the DC has. These are not written. */
+function createSchedulerInput(turn: Turn): XmlElement {
+  const withoutEndedShields = dropEndedShields(turn);
+  const withOutdatedPeers = markOutdatedPeers(turn, withoutEndedShields);
+  const withQuorumLoss = addQuorumLoss(turn.state, withOutdatedPeers);
+  return addFencedInstances(withQuorumLoss, getDcState(turn).fencedInstances);
 }
 
 const findEarliestRun = ({ notBefore, awaitedFailCount, awaitedClearings }: DcState): Instant =>
@@ -267,26 +328,36 @@ function addQuorumLoss({ view, hasHadQuorum }: ControllerState, cib: XmlElement)
   return withAttribute(cib, 'no-quorum-panic', '1');
 }
 
+/** Makes the scheduler's graph the active transition. `advanceTransition` then starts its actions. */
 export function startTransition(
   turn: Turn,
   effect: number,
   { graph, healing, services }: ComputedTransition,
 ): void {
+  // The graph can be from a DC term that has ended.
   const { dcState } = turn.state;
   if (dcState?.computing === undefined || dcState.computing.effect !== effect) return;
   const { transition, inFlightIds = [] } = dcState.computing;
   updateDcState(turn, { computing: undefined });
+
+  // The cluster has changed since the scheduler got its input (invariant 2).
   if (dcState.transitionRequest !== undefined) return;
+
+  // The graph was computed with resources that a deletion has left unmanaged, and that must be managed again.
   if (endUnsafeShields(turn, graph)) {
     requestTransition(turn, 'the cluster has other work during a deletion');
     return;
   }
+
+  // A previous transition has only long actions left, which the new one carries on (invariant 3).
   const numbered = { ...graph, id: transition };
   const previous = dcState.activeTransition;
   if (previous !== undefined) publishTransition(turn, previous.graph.id, 'incomplete');
   const { activeTransition, started } =
     previous === undefined ? beginAlone(numbered) : carryActions(turn, numbered, inFlightIds);
   log(turn, 'info', `transition ${transition} starts: ${started.length} actions`);
+
+  // A time that has passed would run the scheduler again at once.
   const recheckAt = toDeadline(turn.env, graph.recheckAt);
   updateDcState(turn, {
     activeTransition,
@@ -294,11 +365,13 @@ export function startTransition(
     recheckAt: recheckAt !== undefined && recheckAt > turn.env.now ? recheckAt : undefined,
   });
   publishTransition(turn, transition, 'active');
-  // Held actions have not happened yet.
+
+  // The requests of clients end when no action is left for them. Held and carried actions count, because they are still to come.
   const planned = [...listActions(graph.synapses), ...activeTransition.index.actions];
   completeRestarts(turn, planned);
   endAbandonedDeletions(turn, planned);
   keepPlannedInstances(turn, planned);
+
   if (services !== undefined) writeServiceNotes(turn, services);
   if (healing !== undefined) takeHealingStep(turn, healing);
 }
@@ -313,10 +386,13 @@ function publishTransition(turn: Turn, transition: number, state: string): void 
   turn.effects.push({ kind: 'publish', topic: 'transition', body });
 }
 
+/** The times at which the DC has work without an event. */
 export function dcDeadlines(state: ControllerState): readonly (Instant | undefined)[] {
   const { dcState, view } = state;
   if (dcState === undefined) return [];
   const { activeTransition, transitionRequest, computing } = dcState;
+
+  // No scheduler run begins during another one, whose result causes the next step.
   const mayRun =
     computing === undefined && (activeTransition !== undefined || transitionRequest !== undefined);
   return [
