@@ -10,7 +10,7 @@ import type { GraphAction } from '../../transition/graph.ts';
 import type { ControllerState } from './state.ts';
 import type { Turn } from './turn.ts';
 
-/** After each step. */
+/** Runs after each step. */
 export function assertState({ state, env }: Turn): void {
   const { dc, dcState, join, local, stopped } = state;
   assert(dcState === undefined || dc === env.node.name, 'only the DC has the state of a DC');
@@ -23,6 +23,7 @@ export function assertState({ state, env }: Turn): void {
     local.executor !== 'ready' || local.history !== undefined,
     'the history is known before the executor gets orders',
   );
+
   if (dcState === undefined || dcState.activeTransition !== undefined) return;
   assert(
     dcState.carried.size + dcState.adopted.size === 0,
@@ -31,7 +32,7 @@ export function assertState({ state, env }: Turn): void {
   assert(dcState.actionDeadlines.size === 0, 'no action runs outside the transition');
 }
 
-/** Before the scheduler runs, and before an action starts. */
+/** Runs before the scheduler, and before an action starts. */
 export function assertCurrentCib({ cibAgreed, isRingChanging }: ControllerState): void {
   assert(cibAgreed, 'the DC acts on an agreed CIB');
   assert(!isRingChanging, 'the DC does not act while the ring changes');
@@ -44,6 +45,7 @@ export function assertDispatch({ dcState, view }: ControllerState, action: Graph
     'an action counts as running before it is sent',
   );
   assert(!dcState.actionDeadlines.has(action.id), 'a running action is not sent again');
+
   const node = nodeOf(action);
   if (action.kind !== 'rsc_op' || node === undefined) return;
   assert(

@@ -44,19 +44,32 @@ export function handleClientRequest(
   { client, request, body: givenBody, identity }: ClientEvent<ControllerRequest>,
 ): void {
   const { cib, startedAt, view } = turn.state;
+
+  // A client may spell the name of a node in another way than the CIB.
   const body =
     'node' in givenBody && givenBody.node !== undefined
       ? { ...givenBody, node: resolveNodeNameInCib(cib, givenBody.node) }
       : givenBody;
   const answer = (reply: ClientReply) => turn.effects.push({ kind: 'reply', client, request, reply });
+
   if (!isPermitted(cib, identity, hostNow(turn.env), () => describeChanges(turn, body))) {
     answer(DENIED);
-  } else if (body.operation !== 'ping' || body.node === undefined || body.node === turn.env.node.name) {
+    return;
+  }
+
+  const pingedNode = body.operation === 'ping' ? body.node : undefined;
+  if (pingedNode === undefined || pingedNode === turn.env.node.name) {
     answer(executeRequest(turn, body));
-  } else if (startedAt !== undefined && view.peers.has(body.node)) {
+    return;
+  }
+
+  // Only the other node has its state. `handlePingReply` answers the client.
+  if (startedAt !== undefined && view.peers.has(pingedNode)) {
     const reference = { run: startedAt, client: encodeClient(client), request };
-    send(turn, body.node, { kind: 'ping', reference });
-  } else answer(refuseOffline(body.node));
+    send(turn, pingedNode, { kind: 'ping', reference });
+  } else {
+    answer(refuseOffline(pingedNode));
+  }
 }
 
 /** A message has no negative numbers, but a tool on a remote node has a negative id. */
@@ -76,10 +89,11 @@ const refuseOffline = (node: NodeName) => createRefusal('no-such-object', `node 
 
 const xpathOfState = (node: NodeName): string => `/cib/status/node_state[@uname=${quoteXPath(node)}]`;
 
-/** The changes of the CIB that the request causes, for the check of the client's permissions. */
+/** The changes of the CIB that a client's ACLs must permit for this request. They are only checked. A query needs none. */
 function describeChanges(turn: Turn, body: ControllerRequest): readonly CibCall[] {
   const { cib } = turn.state;
   if (cib === undefined) return [];
+
   switch (body.operation) {
     case 'refresh':
       return [
@@ -133,15 +147,16 @@ export function formatState(state: ControllerState): string {
   if (stopped) return 'S_STOPPING';
   if (startedAt === undefined || state.cib === undefined) return 'S_STARTING';
   if (election.kind !== 'none') return 'S_ELECTION';
+
   if (dcState !== undefined) {
     const phases = [...dcState.joins.values()].map(({ phase }) => phase);
     if (phases.includes('offered')) return 'S_INTEGRATION';
     if (phases.includes('accepted')) return 'S_FINALIZE_JOIN';
     if (dcState.activeTransition !== undefined) return 'S_TRANSITION_ENGINE';
-    return dcState.computing !== undefined || dcState.transitionRequest !== undefined
-      ? 'S_POLICY_ENGINE'
-      : 'S_IDLE';
+    const isScheduling = dcState.computing !== undefined || dcState.transitionRequest !== undefined;
+    return isScheduling ? 'S_POLICY_ENGINE' : 'S_IDLE';
   }
+
   if (dc === undefined || join?.phase !== 'joined') return 'S_PENDING';
   return shutdown === undefined ? 'S_NOT_DC' : 'S_STOPPING';
 }
@@ -149,11 +164,13 @@ export function formatState(state: ControllerState): string {
 function describeCluster({ state, env }: Turn): XmlElement {
   const { view, cib, dc } = state;
   const nodes = new Map<string, XmlElement>();
+
   // A member of the cluster layer has a vote, even without `pacemakerd`.
   for (const [name, id] of view.members) nodes.set(id, element('node', { id, name, state: 'member' }));
   for (const { id, name } of listClusterNodes(cib)) {
     if (!nodes.has(id)) nodes.set(id, element('node', { id, name, state: 'lost' }));
   }
+
   return element(
     'controller',
     {
@@ -177,18 +194,22 @@ type Refresh = Extract<ControllerRequest, { readonly operation: 'refresh' }>;
 function refreshHistory(turn: Turn, body: Refresh): ClientReply {
   const { cib, dc } = turn.state;
   if (cib === undefined || dc === undefined) return createRefusal('no-dc', 'there is no DC');
+
   const histories = selectHistories(turn, cib, body);
   for (const { state, id } of histories) deleteHistory(turn, { state, id }, body);
   for (const xpath of selectFencedFailures(cib, body)) deleteFromCib(turn, xpath);
+
   // `crm_resource --wait` must wait for the start after this cleanup, also if that falls into an attempt.
   for (const { id } of readHealingNotes(cib).retries.filter(isAttempting))
     if (isWholeService(cib, id, body)) writeCib(turn, createRetryRequest(id), { kind: 'other' });
+
   const affected = histories.map(({ state, id }) =>
     element('resource', { id, node: attribute(state, 'uname') }),
   );
   return { ok: true, output: element('refreshed', {}, affected) };
 }
 
+/** Whether the request covers all primitives of the resource `id`, on all nodes and with all their failures. */
 const isWholeService = (cib: XmlElement, id: string, body: Refresh): boolean =>
   body.node === undefined &&
   body.failedOperation === undefined &&
@@ -220,18 +241,24 @@ function selectFencedFailures(cib: XmlElement, body: Refresh): readonly string[]
     .map(xpathOfFencedFailure);
 }
 
+/** The histories that a refresh deletes. With `failuresOnly`, it is a cleanup of the failed resources. */
 function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly ResourceHistory[] {
   const isSelected = createSelection(cib, body);
   const histories: ResourceHistory[] = [];
   for (const state of childrenNamed(sectionOf(cib, 'status') ?? element('status'), 'node_state')) {
     const uname = attribute(state, 'uname');
+    if (body.node !== undefined && body.node !== uname) continue;
+
+    // Only the history of a lost node shows which resources may be active there.
     const isServed = findServingPeer(turn.state, nodeName(uname ?? '')) !== undefined;
-    if ((!isServed && isExpectedUp(state)) || (body.node ?? uname) !== uname) continue;
+    if (!isServed && isExpectedUp(state)) continue;
+
     for (const resource of listHistories(state)) {
       const id = attribute(resource, 'id') ?? '';
       if (!isSelected(id)) continue;
       if (body.failuresOnly === true && !hasMatchingFailure(resource, body) && !hasFailCount(state, id, body))
         continue;
+
       // A node that was stopped in maintenance mode cannot probe, and its service may continue.
       if (isServed || !mayBeActive(readOperationRecords(resource))) histories.push({ state, id });
     }
@@ -242,11 +269,14 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
 function deleteHistory(turn: Turn, { state, id }: ResourceHistory, body: Refresh): void {
   const node = nodeName(attribute(state, 'uname') ?? '');
   const { failedOperation, interval } = body.failuresOnly === true ? body : {};
+
   // Only the instances of a unique clone have their number in the name of the fail count.
   for (const resource of new Set([id, stripInstanceNumber(id)]))
     clearFailCounts(turn, { resource, node, failedOperation, interval });
-  if (sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource: resourceId(id) })) return;
-  deleteFromCib(turn, xpathOfResource(attribute(state, 'id') ?? '', id));
+
+  // A peer would write its history again after a deletion in the CIB, so it has to delete that itself.
+  const isSent = sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource: resourceId(id) });
+  if (!isSent) deleteFromCib(turn, xpathOfResource(attribute(state, 'id') ?? '', id));
 }
 
 const deleteFromCib = (turn: Turn, xpath: string) =>
@@ -295,23 +325,28 @@ function failResource(turn: Turn, resource: ResourceId, node: NodeName): ClientR
   return { ok: true };
 }
 
+/** Deletes a node that has left from the CIB, and from the caches of the daemons on all nodes. */
 function removeNode(turn: Turn, node: NodeName): ClientReply {
   const { cib, view } = turn.state;
+
+  // A node that is still connected may run services, which only its entries in the CIB show.
   if (view.members.has(node)) return createRefusal('invalid', `node ${node} is still in the cluster`);
   const remote = readRemoteStates(cib).get(node);
   if (remote?.holder !== undefined) {
     const message = `node ${node} is still connected to ${remote.holder}: stop its connection first`;
     return createRefusal('invalid', message);
   }
+
   // The DC deletes the `node_state` of a remote node after the last history of its connection.
   if (remote !== undefined)
     refreshHistory(turn, { kind: 'controller', operation: 'refresh', resource: resourceId(node) });
-  const entry = childrenNamed((cib && sectionOf(cib, 'nodes')) ?? element('nodes'), 'node').find(
-    element => attribute(element, 'uname') === node,
-  );
+
+  const entries = childrenNamed((cib && sectionOf(cib, 'nodes')) ?? element('nodes'), 'node');
+  const entry = entries.find(xml => attribute(xml, 'uname') === node);
   const id = entry && idOf(entry);
   if (id !== undefined) deleteFromCib(turn, `/cib/configuration/nodes/node[@id=${quoteXPath(id)}]`);
   if (id !== undefined && remote === undefined) deleteFromCib(turn, xpathOfNodeState(id));
+
   multicast(turn, { kind: 'rm_node_cache', node });
   return { ok: true };
 }

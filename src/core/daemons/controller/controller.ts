@@ -132,18 +132,23 @@ const WRITE_RETRY_DELAY = seconds(1);
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   if (state.stopped) return [state, []];
   const turn: Turn = { state, effects: [], env, messagesToSelf: [] };
-  // A step that enforces no timeout leaves the passed deadlines for the tick.
+
+  // While results wait to be read, no timeout is enforced. The passed deadlines then stay for the tick that follows them.
   updateState(turn, {
     lastStepAt: env.isReading ? state.lastStepAt : env.now,
     startedAt: state.startedAt ?? env.now,
   });
+
   handleEvent(turn, event);
   continueWork(turn);
+
+  // The DC is also a node, and sends itself offers and orders. These messages need no cluster layer.
   for (let count = 0; turn.messagesToSelf.length > 0 && count < MAX_MESSAGES_TO_SELF; count += 1) {
     const message = turn.messagesToSelf.shift();
     if (message !== undefined) handleMessage(turn, env.node.name, message);
     continueWork(turn);
   }
+
   saveHistory(turn);
   assertState(turn);
   return [turn.state, turn.effects];
@@ -152,6 +157,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
 /** When the controller needs the next `tick`. The last step has handled all deadlines up to its own time. */
 export function deadline(state: State): Instant | undefined {
   if (state.stopped) return undefined;
+
   const { local, dcDeadline, lastStepAt } = state;
   const deadlines = [
     election.deadline(state.election),
@@ -169,14 +175,17 @@ export function deadline(state: State): Instant | undefined {
     ]),
     ...dcDeadlines(state),
   ];
-  return earliest(
-    ...deadlines.filter(at => at !== undefined && (lastStepAt === undefined || at > lastStepAt)),
-  );
+
+  // A deadline that has passed while its work had to wait would cause one tick after the other.
+  const isAhead = (at: Instant | undefined) =>
+    at !== undefined && (lastStepAt === undefined || at > lastStepAt);
+  return earliest(...deadlines.filter(isAhead));
 }
 
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
     case 'started':
+      // The previous `pacemakerd` has saved these parts of its state.
       for (const load of [loadCrashLoop, loadSavedHistory, loadServedHistories, loadParameters])
         load(turn, event.status ?? []);
       return;
@@ -246,23 +255,29 @@ function handleEvent(turn: Turn, event: Event): void {
 /** Takes all further steps that the new state allows. Runs after each event and message. */
 function continueWork(turn: Turn): void {
   if (turn.state.stopped) return;
+
   if (continueCrashLoop(turn)) renewCandidacy(turn);
   resignIfDown(turn);
   startElectionIfDue(turn);
+
+  // The executor gets its options before the orders that depend on them.
   updateExecutorOptions(turn);
   continueOrderQueue(turn);
   continueNodeWork(turn);
   continueRemoteNodes(turn, continueNodeWork);
   if (hasYieldingAttempt(turn.state.cib)) onAllNodes(turn, interruptYieldingStarts);
+
   reportLoad(turn);
   checkExecutor(turn);
+
+  // The join comes after the work of the node, because its confirmation has to wait for the writes of that work.
   continueJoin(turn);
   continueShutdown(turn);
   dropSettledFencings(turn);
   continueDcWork(turn);
 }
 
-/** For this node, and for each remote node that it serves. */
+/** Runs for this node, and for each remote node that it serves. */
 function continueNodeWork(turn: Turn): void {
   reconcileHistory(turn);
   executeHistoryRequests(turn);
@@ -276,6 +291,8 @@ function continueNodeWork(turn: Turn): void {
 function handleTick(turn: Turn): void {
   stepElection(turn, { kind: 'tick' });
   onAllNodes(turn, rejectOverdueOrders);
+
+  // After its grace period, a member without `pacemakerd` counts as lost.
   const { view } = turn.state;
   const lostPeers = [...view.graceEnds].filter(([, end]) => end <= turn.env.now).map(([name]) => name);
   if (lostPeers.length === 0) return;
@@ -297,8 +314,11 @@ function handleAgreement(
 ): void {
   updateState(turn, { cibAgreed: agreed, isCibRefused: isRefused === true, hasCibTerm: hasTerm === true });
   if (!agreed) return;
+
   const { view, configuredNodes } = turn.state;
   if (view.quorate && hasMajority(view.peers, configuredNodes)) updateState(turn, { hasMetMajority: true });
+
+  // The CIB of another node may have prevailed, with an older history of this node.
   informNewPeers(turn);
   onAllNodes(turn, scheduleRewrite);
   resumeJoinLimits(turn);
@@ -306,16 +326,23 @@ function handleAgreement(
 
 function handleCibChange(turn: Turn, { before, after }: Extract<Event, { kind: 'cib-changed' }>): void {
   const isFirst = turn.state.cib === undefined;
+
+  // Most changes are results, which leave the sections of the configuration identical.
   const haveOptionsChanged =
     before === undefined || sectionOf(before, 'crm_config') !== sectionOf(after, 'crm_config');
   const options = haveOptionsChanged ? readOptions(after, ruleTime(turn.env)) : turn.state.options;
   updateState(turn, { cib: after, options });
+
+  // An option or a fence device can make the cluster rely on a watchdog that this node lacks.
   const haveResourcesChanged =
     before === undefined || sectionOf(before, 'resources') !== sectionOf(after, 'resources');
   if (haveOptionsChanged || haveResourcesChanged) checkWatchdog(turn, after);
   if (haveResourcesChanged) dropObsoleteParameters(turn);
+
+  // A node without a CIB neither votes nor joins, so it announces itself only now.
   if (isFirst) announceNode(turn);
   handleRemoteStateChanges(turn, before, after);
+
   if (turn.state.dcState === undefined) return;
   const changes = findCibChanges(before, after);
   noteDeletedCrashes(turn, before, changes);
@@ -326,11 +353,13 @@ function handleWriteOutcome(turn: Turn, { request, outcome }: CibWriteResult): v
   const purpose = turn.state.pendingWrites.get(request);
   if (purpose === undefined) return;
   updateState(turn, { pendingWrites: withoutEntry(turn.state.pendingWrites, request) });
+
   if (purpose.kind === 'history') {
     handleHistoryWrite(turn, purpose, outcome);
     if (purpose.order !== undefined) handleRecordOutcome(turn, purpose.order, outcome);
   } else if (!outcome.ok) {
     log(turn, 'warning', `the CIB manager refused a write: ${outcome.message}`);
+    // The DC writes the cluster state again as long as the CIB differs. Without a pause, that would be a busy loop.
     if (purpose.kind === 'cluster-state') {
       updateDcState(turn, { retryWriteAt: addDuration(turn.env.now, WRITE_RETRY_DELAY) });
     }
@@ -393,6 +422,7 @@ type ActionMessage = Extract<
   { readonly kind: `lrm_${string}` | 'clear_failcount' | 'do_shutdown' }
 >;
 
+/** An order counts only if it is from the present DC: a former DC can have sent it before the vote that has ended its term. */
 function handleActionMessage(turn: Turn, from: NodeName, message: ActionMessage): void {
   switch (message.kind) {
     case 'lrm_ack':
@@ -432,7 +462,7 @@ function clearNodeCaches(turn: Turn, node: NodeName): void {
   turn.effects.push({ kind: 'send-to-attributes', body }, { kind: 'send-to-fencer', body });
 }
 
-/** The health reads these from node attributes. */
+/** The health reads these facts from node attributes. */
 function recordCorosyncFact(turn: Turn, event: EventOf<'quorum-rules' | 'down-links' | 'device-vote'>): void {
   if (event.kind === 'quorum-rules') recordQuorumRules(turn, event);
   else if (event.kind === 'down-links') recordDownLinks(turn, event);

@@ -45,45 +45,48 @@ export function addError(
   return element(ERRORS_PART, {}, [...earlier, error].slice(-MAX_ERRORS));
 }
 
+/** Runs at the start of `pacemakerd`: the node declines if its predecessors have saved three recent errors (invariant 1). */
 export function loadCrashLoop(turn: Turn, parts: readonly XmlElement[]): void {
   const errors = listErrors(parts);
-  const [first, last] = [errors.at(-MAX_ERRORS), errors.at(-1)];
+  const first = errors.at(-MAX_ERRORS);
+  const last = errors.at(-1);
   if (first === undefined || last === undefined) return;
-  // The clock can have been set back.
+
+  // The clock can have been set back. A time that is no number counts as old.
   const age = Math.abs(hostNow(turn.env) - Number(attribute(first, 'time')));
-  if (!(age < PERIOD)) return;
+  const isRecent = age < PERIOD;
+  if (!isRecent) return;
+
+  // A refusal has to outlast the join limit (invariant 2).
   const refusesJoin = errors.every(error => attribute(error, 'under-other-dc') === 'true');
-  const text = attribute(last, 'text') ?? '';
-  // A refusal has to outlast the join limit.
   const until = addDuration(turn.env.now, refusesJoin ? PERIOD : milliseconds(PERIOD - age));
+  const text = attribute(last, 'text') ?? '';
   updateState(turn, {
     crashLoop: { until, text, refusesJoin, epochs: attribute(last, 'epochs'), isReported: false },
   });
-  log(
-    turn,
-    'crit',
-    `after ${MAX_ERRORS} internal errors, this node declines to ${refusesJoin ? 'join' : 'be the DC'}: ${text}`,
-  );
+
+  const role = refusesJoin ? 'join' : 'be the DC';
+  log(turn, 'crit', `after ${MAX_ERRORS} internal errors, this node declines to ${role}: ${text}`);
 }
 
-/** After each event. Returns whether the node has just become a candidate again. */
+/** Ends a crash loop (invariant 3), or reports it once. Returns whether the node has just become a candidate again. */
 export function continueCrashLoop(turn: Turn): boolean {
   const { crashLoop, cib, cibAgreed, local } = turn.state;
   if (crashLoop === undefined || cib === undefined || !cibAgreed) return false;
   const { name: node, id: nodeId } = turn.env.node;
-  // Each DC can change the configuration before it crashes.
+
+  // Each DC can change the configuration before it crashes, so only the change of a client counts.
   const isChanged =
     formatConfigurationVersion(cib) !== crashLoop.epochs && attribute(cib, 'update-client') !== 'crmd';
   if (isChanged || crashLoop.until <= turn.env.now) {
     updateState(turn, { crashLoop: undefined });
-    log(
-      turn,
-      'notice',
-      `${isChanged ? 'the configuration has changed' : 'the internal errors are old'}: this node can be the DC again`,
-    );
+    const reason = isChanged ? 'the configuration has changed' : 'the internal errors are old';
+    log(turn, 'notice', `${reason}: this node can be the DC again`);
     deleteMatchingAttributes(turn, node, { name: INTERNAL_ERROR });
     return true;
   }
+
+  // The alert needs the executor, which runs its agent.
   if (crashLoop.isReported || local.executor !== 'ready') return false;
   updateState(turn, { crashLoop: { ...crashLoop, isReported: true } });
   writeNodeAttribute(turn, node, INTERNAL_ERROR, crashLoop.text);

@@ -10,6 +10,7 @@ export function hasCurrentStatus(
 ): boolean {
   // There may be no DC to join.
   if (crashLoop !== undefined) return cibAgreed;
+
   const state = findNodeState(cib, node);
   return (
     cibAgreed && join?.phase === 'joined' && state !== undefined && attribute(state, 'join') === 'member'

@@ -33,6 +33,7 @@ const DECLINING_FEATURE_SET = '999.0.0';
 export function announceNode(turn: Turn): void {
   const { startedAt, options, dc, cib, dcDeadline, view } = turn.state;
   if (dc !== undefined || cib === undefined || startedAt === undefined) return;
+
   // The first membership can be late, for example while the node waits for `sbd`.
   if (view.peers.size > 0)
     updateState(turn, { dcDeadline: dcDeadline ?? addDuration(turn.env.now, options.dcDeadtime) });
@@ -43,21 +44,26 @@ export function recordPeerWithoutDc(turn: Turn, peer: NodeName): void {
   updateState(turn, { peersWithoutDc: new Set(turn.state.peersWithoutDc).add(peer) });
 }
 
+/** Invariant 2: a vote ends the term of a working DC, so a starting node votes only if none has answered. */
 export function startElectionIfDue(turn: Turn): void {
   const { dc, dcDeadline, view, peersWithoutDc, configuredNodes } = turn.state;
   if (dc !== undefined || dcDeadline === undefined || turn.state.election.kind !== 'none') return;
+
   const isComplete = view.peers.size >= Math.max(1, configuredNodes.length);
   const hasNobodyDc = [...view.peers].every(name => peersWithoutDc.has(name));
   if ((isComplete && hasNobodyDc) || dcDeadline <= turn.env.now) startElection(turn);
 }
 
-/** An overdue DC that is still expected to be up continues: a new DC would renew the limit that has it fenced. */
+/** Invariant 4. An overdue DC that is still expected to be up continues: a new DC would renew the limit that has it fenced. */
 export function resignIfDown(turn: Turn): void {
   const { dcState, cib, local } = turn.state;
   const { id, name } = turn.env.node;
   if (dcState === undefined || local.executor === 'ready' || !isOverdue(turn.state, name)) return;
   if (readNodeField(cib, id, 'expected') !== 'down') return;
+
+  // Without a joined node, no other DC could do better.
   if (![...dcState.joins.values()].some(({ phase }) => phase === 'confirmed')) return;
+
   log(turn, 'notice', 'pacemaker-execd does not work: starting the election of another DC');
   startElection(turn);
 }
@@ -67,6 +73,7 @@ export function startElection(turn: Turn): void {
   if (turn.state.cib !== undefined) stepElection(turn, { kind: 'begin' });
 }
 
+/** Ends the term of the DC on this node, and with it the orders that have not started (invariant 1). */
 function clearDc(turn: Turn): void {
   if (turn.state.dcState !== undefined) log(turn, 'notice', 'this node is no longer the DC');
   updateState(turn, { dc: undefined, join: undefined, dcState: undefined, dcDeadline: undefined });
@@ -82,8 +89,11 @@ export function handleVote(turn: Turn, from: NodeName, vote: Vote): void {
   stepElection(turn, { kind: 'vote', from, round, credentials: { featureSet, uptime } });
 }
 
+/** Passes an event to the election (`core/cluster/election.ts`), and carries out its effects. */
 export function stepElection(turn: Turn, event: election.Event): void {
   const { view, options, local, crashLoop } = turn.state;
+
+  // The longest uptime wins, so a node without an executor loses (invariant 4). So does one that declines (invariant 5).
   const startedAt = local.executor === 'ready' ? turn.state.startedAt : undefined;
   const [state, effects] = election.step(turn.state.election, event, {
     now: turn.env.now,
@@ -96,6 +106,7 @@ export function stepElection(turn: Turn, event: election.Event): void {
     timeout: options.electionTimeout,
   });
   updateState(turn, { election: state });
+
   for (const effect of effects) {
     switch (effect.kind) {
       case 'vote':
@@ -119,10 +130,11 @@ function stayWithoutDc(turn: Turn): void {
   writeCib(turn, { operation: 'modify', input }, { kind: 'other' });
 }
 
-/** For a node that no longer declines. One that has not voted yet still waits for a DC's offer. */
+/** Starts an election when this node no longer declines. A node that has not voted yet still waits for a DC's offer. */
 export function renewCandidacy(turn: Turn): void {
   const { dc, dcDeadline, election } = turn.state;
   if (dc !== undefined || (dcDeadline !== undefined && election.kind === 'none')) return;
+
   // A running election would keep the previous credentials.
   stepElection(turn, { kind: 'settled' });
   startElection(turn);
@@ -149,20 +161,27 @@ function createUuid({ env }: Turn): string {
 export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): void {
   const { dc, view, cib } = turn.state;
   if (cib === undefined || !view.peers.has(from)) return;
-  // Two partitions have merged. Following both DCs could start a service twice.
-  const hasOtherDc = dc !== undefined && dc !== from;
-  if (hasOtherDc) log(turn, 'notice', `two DCs, ${from} and ${dc}: starting an election`);
-  if (hasOtherDc || turn.state.election.kind === 'voting') {
-    // The vote of this node ends the term in which the offer was sent, or the sender has missed that vote.
+
+  // Two partitions have merged. Following both DCs could start a service twice (invariant 1).
+  if (dc !== undefined && dc !== from) {
+    log(turn, 'notice', `two DCs, ${from} and ${dc}: starting an election`);
     startElection(turn);
     return;
   }
+
+  // The vote of this node ends the term in which the offer was sent, or the sender has missed that vote (invariant 3).
+  if (turn.state.election.kind === 'voting') {
+    startElection(turn);
+    return;
+  }
+
   stepElection(turn, { kind: 'settled' });
   if (dc !== from) log(turn, 'notice', `the DC is ${from}`);
   updateState(turn, {
     dc: from,
     dcDeadline: undefined,
     join: { id: joinId, phase: 'offered' },
+    // A DC that wins again keeps its limits, so that elections do not put off the fencing of a node that never joins.
     joinLimits: from === turn.env.node.name ? turn.state.joinLimits : new Map(),
     peersWithoutDc: new Set(),
   });

@@ -14,13 +14,16 @@ import { type Turn, updateLocal } from './turn.ts';
 export function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
   switch (reply.kind) {
     case 'listed':
+      // An executor that lists options has them from an earlier `pacemakerd`, so it gets them again.
       updateLocal(turn, { listing: reply, sentOptions: reply.options ? undefined : EMPTY_OPTION_TABLE });
       handleAnswer(turn);
       return;
     case 'pong':
+      // An executor that does not answer in time is killed (`node/executor-check.ts`).
       handleAnswer(turn);
       return;
     case 'result':
+      // The history can take a result only after its comparison with the executor's list (`node/reconciliation.ts`).
       if (turn.state.local.executor === 'ready') handleResult(turn, reply.result);
       else addResultToListing(turn, reply.result);
       return;
@@ -34,6 +37,7 @@ export function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
       handleCancellation(turn, reply);
       return;
     case 'forgotten':
+      // A resource whose history was deleted may still be active, and needs a probe.
       addUnrecordedResource(turn, reply.action);
       return;
     case 'metadata':
@@ -44,6 +48,7 @@ export function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'channel':
     case 'near-miss':
     case 'log':
+      // `remote/connections.ts` has handled the first two. The supervisor does not pass the others to the controller.
       return;
     default:
       unreachable(reply);

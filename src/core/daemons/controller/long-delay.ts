@@ -11,7 +11,7 @@ import type { GraphAction } from '../../transition/graph.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { nodeStateOf } from './node/history.ts';
 
-/** Pacemaker's limit. */
+/** The same limit as in Pacemaker. */
 const MAX_AWAITED_DELAY = seconds(300);
 
 export const hasLongDelay = ({
@@ -32,8 +32,10 @@ export const isDelayedAction = (action: GraphAction): boolean =>
 export function isWaitingForFirstRun(cib: XmlElement | undefined, action: GraphAction): boolean {
   const { node, resource, operationKey } = action;
   if (node === undefined || resource === undefined || !isDelayedAction(action)) return false;
-  const key = operationKey.replace(/:\d+(?=_[^:]*$)/, '');
+
+  // The record of an anonymous clone's instance has no number in its key.
+  const keyWithoutNumber = operationKey.replace(/:\d+(?=_[^:]*$)/, '');
   return readRecords(nodeStateOf(cib, node.uuid), resource.id).some(
-    record => isPending(record) && [operationKey, key].includes(record.operationKey),
+    record => isPending(record) && [operationKey, keyWithoutNumber].includes(record.operationKey),
   );
 }

@@ -27,39 +27,50 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
     gracePeriod: event.restartTime ?? DEFAULT_RESTART_TIME,
   });
   const joined = findJoinedPeers(previousView, view);
-  const { peersWithoutDc, unrecordedFencings, joinLimits } = turn.state;
-  updateState(turn, {
-    view,
-    configuredNodes: event.configuredNodes,
-    hasHadQuorum: turn.state.hasHadQuorum || view.quorate,
-    hasMetMajority: turn.state.hasMetMajority && view.quorate,
-    hasNewPeers: turn.state.hasNewPeers || joined.length > 0,
-    quorumMembers: findQuorumMembers(turn.state, view),
-    peersWithoutDc: new Set(
-      [...peersWithoutDc].filter(name => view.peers.has(name) && !joined.includes(name)),
-    ),
-    // A fencing of the storage leaves the incarnation alive. If that joins again, it writes its true history.
-    unrecordedFencings: new Map([...unrecordedFencings].filter(([name]) => !joined.includes(name))),
-    joinLimits: new Map([...joinLimits].filter(([name]) => view.members.has(name))),
-  });
+  setView(turn, view, joined);
+  updateState(turn, { configuredNodes: event.configuredNodes });
   publishMembership(turn);
   sendMembershipAlerts(turn, previousView);
+
   if (previousView.quorate && !view.quorate) {
-    // The record of a start would be confirmed by the minority alone.
+    // A start waits for the confirmation of its pending record, which would now come from the minority alone.
     onAllNodes(turn, node => rejectOrders(node, ({ record }) => record !== undefined, 'the quorum was lost'));
     handleQuorumLoss(turn);
   }
+
   const { dc } = turn.state;
   if (dc !== undefined && !view.peers.has(dc)) {
     log(turn, 'info', `lost the DC ${dc}`);
     startElection(turn);
   } else if (turn.state.election.kind !== 'none') {
+    // A candidate would wait for a peer that has left, or that has missed its vote.
     stepElection(turn, { kind: 'peers' });
   } else if (turn.state.dcState !== undefined) {
     updateDcMembership(turn, previousView);
   } else if (dc === undefined && joined.length > 0) {
+    // A new peer has missed the earlier announcement. It may be the DC, or wait for the announcements of all nodes.
     announceNode(turn);
   }
+}
+
+/** Stores the view, and drops the facts that it outdates. `joined` are the new peers. */
+function setView(turn: Turn, view: View, joined: readonly NodeName[]): void {
+  const { peersWithoutDc, unrecordedFencings, joinLimits } = turn.state;
+  updateState(turn, {
+    view,
+    hasHadQuorum: turn.state.hasHadQuorum || view.quorate,
+    hasMetMajority: turn.state.hasMetMajority && view.quorate,
+    hasNewPeers: turn.state.hasNewPeers || joined.length > 0,
+    quorumMembers: findQuorumMembers(turn.state, view),
+    // A peer that returns may have found a DC meanwhile.
+    peersWithoutDc: new Set(
+      [...peersWithoutDc].filter(name => view.peers.has(name) && !joined.includes(name)),
+    ),
+    // A fencing of the storage leaves the incarnation alive. If that joins again, it writes its true history.
+    unrecordedFencings: new Map([...unrecordedFencings].filter(([name]) => !joined.includes(name))),
+    // A join limit outlasts the restarts of `pacemakerd`, and ends only with the membership of the host.
+    joinLimits: new Map([...joinLimits].filter(([name]) => view.members.has(name))),
+  });
 }
 
 /** Computes `quorumMembers` for the view `next`. */
@@ -70,24 +81,29 @@ function findQuorumMembers({ hasCibTerm, cib, quorumMembers }: ControllerState, 
   return new Set([...next.members].filter(isKept).map(([name]) => name));
 }
 
+/** The DC's part of a change of the membership. */
 function updateDcMembership(turn: Turn, previous: View): void {
   const { view } = turn.state;
-  const [joined, departed] = [findJoinedPeers(previous, view), findDepartedPeers(previous, view)];
-  // Their `pacemakerd` may have departed earlier.
-  const lostNodes = [...previous.members.keys()].filter(name => !view.members.has(name));
-  const hasNewMember = [...view.members.keys()].some(name => !previous.members.has(name));
+  const joined = findJoinedPeers(previous, view);
+  const departed = findDepartedPeers(previous, view);
   continueLimitsOfShortJoins(turn, departed);
   deleteJoins(turn, departed);
+
+  // Actions fail only with their host: the executor continues while `pacemakerd` restarts.
+  const lostNodes = [...previous.members.keys()].filter(name => !view.members.has(name));
   failActionsOn(turn, lostNodes);
   completeNodeShutdowns(turn, departed);
+
+  // An order to exit was for the previous `pacemakerd`. It would keep the new one recorded as down.
   updateDcState(turn, { shutdownOrders: joined.reduce(withoutEntry, getDcState(turn).shutdownOrders) });
   offerJoin(turn, joined);
-  const hasUnplannedLoss = [...departed, ...lostNodes].some(name => !isShutDownByTransition(turn, name));
+
   // A new member without `pacemakerd` cannot run resources yet. The scheduler only has to start its timeout.
+  const hasNewMember = [...view.members.keys()].some(name => !previous.members.has(name));
   const startsTimeout = hasNewMember && turn.state.options.nodePendingTimeout > 0;
-  if (previous.quorate !== view.quorate || joined.length > 0 || hasUnplannedLoss || startsTimeout) {
+  const hasUnplannedLoss = [...departed, ...lostNodes].some(name => !isShutDownByTransition(turn, name));
+  if (previous.quorate !== view.quorate || joined.length > 0 || hasUnplannedLoss || startsTimeout)
     requestTransition(turn, 'the membership changed');
-  }
 }
 
 /** The nodes that were there when this node started count as new. It sends no alert about itself. */

@@ -31,9 +31,9 @@ export interface ControllerState {
   readonly view: View;
   readonly configuredNodes: readonly ConfiguredNode[];
   readonly quorumRules: string | undefined;
-  /** As the cluster layer has last reported them. */
+  /** The last report of the cluster layer. */
   readonly downLinks: readonly DownLink[];
-  /** Since the start of this controller. */
+  /** Whether this node has had quorum since the start of this controller. */
   readonly hasHadQuorum: boolean;
   /**
    * Nodes that the CIB recorded as members when this partition last had quorum, and that have not left since. If the
@@ -46,7 +46,7 @@ export interface ControllerState {
   readonly executorOptions: ConfiguredOptions & { readonly configuration: XmlElement | undefined };
   /** Whether all peers have agreed on `cib`. */
   readonly cibAgreed: boolean;
-  /** They have also started a term of the CIB. */
+  /** Whether the peers have also started a term of the CIB. */
   readonly hasCibTerm: boolean;
   /** This process has agreed on the CIB with a majority, and has had quorum ever since. So its CIB lacks no confirmed join. */
   readonly hasMetMajority: boolean;
@@ -65,7 +65,7 @@ export interface ControllerState {
   readonly dc: NodeName | undefined;
   /** How far this node has joined `dc`. */
   readonly join: LocalJoin | undefined;
-  /** Present while this node is the DC. */
+  /** The state of the DC; present only while this node is the DC. */
   readonly dcState: DcState | undefined;
   /** Resources of this node. */
   readonly local: LocalState;
@@ -73,7 +73,7 @@ export interface ControllerState {
   readonly servedNodes: ReadonlyMap<NodeName, ServedNode>;
   /** The last versions for each service on a remote node, the newest last: see `node/service-parameters.ts`. */
   readonly serviceParameters: ReadonlyMap<string, readonly ServiceParameters[]>;
-  /** Some peers have not got them from this node yet. */
+  /** Some peers have not got `serviceParameters` from this node yet. */
   readonly hasNewPeers: boolean;
   /** Present once this node has been asked to shut down. */
   readonly shutdown: Shutdown | undefined;
@@ -189,7 +189,7 @@ export interface SentVerdict extends CheckVerdict {
   readonly dueAt: Instant;
   /** The last time at which timeouts have turned the attribute to 0. */
   readonly timedOutAt: Instant | undefined;
-  /** For a 0 by repeated timeouts: the end of the rest, and whether a 1 waits for it. */
+  /** The rest after a 0 by repeated timeouts: its end, and whether a 1 waits for it. */
   readonly rest: { readonly until: Instant; readonly isTaken: boolean } | undefined;
 }
 
@@ -214,9 +214,9 @@ export interface Connection {
   readonly openedBy: ExecutorAction;
   readonly daemon: RemoteDaemon | undefined;
   readonly isLost: boolean;
-  /** From `migrate_to` until a probe has found that no other node has connected. */
+  /** The connection is moving away: from `migrate_to` until a probe has found that no other node has connected. */
   readonly isLeaving: boolean;
-  /** Until the request is answered. */
+  /** The daemon has requested its shutdown, and has no answer yet. */
   readonly isShutdownRequested: boolean;
   /** The configuration for which the node's watchdog was checked. */
   readonly checkedConfiguration: XmlElement | undefined;
@@ -295,7 +295,7 @@ export interface ResourceHistory {
     readonly class: string;
     readonly provider?: string;
     readonly type: string;
-    /** For the connection of a guest node: the resource that the node runs in. */
+    /** The resource that a guest node runs in; only the connection of a guest has it. */
     readonly container?: string;
   };
   /** `shutdown-lock`: since when the resource is reserved for this node, in seconds. */
@@ -352,11 +352,11 @@ export interface FencingFailures {
   readonly incarnation: string;
   readonly count: number;
   readonly failedAt: Instant;
-  /** After the last failure. */
+  /** The pause after the last failure. */
   readonly pause: Duration;
   /** The rest of a pause if a device answers again. */
   readonly shortestPause: Duration;
-  /** Present during the pause. */
+  /** The end of the pause; present until then. */
   readonly retryAt: Instant | undefined;
 }
 
@@ -400,7 +400,7 @@ export const INITIAL_STATE: ControllerState = {
   shutdown: undefined,
 };
 
-/** Only while the node declines to be the DC: see `crash-loop.ts`. */
+/** Present only while the node declines to be the DC: see `crash-loop.ts`. */
 interface CrashLoop {
   readonly until: Instant;
   /** The last error, and the version of the configuration at its time. */

@@ -31,7 +31,7 @@ export interface Turn extends MachineTurn<ControllerState, Effect, DaemonEnv> {
 /** `on_node` in the records of operations. */
 export const executingNode = ({ holder, env }: Turn): NodeName => holder ?? env.node.name;
 
-/** For the work of the DC, which has a CIB and its own state from the election to the next vote. */
+/** Only the work of the DC may call these: it has a CIB and its own state from the election to the next vote. */
 export const getDcState = ({ state }: Turn): DcState => expectDefined(state.dcState, 'the state of the DC');
 export const getCib = ({ state }: Turn): XmlElement => expectDefined(state.cib, 'the CIB');
 
@@ -100,7 +100,7 @@ export function deleteMatchingAttributes(turn: Turn, node: NodeName, which: Attr
 
 type AttributeSelection = { readonly name: string } | { readonly pattern: string };
 
-/** All attributes of a node that has left. */
+/** Deletes all transient attributes of a node that has left. */
 export function deleteAttributes(turn: Turn, node: NodeName): void {
   turn.effects.push({ kind: 'send-to-attributes', body: { kind: 'clear-node', node, reason: 'departed' } });
 }
