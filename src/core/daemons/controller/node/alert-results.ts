@@ -13,9 +13,9 @@ export function recordAlertResult(
   const place = { node: turn.env.node.name, key };
   if (cib === undefined || findFailedOutcome(cib, place) === failure) return;
 
-  if (failure === undefined)
+  if (failure === undefined) {
     writeCib(turn, { operation: 'delete', xpath: xpathOfAlertFailure(place) }, { kind: 'other' });
-  else {
+  } else {
     const input = element('status', {}, [formatAlertFailure(place, failure)]);
     writeCib(turn, { operation: 'modify', section: 'status', input }, { kind: 'other' });
   }

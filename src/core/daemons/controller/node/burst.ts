@@ -45,6 +45,8 @@ export function addToBurst(turn: Turn, call: number): void {
 export function findSendTime(turn: Turn, { userData = '' }: ExecutorAction): Instant | undefined {
   const { local } = turn.state;
   if (!hasQueue(local)) return isInBurst(local) ? local.burst?.until : undefined;
+
+  // While orders are queued, only an awaited result is limited to a short burst (invariant 3).
   const until = local.burst?.until ?? addDuration(turn.env.now, findBurstDuration(turn));
   const isAwaited = !local.orderQueue.unawaited.has(userData);
   return earliest(afterBurst(until), isAwaited ? addDuration(turn.env.now, SHORT_BURST) : undefined);
@@ -65,10 +67,12 @@ export function shortenBurst(turn: Turn): void {
   if (burst !== undefined && until < burst.until) updateLocal(turn, { burst: { ...burst, until } });
 }
 
+/** Writes the pending records of the monitors and stops that are still running (invariant 2). */
 export function endBurst(turn: Turn): void {
   const { local } = turn.state;
   const sendBy = hasQueue(local) ? afterBurst(turn.env.now) : undefined;
   updateLocal(turn, { burst: undefined });
+
   for (const { operation, resource } of findRunning(local)) {
     if (isRecordedAfterBurst(operation) && local.history?.has(resource))
       writeResourceHistory(turn, resource, [], { sendBy });

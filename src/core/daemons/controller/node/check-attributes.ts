@@ -52,7 +52,7 @@ export function adoptCheckVerdicts(turn: Turn, verdicts: NonNullable<NodeListing
 const hasWork = ({ executor, checkVerdicts, sentVerdicts }: LocalState): boolean =>
   executor === 'ready' && checkVerdicts.size + sentVerdicts.size > 0;
 
-/** For this node and the remote nodes that it holds. The pings of the executor bring the steps for a repetition. */
+/** Runs for this node and the remote nodes that it holds. The pings of the executor bring the steps for a repetition. */
 export function updateCheckAttributes(turn: Turn): void {
   const { cibAgreed, local, servedNodes } = turn.state;
   if (!cibAgreed || local.executor !== 'ready') return;
@@ -65,6 +65,7 @@ export function updateCheckAttributes(turn: Turn): void {
 }
 
 function updateAttributesOfNode(turn: Turn): void {
+  // Among several resources with one attribute, one that serves counts (invariant 1).
   const { table } = turn.state.executorOptions;
   const wanted = new Map<string, CheckVerdict>();
   for (const [resource, verdict] of turn.state.local.checkVerdicts) {
@@ -73,26 +74,31 @@ function updateAttributesOfNode(turn: Turn): void {
   }
   for (const verdict of wanted.values()) sendVerdict(turn, verdict);
 
+  // A rule must not read the last value of a check that no longer exists (invariant 3).
   for (const name of turn.state.local.sentVerdicts.keys()) {
-    if (wanted.has(name) || Object.values(table).some(({ checkAttribute }) => checkAttribute === name))
-      continue;
+    const isNamed =
+      wanted.has(name) || Object.values(table).some(({ checkAttribute }) => checkAttribute === name);
+    if (isNamed) continue;
     sendValue(turn, { name, value: undefined, dampeningMs: DELETION_DAMPENING });
     updateLocal(turn, { sentVerdicts: withoutEntry(turn.state.local.sentVerdicts, name) });
   }
 }
 
+/** Sends the value unless the CIB has it or will soon have it (invariant 2). */
 function sendVerdict(turn: Turn, verdict: CheckVerdict): void {
   const { attribute: name, serves, dampeningMs } = verdict;
   const { join, local } = turn.state;
   const { sentVerdicts } = local;
   const value = serves ? '1' : '0';
 
+  // A value counts as in flight only during one join: a `pacemakerd` that has just started is alone at first, and the merge with its
+  // peers drops the values of that time.
   const sent = sentVerdicts.get(name);
   const isSent = sent?.serves === serves && sent.dampeningMs === dampeningMs;
-  // A `pacemakerd` that has just started is alone at first. The merge with its peers drops the values of that time.
   const isInFlight = isSent && sent.join === join && turn.env.now < sent.dueAt;
   if (isInFlight || (isSent && readValue(turn, name) === value)) return;
 
+  // The address stays on the other node until the end of the rest (invariant 4).
   if (serves && sent?.rest !== undefined && mustRest(turn, name, sent.rest)) {
     const resting = { ...sent, rest: { ...sent.rest, isTaken: true } };
     if (!sent.rest.isTaken) updateLocal(turn, { sentVerdicts: withEntry(sentVerdicts, name, resting) });
@@ -105,6 +111,7 @@ function sendVerdict(turn: Turn, verdict: CheckVerdict): void {
   updateLocal(turn, { sentVerdicts: withEntry(sentVerdicts, name, next) });
 }
 
+/** A second 0 by timeouts within `RELAPSE_TIME` starts a rest (invariant 4). */
 function countTimeouts(
   { env: { now } }: Turn,
   verdict: CheckVerdict,

@@ -38,6 +38,7 @@ export function handleCheckNote(
     if (setCheckNote(turn, resource, note)) writeResourceHistory(turn, resource, []);
     setCheckVerdict(turn, resource, verdict);
   } else if (listing !== undefined) {
+    // The executor's list is not reconciled yet, and would bring the older note back.
     const checks = replaceEntry(listing.checks, resource, note);
     const verdicts = replaceEntry(listing.verdicts, resource, verdict);
     updateLocal(turn, { listing: { ...listing, checks, verdicts } });

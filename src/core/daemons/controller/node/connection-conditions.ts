@@ -50,21 +50,27 @@ export const isOutdatedHandover = (state: ControllerState, { resource, operation
  * for the next transition, which the change of the holder causes.
  */
 export function waitsForConnection(state: ControllerState, action: GraphAction, progress: Progress): boolean {
-  const isMoveOf = (move: GraphAction, { routerNode, node }: GraphAction) =>
-    move.operation === 'migrate_from' && routerNode !== undefined && move.resource?.id === node?.name;
-  if (action.routerNode === undefined)
-    return (
-      action.operation === 'migrate_from' &&
-      getRunningActions(progress).some(other => isMoveOf(action, other))
-    );
-  return (
-    findServingPeer(state, nodeName(action.node?.name ?? '')) === undefined ||
-    listMoves(progress.index).some(
-      move => isMoveOf(move, action) && getActionPhase(progress, move.id) === 'running',
-    ) ||
-    listEndedMoves(state).some(move => isMoveOf(move, action) && move.node?.name !== action.routerNode)
+  // The move of a connection waits for the running actions on its node.
+  if (action.routerNode === undefined) {
+    if (action.operation !== 'migrate_from') return false;
+    return getRunningActions(progress).some(other => isMoveOf(action, other));
+  }
+
+  const hasHolder = findServingPeer(state, nodeName(action.node?.name ?? '')) !== undefined;
+  if (!hasHolder) return true;
+
+  const isMoving = listMoves(progress.index).some(
+    move => isMoveOf(move, action) && getActionPhase(progress, move.id) === 'running',
   );
+  if (isMoving) return true;
+
+  // The connection has moved to another node than the action was planned for.
+  return listEndedMoves(state).some(move => isMoveOf(move, action) && move.node?.name !== action.routerNode);
 }
+
+/** Whether `move` brings the connection to the remote node of the other action. */
+const isMoveOf = (move: GraphAction, { routerNode, node }: GraphAction): boolean =>
+  move.operation === 'migrate_from' && routerNode !== undefined && move.resource?.id === node?.name;
 
 function listEndedMoves({ dcState }: ControllerState): readonly GraphAction[] {
   const transition = dcState?.activeTransition;

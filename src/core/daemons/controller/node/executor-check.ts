@@ -26,8 +26,10 @@ export function checkExecutor(turn: Turn): void {
   const { executorCheck } = turn.state.local;
   const { now } = turn.env;
   if (executorCheck === undefined || !hasTimedOut(turn.env, executorCheck.until)) return;
-  if (!executorCheck.isWaiting) sendToExecutor(turn, { kind: 'ping' });
-  else if (now - executorCheck.until <= MAX_DELAY) {
+
+  if (!executorCheck.isWaiting) {
+    sendToExecutor(turn, { kind: 'ping' });
+  } else if (now - executorCheck.until <= MAX_DELAY) {
     const reason = `pacemaker-execd has not answered for ${ANSWER_TIMEOUT / 1000} s`;
     log(turn, 'crit', `${reason}: killing it, so that a new one continues`);
     turn.effects.push({ kind: 'kill-executor' });

@@ -20,6 +20,7 @@ function sendOptions(turn: Turn): void {
   const { cibAgreed, local, executorOptions } = turn.state;
   const isListed = local.executor === 'ready' || local.listing !== undefined;
   if (!cibAgreed || !isListed || local.sentOptions === executorOptions.table) return;
+
   updateLocal(turn, { sentOptions: executorOptions.table });
   sendToExecutor(turn, { kind: 'set-options', options: executorOptions.table });
 }
@@ -27,9 +28,12 @@ function sendOptions(turn: Turn): void {
 function readOptionsIfOutdated(turn: Turn): void {
   const { cib, executorOptions: old } = turn.state;
   if (cib === undefined) return;
+
   const configuration = sectionOf(cib, 'configuration');
   const isDue = old.nextChange !== undefined && old.nextChange <= hostNow(turn.env);
   if (configuration === old.configuration && !isDue) return;
+
+  // An equal table keeps its identity, so that `sendOptions` does not send it again.
   const { table, nextChange } = readOptionTable(cib, ruleTime(turn.env));
   const isSame = JSON.stringify(table) === JSON.stringify(old.table);
   updateState(turn, { executorOptions: { configuration, nextChange, table: isSame ? old.table : table } });

@@ -29,13 +29,17 @@ export function executeHistoryRequests(turn: Turn): void {
   const { history, historyRequests } = turn.state.local;
   if (history === undefined || historyRequests.length === 0) return;
   updateLocal(turn, { historyRequests: [] });
+
   for (const request of historyRequests) {
     const { kind, resource } = request;
-    if (kind === 'lrm_fail') recordSimulatedFailure(turn, resource);
-    else if (kind === 'clear_failcount') deleteLastFailure(turn, resource);
-    else if (request.transitionKey === undefined)
+    if (kind === 'lrm_fail') {
+      recordSimulatedFailure(turn, resource);
+    } else if (kind === 'clear_failcount') {
+      deleteLastFailure(turn, resource);
+    } else if (request.transitionKey === undefined) {
+      // A refresh by a client, for which no transition waits.
       deleteResourceHistory(turn, resource, findGuestRemainder(turn.state, resource));
-    else {
+    } else {
       deleteResourceHistory(turn, resource);
       acknowledgeOrder(turn, request.transitionKey, SUCCESS);
     }
@@ -47,6 +51,7 @@ function recordSimulatedFailure(turn: Turn, resource: string): void {
   const { history, nextCall, runningParameters } = turn.state.local;
   const agent = history?.get(resource)?.agent;
   if (agent === undefined) return;
+
   const key = { action: 0, transition: OUTSIDE_TRANSITION, expectedExitStatus: OCF.ok, run: NO_DC };
   const action = { resource, operation: 'asyncmon', interval: milliseconds(0), timeout: milliseconds(0) };
   const { now } = turn.env;
@@ -55,6 +60,7 @@ function recordSimulatedFailure(turn: Turn, resource: string): void {
     node: turn.env.node.name,
     result: { action, status: EXECUTION.done, exitStatus: OCF.unknownError, startedAt: now, endedAt: now },
   });
+
   const records = createRecords({
     ...action,
     transitionKey: formatTransitionKey(key),
@@ -67,6 +73,8 @@ function recordSimulatedFailure(turn: Turn, resource: string): void {
     parameters: runningParameters.get(resource) ?? {},
     origin: 'do_update_resource',
   });
+
+  // Only the entry of the last failure is kept, so the record of the last real operation stays.
   updateLocal(turn, { nextCall: nextCall + 1 });
   addRecords(turn, resource, { agent, records: records.filter(isLastFailure) });
   writeResourceHistory(turn, resource, []);

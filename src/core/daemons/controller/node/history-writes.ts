@@ -50,16 +50,27 @@ export function writeResourceHistory(
   const history = turn.state.local.history?.get(resource);
   const purpose = { kind: 'history', resource, results, ...orders } as const;
   const xpath = xpathOfResource(id, resource);
+
   if (history === undefined) {
     writeCib(turn, { operation: 'delete', xpath }, { ...purpose, isDeletion: true });
-  } else if (isInCib(turn.state, id, resource)) {
+    return;
+  }
+
+  // A merge would leave deleted records and attributes in the CIB.
+  if (isInCib(turn.state, id, resource)) {
     const input = formatResource(resource, history);
     writeCib(turn, { operation: 'replace', xpath, input }, purpose, sendBy);
-  } else if (orders.order === undefined && !orders.erasedOrders?.length && awaitsWholeHistory(turn)) {
-    updateLocal(turn, { unsavedResults: [...turn.state.local.unsavedResults, ...results] });
-  } else {
-    addToCib(turn, formatHistory(new Map([[resource, history]]), id), purpose, sendBy);
+    return;
   }
+
+  // An order needs the answer to this very write. Other results can wait for the whole history.
+  const hasWaitingOrder = orders.order !== undefined || (orders.erasedOrders?.length ?? 0) > 0;
+  if (!hasWaitingOrder && awaitsWholeHistory(turn)) {
+    updateLocal(turn, { unsavedResults: [...turn.state.local.unsavedResults, ...results] });
+    return;
+  }
+
+  addToCib(turn, formatHistory(new Map([[resource, history]]), id), purpose, sendBy);
 }
 
 /**
@@ -84,6 +95,7 @@ function isInCib({ cib, pendingWrites }: ControllerState, nodeId: string, resour
     ? [...pendingWrites.values()].findLast(isOfResource)
     : undefined;
   if (lastWrite?.kind === 'history') return lastWrite.isDeletion !== true;
+
   const resources = findHistoryElement(nodeStateOf(cib, nodeId));
   return resources !== undefined && listRecordedIds(resources).has(resource);
 }
@@ -96,6 +108,7 @@ const listRecordedIds = memoize(
 /** Merges an `lrm` element into this node's `node_state`. */
 function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite, sendBy?: Instant): void {
   const { id, name: uname } = turn.env.node;
+
   // The DC would take the node of a bundle for a cluster node that has never joined, and delete its `node_state`.
   const remote_node = turn.holder === undefined ? undefined : 'true';
   const input = element('status', {}, [element('node_state', { id, uname, remote_node }, [lrm])]);
@@ -105,10 +118,14 @@ function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite, sendBy?: I
 export function handleHistoryWrite(turn: Turn, write: HistoryWrite, outcome: ClientReply): void {
   const { resource = 'all resources', results, erasedOrders = [] } = write;
   for (const key of erasedOrders) acknowledgeOrder(turn, key, HISTORY_DELETED);
+
+  // The executor keeps each result until its acknowledgement, so a restart of `pacemakerd` loses none (`controller.ts`,
+  // invariant 1).
   if (outcome.ok) {
     acknowledgeResults(turn, results);
     return;
   }
+
   log(turn, 'warning', `writing the history of ${resource} failed (${outcome.refusal}): trying again`);
   updateLocal(turn, {
     rewriteAt: addDuration(turn.env.now, RETRY_DELAY),
@@ -127,23 +144,35 @@ export function rewriteHistory(turn: Turn): void {
   const { cib, cibAgreed, local } = turn.state;
   const { history, rewriteAt, unsavedResults } = local;
   if (rewriteAt === undefined || rewriteAt > turn.env.now || history === undefined) return;
+
+  // The comparison needs a CIB that stays and that has all earlier writes. Only an accepted node writes its history.
   if (!isJoinAccepted(turn.state) || !cibAgreed || isWriting(turn.state, 'history')) return;
   updateLocal(turn, { rewriteAt: undefined, unsavedResults: [] });
+
   const { id } = turn.env.node;
   const nodeState = nodeStateOf(cib, id);
   const newLrm = formatHistory(history, id);
   const purpose = { kind: 'history', results: unsavedResults } as const;
-  const changed = findChangedResources(findHistoryElement(nodeState), history);
   if (nodeState === undefined || child(nodeState, 'lrm') === undefined) {
     addToCib(turn, newLrm, purpose);
-  } else if (changed?.length === 0) {
+    return;
+  }
+
+  // The CIB may have everything already, even a write that counts as refused.
+  const changed = findChangedResources(findHistoryElement(nodeState), history);
+  if (changed?.length === 0) {
     acknowledgeResults(turn, unsavedResults);
-  } else if (changed !== undefined && unsavedResults.length === 0 && changed.length < history.size / 4) {
+    return;
+  }
+
+  // A few resources are a smaller message. But unsaved results need one write, after which they are acknowledged.
+  if (changed !== undefined && unsavedResults.length === 0 && changed.length < history.size / 4) {
     const sendBy = addDuration(turn.env.now, milliseconds(1));
     for (const resource of changed) writeResourceHistory(turn, resource, [], { sendBy });
-  } else {
-    writeCib(turn, { operation: 'replace', xpath: xpathOfLrm(id), input: newLrm }, purpose);
+    return;
   }
+
+  writeCib(turn, { operation: 'replace', xpath: xpathOfLrm(id), input: newLrm }, purpose);
 }
 
 /** The resources whose histories differ from the recorded ones. `undefined` if the CIB has not one element for each. */
@@ -151,8 +180,10 @@ function findChangedResources(recorded: XmlElement | undefined, history: History
   const resources = recorded === undefined ? [] : childrenNamed(recorded, 'lrm_resource');
   const elements = new Map(resources.map(xml => [idOf(xml) ?? '', xml]));
   if (elements.size !== recorded?.children.length || elements.has('')) return undefined;
+
   return [...new Set([...history.keys(), ...elements.keys()])].filter(id => {
-    const [old, present] = [elements.get(id), history.get(id)];
+    const old = elements.get(id);
+    const present = history.get(id);
     return old === undefined || present === undefined || !isEqualTree(old, formatResource(id, present));
   });
 }

@@ -49,12 +49,14 @@ const keepsLock = (record: OperationRecord): boolean =>
 export function addRecords(turn: Turn, resource: string, added: Addition): void {
   const previous = turn.state.local.history?.get(resource);
   const lock = added.records.every(keepsLock) ? previous?.lock : undefined;
+
   const records = new Map(previous?.records);
   for (const record of added.records) {
     const proof = record.operation === 'demote' ? findProofOfRecovery(records, resource) : undefined;
     if (proof !== undefined) records.set(proof.id ?? '', proof);
     records.set(record.id ?? '', record);
   }
+
   setResourceHistory(turn, resource, {
     ...(lock && { lock }),
     ...(previous?.check && { check: previous.check }),
@@ -63,7 +65,7 @@ export function addRecords(turn: Turn, resource: string, added: Addition): void 
   });
 }
 
-/** Returns whether there were any. */
+/** Returns whether any record was deleted. */
 export function deleteRecords(
   turn: Turn,
   resource: string,
@@ -79,9 +81,11 @@ export function deleteRecords(
 /** The record of a failure outlasts its recurring operation, and must not count as a running one. Returns whether the history has changed. */
 export function recordCancellation(turn: Turn, resource: string, key: string): boolean {
   const isDeleted = deleteRecords(turn, resource, ({ id }) => id === key);
+
   const history = turn.state.local.history?.get(resource);
   const failure = history?.records.get(lastFailureId(resource));
   if (history === undefined || failure?.operationKey !== key || failure.isCancelled) return isDeleted;
+
   const cancelled = new OperationRecord(withAttribute(failure.xml, 'cancelled', 'true'));
   const records = new Map(history.records).set(lastFailureId(resource), cancelled);
   setResourceHistory(turn, resource, { ...history, records });
@@ -89,7 +93,7 @@ export function recordCancellation(turn: Turn, resource: string, key: string): b
 }
 
 /**
- * For the scheduler, a promotion ends an earlier failure, but a demotion does not. So the record of such a promotion must
+ * The scheduler counts a promotion as the end of an earlier failure, but not a demotion. So the record of such a promotion must
  * outlast the demotion, under an id of its own: otherwise the demoted instance would be restarted for the old failure.
  */
 function findProofOfRecovery(
@@ -98,6 +102,7 @@ function findProofOfRecovery(
 ): OperationRecord | undefined {
   const last = records.get(lastRecordId(resource));
   if (last?.operation !== 'promote' || isPending(last) || isFailure(last)) return undefined;
+
   const failure = [...records.values()].find(isLastFailure);
   if (failure === undefined || failure.call > last.call || isDiscovery(failure)) return undefined;
   return new OperationRecord(withAttribute(last.xml, 'id', last.operationKey));
@@ -118,7 +123,7 @@ export function formatHistory(history: History, nodeId: string): XmlElement {
   return element('lrm', { id: nodeId }, [element('lrm_resources', {}, resources)]);
 }
 
-/** Reads the elements `lrm_resource` among these. */
+/** Reads the histories from the elements `lrm_resource` of this list. */
 export function readResources(elements: readonly XmlElement[]): History {
   const history = new Map<string, ResourceHistory>();
   for (const resource of elements.filter(({ name }) => name === 'lrm_resource')) {

@@ -20,7 +20,10 @@ export function recordDownLinks(turn: Turn, { links }: EventOf<'down-links'>): v
   else publishDownLinks(turn);
 }
 
-/** Also at each join: the others delete the attributes of a node that has left, and an earlier `pacemakerd` can have left its own. */
+/**
+ * Also runs at each join:
+ * the others delete the attributes of a node that has left, and an earlier `pacemakerd` can have left its own.
+ */
 export function publishDownLinks(turn: Turn): void {
   const { name } = turn.env.node;
   const record = readRecord(turn);

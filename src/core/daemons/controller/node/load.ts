@@ -11,7 +11,7 @@ import type { ControllerState } from '../state.ts';
 import { isJoinAccepted, log, send, type Turn, updateLocal } from '../turn.ts';
 
 const CHECK_INTERVAL = seconds(30);
-/** For each processor, if neither the cluster nor the host has a limit. */
+/** The default limit for each processor, if neither the cluster nor the host has a limit. */
 const ACTIONS_PER_PROCESSOR = 2;
 
 /**
@@ -21,26 +21,32 @@ const ACTIONS_PER_PROCESSOR = 2;
 export function reportLoad(turn: Turn): void {
   const { dc, local, options } = turn.state;
   const last = local.lastLoadCheck;
+
+  // The next DC needs a report, even if the load is the same.
   if (dc === undefined || !isJoinAccepted(turn.state)) {
     if (last?.isReported) updateLocal(turn, { lastLoadCheck: { ...last, isReported: false } });
     return;
   }
+
   const { host, now } = turn.env;
   const isDue = last !== undefined && last.nextAt <= now;
   const level = isDue ? measureLevel(turn, last.level) : (last?.level ?? 'normal');
-  const actionLimit =
-    (host.actionLimit ?? options.nodeActionLimit) || host.processors * ACTIONS_PER_PROCESSOR;
+  const configuredLimit = host.actionLimit ?? options.nodeActionLimit;
+  const actionLimit = configuredLimit || host.processors * ACTIONS_PER_PROCESSOR;
   const nextAt = last === undefined || isDue ? addDuration(now, CHECK_INTERVAL) : last.nextAt;
+
   const isNew = !last?.isReported || last.level !== level || last.actionLimit !== actionLimit;
   if (isNew || isDue) updateLocal(turn, { lastLoadCheck: { isReported: true, nextAt, level, actionLimit } });
   if (isNew) send(turn, dc, { kind: 'throttle', level, actionLimit });
 }
 
-/** How many further operations this node may start now, beginning with this order. Those on its remote nodes count. */
+/** How many further operations this node may start now, beginning with this order. The operations on its remote nodes count. */
 export function countFreeSlots(state: ControllerState, order: ResourceOrder): number {
   const { local, servedNodes } = state;
   let running = listTransitions(isRetry(state, order) ? local.running : omitRetries(state, order.node.name));
   for (const node of servedNodes.values()) running = running.concat(listTransitions(node.local.running));
+
+  // The limit leaves room beside the long actions of earlier transitions.
   const transition = nameTransitionOf(order);
   const carried = running.filter(name => name !== transition);
   return getNodeLimit(local.lastLoadCheck ?? UNKNOWN_LOAD, carried.length) - running.length;

@@ -24,6 +24,7 @@ export function addUnrecordedResource(turn: Turn, action: ExecutorAction): void 
 export function probeUnrecordedResources(turn: Turn): void {
   const { cib, local } = turn.state;
   if (local.executor !== 'ready') return;
+
   for (const [resource, action] of local.unrecordedResources) {
     const hasHistory = local.history?.has(resource);
     if (!hasHistory && isConfigured(cib, resource) && !isFormerlyUnique(cib, resource)) continue;

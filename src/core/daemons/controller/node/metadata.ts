@@ -48,9 +48,12 @@ export function requestMetadata(turn: Turn, action: ExecutorAction): void {
   const { agent, call, operation } = action;
   const hasParameters = agent.standard === 'ocf' || agent.standard === 'stonith';
   if (!hasParameters || isConnectionAgent(agent) || !hasRuleDigests(operation)) return;
+
   const isKnown = reloadRulesOf(turn, agent) !== undefined;
   if (isKnown && operation !== 'start') return;
   const { local } = turn.state;
+
+  // A pending request serves all actions of its agent. It lists only those whose records lack the digests.
   const [request = call, pending] = findRequest(local, agent) ?? [];
   const actions = isKnown ? (pending?.actions ?? []) : [...(pending?.actions ?? []), action];
   updateLocal(turn, { metadataRequests: withEntry(local.metadataRequests, request, { agent, actions }) });
@@ -64,14 +67,28 @@ export function handleMetadata(turn: Turn, reply: Extract<ExecutorReply, { kind:
   if (request === undefined) return;
   updateLocal(turn, { metadataRequests: withoutEntry(metadataRequests, reply.request) });
   if (reply.xml === undefined) return;
+
   const agentName = formatAgent(request.agent);
   const rules = parseReloadRules(reply.xml, request.agent.standard);
   if (JSON.stringify(rules) === JSON.stringify(reloadRules.get(agentName))) return;
+
   updateLocal(turn, { reloadRules: withEntry(reloadRules, agentName, rules) });
-  const actionsByResource = Map.groupBy(request.actions, ({ resource }) => resource);
+  updateDigests(turn, agentName, rules, request.actions);
+}
+
+/** Gives the records of an agent's resources the digests that follow from its new rules (invariant 2). */
+function updateDigests(
+  turn: Turn,
+  agentName: string,
+  rules: ReloadRules,
+  waitingActions: readonly ExecutorAction[],
+): void {
+  const actionsByResource = Map.groupBy(waitingActions, ({ resource }) => resource);
   const { history = [], runningParameters } = turn.state.local;
   for (const [resource, old] of history) {
     if (formatAgent({ ...old.agent, standard: old.agent.class }) !== agentName) continue;
+
+    // A record has only the digest of its parameters. That digest selects them among these candidates.
     const actions = actionsByResource.get(resource) ?? [];
     const candidates = [
       runningParameters.get(resource) ?? {},
@@ -80,8 +97,9 @@ export function handleMetadata(turn: Turn, reply: Extract<ExecutorReply, { kind:
     const records = new Map(old.records);
     for (const [id, record] of records) records.set(id, withRuleDigests(record, rules, candidates));
     if ([...records].every(([id, record]) => record === old.records.get(id))) continue;
-    setResourceHistory(turn, resource, { ...old, records });
+
     // The corrections for all resources of the agent share a message.
+    setResourceHistory(turn, resource, { ...old, records });
     writeResourceHistory(turn, resource, [], { sendBy: addDuration(turn.env.now, milliseconds(1)) });
   }
 }

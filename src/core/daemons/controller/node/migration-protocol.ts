@@ -14,7 +14,7 @@
  * 3. A record of a resource that migrates has a later time than all records of other nodes. The scheduler compares these
  *    times, and the nodes' clocks may differ.
  *
- * `node/waiting-orders.ts` implements the source, and `target.ts` the target.
+ * `waiting-orders.ts` implements the source, and `migration-target.ts` the target.
  */
 
 import { memoize, memoizeFilter } from '../../../base/memoize.ts';
@@ -66,7 +66,9 @@ export function findMigrationsTo(
   const migrations = new Map<string, OutgoingMigration>();
   for (const nodeState of listStatus(cib)) {
     const resources = findHistoryElement(nodeState);
-    for (const { resource, record } of resources === undefined ? [] : findMigrateToRecords(resources)) {
+    if (resources === undefined) continue;
+
+    for (const { resource, record } of findMigrateToRecords(resources)) {
       if (record.migrationTarget !== target) continue;
       const source = nodeName(attribute(nodeState, 'uname') ?? '');
       const id = attribute(resource, 'id') ?? '';
@@ -129,7 +131,10 @@ export const isRecordedByTarget = (target: XmlElement | undefined, order: Resour
 export const isOperationRunning = ({ running }: LocalState, resource: string): boolean =>
   [...running.values()].some(action => action.resource === resource && action.interval === 0);
 
-/** The time to record for an operation at `time`: for a resource that migrates, after all records of other nodes. */
+/**
+ * The time to record for an operation at `time`:
+ * for a resource that migrates, after all records of other nodes (invariant 3).
+ */
 export function changeTimeAfterPeers(
   { state, env }: Turn,
   { resource, operation }: { readonly resource: string; readonly operation: string },
@@ -141,8 +146,9 @@ export function changeTimeAfterPeers(
     return resources !== undefined && findMigratedResources(resources).has(resource);
   };
   if (!isMigration({ operation }) && !peers.some(hasMigrated)) return time;
-  const records = peers.flatMap(nodeState => readRecords(nodeState, resource));
+
   // Records have times in seconds. Within the same second, neither record counts as the later one.
+  const records = peers.flatMap(nodeState => readRecords(nodeState, resource));
   const latest = Math.max(0, ...records.map(({ lastChange = 0 }) => lastChange));
   return Math.floor(time / 1000) < latest ? instant((latest + 1) * 1000) : time;
 }

@@ -1,4 +1,8 @@
-/** The target of live migrations. The invariants are in `protocol.ts`. */
+/**
+ * The target of live migrations. While the source runs `migrate_to`, the resource can arrive here at any moment, so no result on this
+ * node proves that it is absent. A pending record of `migrate_from` shows that to the scheduler. The numbered invariants are in
+ * `migration-protocol.ts`.
+ */
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { milliseconds } from '../../../base/time.ts';
@@ -28,10 +32,12 @@ import { deleteResourceHistory } from './orders.ts';
 export function trackIncomingMigrations(turn: Turn): void {
   const { cib, cibAgreed, local } = turn.state;
   if (!cibAgreed || local.executor !== 'ready' || !isJoinAccepted(turn.state)) return;
+
   // The inputs from before this check: changes that it makes are checked next time.
   const migrationInputs = [cib && sectionOf(cib, 'status'), local.history, local.running];
   if (areSameInputs(migrationInputs, local.migrationInputs)) return;
   updateLocal(turn, { migrationInputs });
+
   const migrations = findMigrationsTo(turn.env.node.name, cib);
   for (const [key, migration] of migrations) followMigration(turn, key, migration);
   for (const [key, migration] of turn.state.local.incomingMigrations) {
@@ -39,25 +45,31 @@ export function trackIncomingMigrations(turn: Turn): void {
   }
 }
 
+/** Takes the next step of the target for a migration that its source has recorded. */
 function followMigration(turn: Turn, key: string, migration: OutgoingMigration): void {
   const { resource, transitionKey, hasEnded, isOpen } = migration;
   const incoming = turn.state.local.incomingMigrations.get(key);
-  // With `on-fail=ignore`, a `migrate_from` follows the failure.
+  const isFollowed = incoming?.transitionKey === transitionKey;
+
+  // With `on-fail=ignore`, a `migrate_from` follows the failure. Its record must not become a pending one again.
   const isContinued =
     hasEnded && (migrateFromRecord(turn, resource)?.transitionKey ?? transitionKey) !== transitionKey;
+
+  // While the resource can arrive, this node has a pending record for it (invariant 1).
   if (isOpen && !isContinued) {
-    const isRecorded = incoming?.transitionKey === transitionKey && hasPendingRecord(turn, resource);
-    if (isRecorded) return;
+    if (isFollowed && hasPendingRecord(turn, resource)) return;
     const firstCall = incoming?.firstCall ?? turn.state.local.nextCall;
     setMigration(turn, key, { resource, transitionKey, firstCall });
     recordMigration(turn, migration);
-  } else if (incoming?.transitionKey !== transitionKey) {
     return;
-  } else if (incoming.firstCallAfterEnd === undefined) {
-    handleEnd(turn, key, incoming);
-  } else if (hasResultSince(turn, resource, incoming.firstCallAfterEnd)) {
-    removeMigration(turn, key, incoming);
   }
+
+  // The source keeps the record of a migration long after this node has finished with it.
+  if (!isFollowed) return;
+
+  // Only a result from after the end of `migrate_to` shows whether the resource is here (invariant 2).
+  if (incoming.firstCallAfterEnd === undefined) handleEnd(turn, key, incoming);
+  else if (hasResultSince(turn, resource, incoming.firstCallAfterEnd)) removeMigration(turn, key, incoming);
 }
 
 /** Records a pending `migrate_from`, which allows the source to start. */
@@ -84,16 +96,25 @@ function recordMigration(turn: Turn, { resource, agent, source, transitionKey }:
 /** `migrate_to` has ended. Results from before do not show whether the resource has arrived. */
 function handleEnd(turn: Turn, key: string, migration: IncomingMigration): void {
   const { resource, firstCall } = migration;
+
+  // The result of `migrate_from` shows whether the resource is here.
   const record = migrateFromRecord(turn, resource);
   if (record !== undefined && record.call >= firstCall) {
     removeMigration(turn, key, migration);
-  } else if (isOperationRunning(turn.state.local, resource)) {
     return;
-  } else if (!hasPendingRecord(turn, resource) || hasResultSince(turn, resource, firstCall)) {
-    discardResults(turn, key, migration);
-  } else {
-    setMigration(turn, key, { ...migration, firstCallAfterEnd: turn.state.local.nextCall });
   }
+
+  // A running operation may have begun before the arrival, so its result has to be judged, too.
+  if (isOperationRunning(turn.state.local, resource)) return;
+
+  // Without the pending record, or with a result from during the migration, the resource could count as stopped here.
+  if (!hasPendingRecord(turn, resource) || hasResultSince(turn, resource, firstCall)) {
+    discardResults(turn, key, migration);
+    return;
+  }
+
+  // The pending record stays until the result of the next operation.
+  setMigration(turn, key, { ...migration, firstCallAfterEnd: turn.state.local.nextCall });
 }
 
 /** The source's record of the migration is gone: nothing shows whether the resource has arrived. */
@@ -101,6 +122,7 @@ function handleMissingSource(turn: Turn, key: string, migration: IncomingMigrati
   const { resource, firstCallAfterEnd } = migration;
   const { local } = turn.state;
   if (isOperationRunning(local, resource)) return;
+
   const isResolved = firstCallAfterEnd !== undefined && hasResultSince(turn, resource, firstCallAfterEnd);
   if (isResolved || local.history?.has(resource) !== true) removeMigration(turn, key, migration);
   else discardResults(turn, key, migration);
@@ -114,18 +136,18 @@ function discardResults(turn: Turn, key: string, migration: IncomingMigration): 
   const { cib, local } = turn.state;
   const { resource } = migration;
   const isMigrateFrom = ({ id }: OperationRecord) => id === migrateFromKey(resource);
-  // The connection of a guest has no element in the configuration.
-  if (
-    isConfigured(cib, resource) ||
-    isRemoteNode(cib, nodeName(resource)) ||
-    !hasPendingRecord(turn, resource)
-  ) {
+
+  // The DC probes a configured resource, and the connection of a guest, which has no element in the configuration.
+  const isProbedByDc = isConfigured(cib, resource) || isRemoteNode(cib, nodeName(resource));
+  if (isProbedByDc || !hasPendingRecord(turn, resource)) {
     const others = [...local.incomingMigrations].filter(([, incoming]) => incoming.resource !== resource);
     updateLocal(turn, { incomingMigrations: new Map(others) });
     deleteRecords(turn, resource, isMigrateFrom);
     deleteResourceHistory(turn, resource);
     return;
   }
+
+  // No probe will come, so the pending record stays and gets the resource stopped. Without a change, it is not written again.
   const hasDeleted = deleteRecords(turn, resource, record => !isMigrateFrom(record));
   if (!hasDeleted && migration.firstCallAfterEnd !== undefined) return;
   setMigration(turn, key, { ...migration, firstCallAfterEnd: local.nextCall });
@@ -136,13 +158,17 @@ function setMigration(turn: Turn, key: string, migration: IncomingMigration): vo
   updateLocal(turn, { incomingMigrations: withEntry(turn.state.local.incomingMigrations, key, migration) });
 }
 
-/** For a migration that will not begin, or after which a result shows whether the resource is here: deletes its pending record, too. */
+/**
+ * Ends a migration that will not begin, or after which a result shows whether the resource is here.
+ * Deletes its pending record, too.
+ */
 export function removeMigration(
   turn: Turn,
   key: string,
   { resource, transitionKey }: IncomingMigration,
 ): void {
   updateLocal(turn, { incomingMigrations: withoutEntry(turn.state.local.incomingMigrations, key) });
+
   const record = migrateFromRecord(turn, resource);
   if (record === undefined || !isPending(record) || record.transitionKey !== transitionKey) return;
   deleteRecords(turn, resource, other => other === record);

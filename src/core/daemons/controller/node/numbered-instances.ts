@@ -21,6 +21,7 @@ export function isFormerlyUnique(cib: XmlElement | undefined, name: string): boo
   const id = stripInstanceNumber(name);
   const top = id === name ? undefined : findResourcePart(cib, id)?.top;
   if (top === undefined || top.name === 'bundle') return false;
+
   const pairs = childrenNamed(top, 'meta_attributes').flatMap(({ children }) => children);
   return !isUnique(new Map(pairs.map(pair => [attribute(pair, 'name'), attribute(pair, 'value')])));
 }
@@ -37,7 +38,7 @@ function findActiveName(
   state: ControllerState,
   { id, longId }: ResourceOrder['resource'],
 ): string | undefined {
-  // Of several instances on one node, all but the first count as deleted, and have their number in the id.
+  // Among several instances on one node, all but the first count as deleted, and have their number in the id.
   if (isRunning(state, id)) return id;
   if (!longId?.startsWith(`${id}:`)) return undefined;
   return isRunning(state, longId) ? longId : findCleanedInstance(state, id);
@@ -47,9 +48,11 @@ function findActiveName(
 export function restoreInstanceNumber(state: ControllerState, order: ResourceOrder): ResourceOrder {
   const { resource, attributes, operation } = order;
   if (attributes.CRM_meta_globally_unique === 'true' || operation === 'delete') return order;
+
   const id = findActiveName(state, resource) ?? '';
   const [, number] = /:(\d+)$/.exec(id) ?? [];
   if (number === undefined) return order;
+
   return {
     ...order,
     resource: { ...resource, id },

@@ -46,11 +46,14 @@ export function dropOperations(
 }
 
 export function executeOrder(turn: Turn, order: ResourceOrder): void {
-  if (order.operation === 'cancel') cancelOperation(turn, order);
-  else if (order.operation === 'delete') {
+  if (order.operation === 'cancel') {
+    cancelOperation(turn, order);
+  } else if (order.operation === 'delete') {
     deleteResourceHistory(turn, order.resource.id);
     acknowledgeOrder(turn, order.transitionKey, SUCCESS);
-  } else startOperation(turn, order);
+  } else {
+    startOperation(turn, order);
+  }
 }
 
 const intervalOf = ({ attributes }: ResourceOrder): Duration =>
@@ -76,12 +79,15 @@ export function deleteResourceHistory(turn: Turn, resource: string, remainder?: 
   const { runningParameters, inheritedAgents } = turn.state.local;
   updateLocal(turn, { inheritedAgents: withoutEntry(inheritedAgents, resource) });
   sendToExecutor(turn, { kind: 'forget', resource });
+
   // A stop that the DC has already planned needs the parameters of the active service.
   if (!mayBeActive(listRecords(turn.state, resource)))
     updateLocal(turn, { runningParameters: withoutEntry(runningParameters, resource) });
+
   const erasedOrders = listUnwrittenOrders(turn, resource);
   setResourceHistory(turn, resource, remainder ?? selectLastingRecords(turn, resource));
   writeResourceHistory(turn, resource, [], { erasedOrders });
+
   // With the history, the executor drops recurring operations without a result. The DC may still wait for the first one.
   dropOperations(turn, action => action.resource === resource && action.interval > 0, HISTORY_DELETED);
 }
@@ -95,16 +101,21 @@ export function listUnwrittenOrders({ state }: Turn, resource: string): readonly
   return [...new Set(records.flatMap(record => (isPending(record) ? [] : record.transitionKey)))];
 }
 
-/** A failed migration that the cluster does not recover, as with `on-fail=block`, is left to the administrator. */
+/** The records that outlast a deletion of the history, because an agent may still act and a probe would prove nothing. */
 function selectLastingRecords(turn: Turn, resource: string): ResourceHistory | undefined {
   const history = turn.state.local.history?.get(resource);
-  const open = findOpenMigration(listRecords(turn.state, resource));
-  const kept = open !== undefined && (isLostMigration(open) || isStopping(turn, resource)) ? open : undefined;
   const interruption = listUnresolvedInterruption(resource, listRecords(turn.state, resource));
-  const records = [...(history?.records ?? [])].filter(
-    ([, record]) =>
-      record === kept || interruption.includes(record) || (isPending(record) && isMigration(record)),
-  );
+
+  // A failed migration that the cluster does not recover, as with `on-fail=block`, is left to the administrator.
+  const openMigration = findOpenMigration(listRecords(turn.state, resource));
+  const isRecovered =
+    openMigration !== undefined && (isLostMigration(openMigration) || isStopping(turn, resource));
+
+  const isLasting = (record: OperationRecord): boolean =>
+    (isRecovered && record === openMigration) ||
+    interruption.includes(record) ||
+    (isPending(record) && isMigration(record));
+  const records = [...(history?.records ?? [])].filter(([, record]) => isLasting(record));
   return history && records.length > 0 ? { agent: history.agent, records: new Map(records) } : undefined;
 }
 
@@ -115,29 +126,46 @@ const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(['monitor', 'notify'])
 export const isWrittenAhead = (operation: string): boolean =>
   operation === 'start' || operation === 'promote' || operation === 'migrate_to';
 
+/** Records an operation as pending, and sends it to the executor. */
 function startOperation(turn: Turn, order: ResourceOrder): void {
   const { local } = turn.state;
+
+  // The monitor of a resource that is stopping, or may not be here, would fail although nothing is wrong.
+  // The next transition orders it again if it is still needed.
   if (intervalOf(order) > 0 && (isStopping(turn, order.resource.id) || needsProbeFirst(turn, order))) {
-    // The monitor would fail although nothing is wrong. The next transition orders it again if it is still needed.
     deleteInterruptedMigration(turn, order);
     acknowledgeOrder(turn, order.transitionKey, SUCCESS);
     return;
   }
+
   const action = createExecutorAction(turn, order);
   const { resource, operation, interval } = action;
   addToBurst(turn, action.call);
-  const running = new Map(local.running);
-  // The executor replaces an equal recurring operation. Without a result, the earlier call would keep its slot for ever.
-  for (const [call, other] of interval > 0 ? local.running : [])
-    if (other.resource === resource && other.operation === operation && other.interval === interval)
-      running.delete(call);
-  updateLocal(turn, { nextCall: local.nextCall + 1, running: running.set(action.call, action) });
+  updateLocal(turn, { nextCall: local.nextCall + 1, running: withRunningAction(local.running, action) });
+
+  // A monitor would report the change of the resource as a failure.
   if (interval === 0 && !READ_ONLY_OPERATIONS.has(operation)) cancelRecurringOperations(turn, resource);
+
+  // The record of a monitor or a stop is written at the end of its burst. A notification has none, and an activation has it already.
   if (isRecordedAfterBurst(operation)) addPendingRecord(turn, action);
   else if (operation !== 'notify' && !isWrittenAhead(operation)) recordPending(turn, action);
+
   requestMetadata(turn, action);
   assert(local.executor === 'ready', 'the operations of the executor are known before it gets another');
   sendToExecutor(turn, { kind: 'execute', action });
+}
+
+function withRunningAction(running: LocalState['running'], action: ExecutorAction): LocalState['running'] {
+  const { resource, operation, interval } = action;
+  const updated = new Map(running);
+
+  // The executor replaces an equal recurring operation. Without a result, the earlier call would keep its slot for ever.
+  if (interval > 0) {
+    for (const [call, other] of running)
+      if (other.resource === resource && other.operation === operation && other.interval === interval)
+        updated.delete(call);
+  }
+  return updated.set(action.call, action);
 }
 
 /** Whether the last pending operation that changes the resource is a stop. */
@@ -152,8 +180,10 @@ function isStopping(turn: Turn, resource: string): boolean {
 /** Whether a monitor expects an active resource, although that has migrated away, or its history was just deleted. */
 function needsProbeFirst(turn: Turn, { resource, attributes }: ResourceOrder): boolean {
   if (attributes.CRM_meta_op_target_rc === String(OCF.notRunning)) return false;
+
   const records = turn.state.local.history?.get(resource.id)?.records;
   if (records === undefined) return true;
+
   const migration = records.get(migrateToKey(resource.id));
   return (
     migration?.exitStatus === OCF.ok &&
@@ -178,19 +208,22 @@ export function createExecutorAction(turn: Turn, order: ResourceOrder): Executor
   const { CRM_meta_op_target_rc: _expected, ...parameters } = order.attributes;
   const { class: standard, provider, type } = selectAgent(turn, order);
   const agent = { standard, ...(provider === undefined ? {} : { provider }), type };
+
+  // These operations have to find the service that is running, even if its configuration has changed or is deleted.
+  const needsStartParameters =
+    operation === 'stop' || isBareDemotion(order) || isProbeOfInherited(turn, order);
+
   return {
     asker: 'controller',
     call: turn.state.local.nextCall,
     resource: resource.id,
     agent,
+    // The action for a reload depends on the agent's version of the OCF standard (`reload-rules.ts`).
     operation: isReload(operation) ? (reloadRulesOf(turn, agent)?.reload?.action ?? operation) : operation,
     interval: intervalOf(order),
     timeout: timeoutOf(order),
     startDelay: milliseconds(Number(parameters.CRM_meta_start_delay ?? 0)),
-    parameters:
-      operation === 'stop' || isBareDemotion(order) || isProbeOfInherited(turn, order)
-        ? withStartParameters(turn, resource.id, parameters)
-        : parameters,
+    parameters: needsStartParameters ? withStartParameters(turn, resource.id, parameters) : parameters,
     userData: order.transitionKey,
   };
 }
@@ -231,7 +264,7 @@ function isProbeOfInherited({ state: { local }, holder }: Turn, order: ResourceO
   return agent?.type === order.resource.type;
 }
 
-/** Meta-attributes are those of the order. */
+/** The parameters of the start, with the meta attributes of the order. */
 function withStartParameters(turn: Turn, resource: string, orderParameters: Parameters): Parameters {
   const startParameters = findStartParameters(turn.state.local, resource);
   if (startParameters === undefined) return orderParameters;
@@ -245,10 +278,12 @@ function withStartParameters(turn: Turn, resource: string, orderParameters: Para
 /** Cancels the recurring operations before an operation that changes the resource; the transition schedules them again. */
 function cancelRecurringOperations(turn: Turn, resource: string): void {
   const records = listRecords(turn.state, resource).filter(isRecurring);
+
   // A stop would end such an operation without a result, and its call would keep its slot for ever.
   const unrecorded = [...turn.state.local.running.values()]
     .filter(action => action.resource === resource && isRecurring(action))
     .filter(({ interval }) => !records.some(record => record.interval === interval));
+
   for (const { operation = 'monitor', interval } of [...records, ...unrecorded])
     sendToExecutor(turn, { kind: 'cancel', resource, operation, interval: milliseconds(interval) });
   deleteRecords(turn, resource, record => isRecurring(record) && !isLastFailure(record));
@@ -263,12 +298,17 @@ export function recordPending(turn: Turn, action: ExecutorAction): void {
 const isInactiveAfterFailure = (records: readonly OperationRecord[]): boolean =>
   records.some(isLastFailure) && !mayBeActive(records.filter(record => !isLastFailure(record)));
 
+/** Adds the pending record to the history of this node, without a write to the CIB. */
 export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   // Until the result of its probe, the resource must count as running.
   if (action.operation === 'monitor' && turn.state.local.history?.get(action.resource)?.needsProbe) return;
-  // The record would replace that of the stop, and the failed resource would count as active.
+
+  // The record of the probe would replace that of the stop, and the failed resource would count as active.
   if (isProbe(action) && isInactiveAfterFailure(listRecords(turn.state, action.resource))) return;
+
+  // On a remote node, the next holder needs these parameters to stop the service.
   if (isActivation(action)) shareParameters(turn, action.resource, action.parameters);
+
   const reloadRules = reloadRulesOf(turn, action.agent);
   const records = createRecords({
     ...action,

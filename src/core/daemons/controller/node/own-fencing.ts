@@ -28,6 +28,8 @@ export function handleOwnFencing(turn: Turn, origin: NodeName): void {
     turn.effects.push({ kind: 'panic', reason });
     return;
   }
+
+  // The executor continues the stops after this `pacemakerd` has ended.
   stopServices(turn);
   updateState(turn, { stopped: true });
   turn.effects.push({ kind: 'exit', outcome: 'fatal', reason });
@@ -37,7 +39,9 @@ export function handleOwnFencing(turn: Turn, origin: NodeName): void {
 function stopServices(turn: Turn): void {
   const { history, nextCall } = turn.state.local;
   for (const [index, [resource, { agent, records }]] of [...(history ?? [])].entries()) {
+    // A fence device is no service that another node could duplicate.
     if (agent.class === 'stonith' || !mayBeActive([...records.values()])) continue;
+
     const { class: standard, ...name } = agent;
     const call = nextCall + index;
     sendToExecutor(turn, {
@@ -72,14 +76,19 @@ export function checkWatchdog(turn: Turn, cib: XmlElement): void {
   const { host, node } = turn.env;
   const timeout = readWatchdogFencingTimeout(cib, turn.env);
   if (timeout === 0 || (host.watchdogTimeout ?? Number.POSITIVE_INFINITY) <= timeout) return;
+
+  // Without a list of targets, the watchdog fences every node.
   const targets = readWatchdogTargets(cib, turn.env);
   const isListed = targets.some(name => isSameNodeName(name, node.name));
   if (targets.length > 0 && !isListed) return;
+
   const reason =
     host.watchdogTimeout === undefined
       ? 'sbd does not run on this node'
       : `it is shorter than the watchdog timeout of this node (${formatDuration(host.watchdogTimeout)})`;
   const problem = `fencing-watchdog-timeout is ${formatDuration(timeout)}, but ${reason}`;
+
+  // The other nodes would start the services of this node while these still run.
   if (isListed || reliesOnWatchdogs(cib)) {
     log(turn, 'crit', `${problem}: leaving the cluster`);
     startShutdown(turn);

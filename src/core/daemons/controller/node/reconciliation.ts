@@ -49,6 +49,7 @@ export function handleExecutorConnection(turn: Turn, kind: `executor-${'connecte
     updateLocal(turn, { executor: 'disconnected', metadataRequests: new Map() });
     return;
   }
+
   updateLocal(turn, { executor: 'listing' });
   sendToExecutor(turn, { kind: 'list', readsChecks: true });
   expectAnswer(turn);
@@ -56,52 +57,75 @@ export function handleExecutorConnection(turn: Turn, kind: `executor-${'connecte
 
 /** Runs once the executor's list has arrived and the CIB is agreed. */
 export function reconcileHistory(turn: Turn): void {
-  const { cib, cibAgreed, local } = turn.state;
+  const { cibAgreed, local } = turn.state;
   const { listing } = local;
   if (listing === undefined || !cibAgreed) return;
+
+  // The executor also lists the operations of the fencer.
   const results = listing.unacknowledged.filter(({ action }) => action.asker === 'controller');
-  const recorded = findHistoryElement(nodeStateOf(cib, turn.env.node.id));
-  const oldHistory = local.history ?? restoreHistory(recorded, local.savedHistory);
-  updateLocal(turn, {
-    listing: undefined,
-    executor: 'ready',
-    history: oldHistory,
-    nextCall: Math.max(local.nextCall, findHighestCall(oldHistory, listing) + 1),
-    runningParameters: new Map([
-      ...listParameters(turn.holder === undefined ? [] : listing.recurring),
-      ...local.runningParameters,
-      ...listParameters(listing.known),
-      ...findActiveParameters(turn, oldHistory),
-      ...listParameters(listing.begun.filter(isUnfinishedStart)),
-    ]),
-    rewriteAt: turn.env.now,
-    // Pending migrations are recorded again.
-    incomingMigrations: new Map(),
-    migrationInputs: [],
-  });
-  for (const [resource, parameters] of turn.state.local.runningParameters)
-    shareParameters(turn, resource, parameters);
+  restoreLocalState(turn, listing);
   deleteOutdatedRecords(turn, listing, results);
+
   // The results are compared with the history from before any of them is recorded.
   const { history } = turn.state.local;
   requestMetadataOfActiveResources(turn, listing);
   reportLostOrders(turn, listing, results);
   recordRunningOperations(turn, listing.running);
+
+  // A result that is recorded again would count its failure twice (invariant 2).
   for (const result of results) {
     if (isRecorded(history, result)) sendToExecutor(turn, { kind: 'acknowledge', result: result.result });
     else handleResult(turn, result);
   }
   adoptCheckNotes(turn, listing);
-  for (const key of turn.state.local.cancelling.keys()) {
-    const operation = parseOperationKey(key);
-    if (operation !== undefined) sendToExecutor(turn, { kind: 'cancel', ...operation });
-  }
+
+  repeatCancellations(turn);
   cancelUnrecordedOperations(turn, listing.recurring);
+
+  // The requests can delete histories, so the probes come last.
   executeHistoryRequests(turn);
   probeResourcesWithoutHistory(turn, listing);
 }
 
-/** Their records can be from an earlier release, or from a time when the metadata could not be read. */
+/** Makes the executor ready for orders, with the history, the calls and the parameters from before this connection. */
+function restoreLocalState(turn: Turn, listing: Listing): void {
+  const { cib, local } = turn.state;
+  const recorded = findHistoryElement(nodeStateOf(cib, turn.env.node.id));
+  const history = local.history ?? restoreHistory(recorded, local.savedHistory);
+
+  // A later source replaces an earlier one. The monitors count only on a remote node, whose service another holder can have started.
+  const runningParameters = new Map([
+    ...listParameters(turn.holder === undefined ? [] : listing.recurring),
+    ...local.runningParameters,
+    ...listParameters(listing.known),
+    ...findActiveParameters(turn, history),
+    ...listParameters(listing.begun.filter(isUnfinishedStart)),
+  ]);
+
+  updateLocal(turn, {
+    listing: undefined,
+    executor: 'ready',
+    history,
+    // The scheduler sorts the records by their calls, so a new call must be higher than all earlier ones.
+    nextCall: Math.max(local.nextCall, findHighestCall(history, listing) + 1),
+    runningParameters,
+    rewriteAt: turn.env.now,
+    // Pending migrations are recorded again.
+    incomingMigrations: new Map(),
+    migrationInputs: [],
+  });
+  for (const [resource, parameters] of runningParameters) shareParameters(turn, resource, parameters);
+}
+
+/** A request or its answer can have been lost with the connection, and the DC waits for the end of its order. */
+function repeatCancellations(turn: Turn): void {
+  for (const key of turn.state.local.cancelling.keys()) {
+    const operation = parseOperationKey(key);
+    if (operation !== undefined) sendToExecutor(turn, { kind: 'cancel', ...operation });
+  }
+}
+
+/** The records of active resources can be from an earlier release, or from a time when the metadata could not be read. */
 function requestMetadataOfActiveResources(turn: Turn, { known, running, recurring }: Listing): void {
   for (const action of [...known, ...running, ...recurring]) {
     if (action.asker === 'controller' && mayBeActive(listRecords(turn.state, action.resource)))
@@ -117,6 +141,7 @@ function isUnfinishedStart({ unfinished }: ExecutorAction): boolean {
   return unfinished === 'start' || unfinished === 'migrate_from';
 }
 
+/** The scheduler cancels only the recurring operations that the history has (invariant 3). */
 function cancelUnrecordedOperations(turn: Turn, recurring: readonly ExecutorAction[]): void {
   const { history, running } = turn.state.local;
   for (const action of recurring) {
@@ -128,6 +153,7 @@ function cancelUnrecordedOperations(turn: Turn, recurring: readonly ExecutorActi
   }
 }
 
+/** Invariant 4. A resource with a running operation gets its history from that. */
 function probeResourcesWithoutHistory(turn: Turn, { begun, running }: Listing): void {
   const busyResources = new Set(running.map(({ resource }) => resource));
   for (const action of begun) {
@@ -143,25 +169,29 @@ function deleteOutdatedRecords(turn: Turn, listing: Listing, results: readonly E
   const possiblyActive = new Set(begun.map(({ resource }) => resource));
   const currentOperations = new Set([...running, ...results.map(({ action }) => action)].map(operationKeyOf));
   const recurringOperations = new Set(recurring.map(operationKeyOf));
+
   const isLost = (record: OperationRecord) =>
     isPending(record) && !isRecurring(record) && !currentOperations.has(record.operationKey);
   const isDropped = (record: OperationRecord) =>
     isRecurring(record) && !isLastFailure(record) && !recurringOperations.has(record.operationKey);
+
   for (const [resource, history] of turn.state.local.history ?? []) {
-    const { records, lock } = history;
-    if (lock !== undefined) continue;
-    const resourceRecords = [...records.values()];
-    const isOutdated =
-      (turn.holder === undefined && !executorResources.has(resource)) ||
-      (possiblyActive.has(resource) && !mayBeActive(resourceRecords)) ||
-      resourceRecords.some(isLost);
-    if (!isOutdated) deleteRecords(turn, resource, isDropped);
-    else
-      setResourceHistory(
-        turn,
-        resource,
-        hasBegunMigration(resource, history, listing) ? selectLostMigration(history) : undefined,
-      );
+    // A shutdown lock has to outlast the reboot of its node.
+    if (history.lock !== undefined) continue;
+
+    // A history that does not fit could show a running service as stopped. Without it, the resource is probed (invariants 1a to 1c).
+    const records = [...history.records.values()];
+    const isUnknownToExecutor = turn.holder === undefined && !executorResources.has(resource);
+    const hasLostResult = records.some(isLost);
+    const hasLostStart = possiblyActive.has(resource) && !mayBeActive(records);
+    if (isUnknownToExecutor || hasLostResult || hasLostStart) {
+      const remainder = hasBegunMigration(resource, history, listing)
+        ? selectLostMigration(history)
+        : undefined;
+      setResourceHistory(turn, resource, remainder);
+    } else {
+      deleteRecords(turn, resource, isDropped);
+    }
   }
 }
 
@@ -204,6 +234,8 @@ function recordRunningOperations(turn: Turn, actions: readonly ExecutorAction[])
   const running = new Map(turn.state.local.running);
   for (const action of operations) running.set(action.call, action);
   updateLocal(turn, { running });
+
+  // Operations of one resource can share a record, which shows the last of them. A notification has none (invariant 3).
   const recorded = operations.filter(({ operation }) => operation !== 'notify');
   const lastOperations = new Map(recorded.map(action => [pendingRecordId(action), action]));
   for (const [id, action] of lastOperations) {

@@ -19,9 +19,11 @@ import { parseXml } from '../../../xml/parse.ts';
 export function parseReloadRules(metadata: string, standard: string): ReloadRules {
   const document = parseXml(metadata);
   if (!document.ok) return { private: [] };
+
   const { root } = document;
   const parameters = listChildren(root, 'parameters', 'parameter');
   const privateNames = listPrivateNames(parameters);
+
   const action = isAtLeastOcf11(root) ? 'reload-agent' : 'reload';
   const hasAction = listNames(listChildren(root, 'actions', 'action')).includes(action);
   if (standard !== 'ocf' || !hasAction) return { private: privateNames };

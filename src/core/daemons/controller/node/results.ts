@@ -33,33 +33,53 @@ import { agentOf, listUnwrittenOrders, SUCCESS } from './orders.ts';
 import { shareParameters } from './service-parameters.ts';
 import { findShutdownTime } from './shutdown.ts';
 
+/** Handles a result of the executor. Each result is acknowledged: at once if it has no record, and else after the write of that. */
 export function handleResult(turn: Turn, result: ExecutorResult): void {
   const { action, status } = result;
   if (!isRepetition(turn, result)) sendAlerts(turn, { kind: 'resource', node: turn.env.node.name, result });
   const running = new Map(turn.state.local.running);
   if (running.delete(action.call)) updateLocal(turn, { running });
+
+  // A cancellation shows nothing about the resource.
   if (status === EXECUTION.cancelled) {
     acknowledgeResults(turn, [result.result]);
     handleCancellation(turn, action);
-  } else if (action.operation === 'notify') {
+    return;
+  }
+
+  // A notification has no record, so the DC gets a message. Its exit status is ignored.
+  if (action.operation === 'notify') {
     acknowledgeResults(turn, [result.result]);
-    // The exit status of a notification is ignored.
     acknowledgeOrder(turn, action.userData ?? '', SUCCESS);
-  } else if (action.interval > 0 && !turn.state.local.history?.has(action.resource)) {
-    // The history was deleted, and the recurring operation with it, before this result arrived.
+    return;
+  }
+
+  // The history was deleted, and the recurring operation with it. This late record would show a monitor that does not run.
+  if (action.interval > 0 && !turn.state.local.history?.has(action.resource)) {
     acknowledgeResults(turn, [result.result]);
-  } else if (isLostProbe(turn, result)) {
+    return;
+  }
+
+  if (isLostProbe(turn, result)) {
     acknowledgeResults(turn, [result.result]);
     acknowledgeOrder(turn, action.userData ?? '', { kind: 'lost', reason: 'the connection has failed' });
-  } else recordResult(turn, result);
+    return;
+  }
+
+  recordResult(turn, result);
 }
 
-/** The first failure has had its alert. Of a retry, only a success and a failed stop are news. */
+/**
+ * Whether `self-heal` has caused a result that needs no alert.
+ * The first failure has had its alert, so only the success of a retry and a failed stop are news.
+ */
 function isRepetition({ state, env }: Turn, result: ExecutorResult): boolean {
   const { resource, operation, interval } = result.action;
   if (isStopRepeated(state.cib, { resource, node: env.node.name })) return !isSuccess(result);
+
   if (interval > 0 || findAttempt(state.cib, { resource, node: env.node.name }) === undefined) return false;
   if (operation !== 'stop') return operation === 'notify' || !isSuccess(result);
+  // A successful stop after the failed start of the attempt only cleans up.
   return (
     isSuccess(result) &&
     listRecords(state, resource).some(record => isLastFailure(record) && record.interval === 0)
@@ -77,54 +97,82 @@ const isLostProbe = ({ state, env }: Turn, { action, status }: ExecutorResult): 
 
 type Cancelled = Pick<ExecutorAction, 'resource' | 'operation' | 'interval' | 'userData'>;
 
-/** Also called if there was no operation to cancel. */
+/** Ends the order to cancel an operation. Also called if there was no operation to cancel. */
 export function handleCancellation(turn: Turn, { resource, operation, interval, userData }: Cancelled): void {
+  // An operation that does not recur was ordered for its result, which will never come.
   if (interval === 0) {
     acknowledgeOrder(turn, userData ?? '', { kind: 'lost', reason: 'the operation was cancelled' });
     return;
   }
+
+  // Without an order to cancel, this node has cancelled the operation before a change of the resource.
   const key = formatOperationKey(resource, operation, interval);
   const transitionKey = turn.state.local.cancelling.get(key);
   if (transitionKey === undefined) return;
+
   updateLocal(turn, { cancelling: withoutEntry(turn.state.local.cancelling, key) });
   if (recordCancellation(turn, resource, key)) writeResourceHistory(turn, resource, []);
   acknowledgeOrder(turn, transitionKey, SUCCESS);
 }
 
+/** Adds a result to the history, deletes the records that it outdates, and writes the history. */
 function recordResult(turn: Turn, result: ExecutorResult): void {
-  const { runningParameters, inheritedAgents } = turn.state.local;
   const { action } = result;
   const { resource } = action;
-  // If no holder has shared them, only a monitor shows the parameters of a service on a remote node.
-  const isInherited = turn.holder !== undefined && action.interval > 0 && !runningParameters.has(resource);
-  if (setsParameters(result) || isInherited) {
-    updateLocal(turn, { runningParameters: new Map(runningParameters).set(resource, action.parameters) });
-    shareParameters(turn, resource, action.parameters);
-  }
-  if (inheritedAgents.has(resource))
-    updateLocal(turn, { inheritedAgents: withoutEntry(inheritedAgents, resource) });
+  updateRunningParameters(turn, result);
+
+  // The new records depend on the earlier ones, so they are created before any deletion.
   const superseded = hasRunningSuccessor(turn, action);
   const records = createRecords(createOperationResult(turn, result), { superseded });
-  const ended = endsMigration(turn, result)
-    ? listRecords(turn.state, resource).find(({ operation }) => operation === 'migrate_to')
-    : undefined;
-  const erasedOrders =
-    ended && listUnwrittenOrders(turn, resource).filter(key => key === ended.transitionKey);
-  if (ended !== undefined) deleteRecords(turn, resource, record => record === ended);
+  const erasedOrders = deleteEndedMigration(turn, result);
+
+  // A new last record outdates the results that were set aside while a later operation was running.
   if (replacesLastRecord(action) && !superseded) {
     // `addRecords` may have set the record of a promotion aside for this demotion.
-    const kept = action.operation === 'demote' ? 'promote' : undefined;
-    deleteRecords(turn, resource, record => isSuperseded(record) && record.operation !== kept);
+    const keptOperation = action.operation === 'demote' ? 'promote' : undefined;
+    deleteRecords(turn, resource, record => isSuperseded(record) && record.operation !== keptOperation);
   }
+
   const lock = findShutdownLock(turn, result);
   addRecords(turn, resource, {
     agent: agentOf(action),
     records: [...records, ...markMigration(turn, result, records)],
     ...(lock && { lock }),
   });
-  if (records.some(isFailure)) expireOrderQueue(turn);
-  const sendBy = records.some(isFailure) ? undefined : findSendTime(turn, action);
+
+  // A failure needs a new transition: the queued orders return to the DC, and the write does not wait for other results.
+  const hasFailed = records.some(isFailure);
+  if (hasFailed) expireOrderQueue(turn);
+  const sendBy = hasFailed ? undefined : findSendTime(turn, action);
   writeResourceHistory(turn, resource, [result.result], { sendBy, ...(erasedOrders && { erasedOrders }) });
+}
+
+/** Keeps the parameters with which the service runs. Its stop needs them. */
+function updateRunningParameters(turn: Turn, result: ExecutorResult): void {
+  const { runningParameters, inheritedAgents } = turn.state.local;
+  const { resource, interval, parameters } = result.action;
+
+  // If no holder has shared them, only a monitor shows the parameters of a service on a remote node.
+  const isInherited = turn.holder !== undefined && interval > 0 && !runningParameters.has(resource);
+  if (setsParameters(result) || isInherited) {
+    updateLocal(turn, { runningParameters: new Map(runningParameters).set(resource, parameters) });
+    shareParameters(turn, resource, parameters);
+  }
+
+  if (inheritedAgents.has(resource))
+    updateLocal(turn, { inheritedAgents: withoutEntry(inheritedAgents, resource) });
+}
+
+/** Deletes the record of a `migrate_to` that this result ends. Returns the key of that order if the CIB may not have had its result. */
+function deleteEndedMigration(turn: Turn, result: ExecutorResult): readonly string[] | undefined {
+  if (!endsMigration(turn, result)) return undefined;
+  const { resource } = result.action;
+  const migration = listRecords(turn.state, resource).find(({ operation }) => operation === 'migrate_to');
+  if (migration === undefined) return undefined;
+
+  const erasedOrders = listUnwrittenOrders(turn, resource).filter(key => key === migration.transitionKey);
+  deleteRecords(turn, resource, record => record === migration);
+  return erasedOrders;
 }
 
 /** The record of a failed `migrate_to`, if this result sets or ends its need for a stop. */
@@ -136,6 +184,7 @@ function markMigration(
   const { operation, resource, agent } = result.action;
   if (operation === 'migrate_to' && !isConnectionAgent(agent))
     return added.filter(isFailure).map(record => setNeedsStop(record, 'true'));
+
   if (operation !== 'stop' || !isSuccess(result)) return [];
   return listRecords(state, resource)
     .filter(needsStop)
@@ -169,6 +218,7 @@ function endsMigration({ state }: Turn, result: ExecutorResult): boolean {
       records.every(record => !isPending(record) && record.call <= last.call);
     return replacesStop || (status === EXECUTION.done && exitStatus === OCF.notRunning);
   }
+
   return action.operation === 'start' && action.parameters.CRM_meta_clone !== undefined && isSuccess(result);
 }
 
@@ -197,6 +247,11 @@ function changeTimeAfterEarlierRuns({ state }: Turn, result: ExecutorResult): In
 function createOperationResult(turn: Turn, result: ExecutorResult): OperationResult {
   const { action, startedAt, endedAt, queuedAt, exitReason } = result;
   const reloadRules = reloadRulesOf(turn, action.agent);
+  const changedAt =
+    action.interval > 0
+      ? changeTimeAfterEarlierRuns(turn, result)
+      : changeTimeAfterPeers(turn, action, startedAt);
+
   return {
     ...action,
     transitionKey: action.userData ?? '',
@@ -206,10 +261,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     ...(exitReason === undefined ? {} : { exitReason }),
     errorLine: result.errorLine,
     unitTrait: result.unitTrait,
-    changedAt:
-      action.interval > 0
-        ? changeTimeAfterEarlierRuns(turn, result)
-        : changeTimeAfterPeers(turn, action, startedAt),
+    changedAt,
     executionTime: durationBetween(startedAt, endedAt),
     queueTime: durationBetween(queuedAt, startedAt),
     ...(result.hintedAt !== undefined && { hintAge: durationBetween(result.hintedAt, endedAt) }),

@@ -4,13 +4,19 @@ import { lastRecordId } from '../../../operation-history/format-record.ts';
 import { isLastFailure, isMigration, isPending } from '../../../operation-history/operation-record.ts';
 import type { ControllerState, ResourceHistory } from '../state.ts';
 
-/** Only the last operation that does not recur and is no migration. `undefined` unless that has left the resource running. */
+/**
+ * A history with only the last operation that does not recur and is no migration.
+ * `undefined` unless that has left the resource running.
+ */
 export function selectRunningRecord(resource: string, history: ResourceHistory): ResourceHistory | undefined {
   const last = history.records.get(lastRecordId(resource));
   if (last?.executionStatus !== EXECUTION.done || last.operation === 'stop') return undefined;
   if (last.exitStatus !== OCF.ok && last.exitStatus !== OCF.runningPromoted) return undefined;
+
+  // After a later migration, the resource may have left this node.
   for (const record of history.records.values())
     if (isMigration(record) && (isPending(record) || record.call > last.call)) return undefined;
+
   return { agent: history.agent, records: new Map([[lastRecordId(resource), last]]), needsProbe: true };
 }
 
@@ -34,7 +40,7 @@ export function findGuestRemainder(
       connection?.isLost === false ? connection.openedBy.parameters.CRM_meta_container : undefined;
     return machine !== undefined && (resource === machine || resource === name);
   });
-  return isOfGuest && history !== undefined && !hasFailedSince(resource, history)
-    ? selectRunningRecord(resource, history)
-    : undefined;
+
+  if (!isOfGuest || history === undefined || hasFailedSince(resource, history)) return undefined;
+  return selectRunningRecord(resource, history);
 }

@@ -4,7 +4,6 @@
  */
 
 import { findChangedKeys } from '../../../base/map-edits.ts';
-
 import type { XmlElement } from '../../../xml/element.ts';
 import type { History, ResourceHistory } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
@@ -36,6 +35,7 @@ export function saveHistory(turn: Turn): void {
   const { history, savedHistory } = turn.state.local;
   if (history === undefined || history === savedHistory) return;
   updateLocal(turn, { savedHistory: history });
+
   for (const id of findChangedKeys(savedHistory, history)) {
     const resource = history.get(id);
     turn.effects.push({

@@ -44,21 +44,24 @@ export function onServedNode(turn: Turn, name: NodeName, work: NodeWork): void {
   };
   work(inner);
   saveHistory(inner);
+
+  // The outer turn gets its own `local` and `pendingWrites` back. The remote node keeps its two in `servedNodes`.
   const { local, pendingWrites } = inner.state;
   if (local !== before.local || pendingWrites !== before.pendingWrites) {
     turn.state = { ...inner.state, local: turn.state.local, pendingWrites: turn.state.pendingWrites };
     updateServedNode(turn, name, { local, pendingWrites });
   }
+
   for (const effect of inner.effects) passEffect(turn, name, effect);
 }
 
-/** On this node, and on each remote node that it serves. */
+/** Runs the work on this node, and on each remote node that it serves. */
 export function onAllNodes(turn: Turn, work: NodeWork): void {
   work(turn);
   for (const name of turn.state.servedNodes.keys()) onServedNode(turn, name, work);
 }
 
-/** On the node for which the write was made. */
+/** Runs the work on the node for which the write was made. */
 export function onNodeOfWrite(turn: Turn, request: number, work: NodeWork): void {
   for (const [name, { pendingWrites }] of turn.state.servedNodes) {
     if (pendingWrites.has(request)) onServedNode(turn, name, work);
@@ -68,6 +71,7 @@ export function onNodeOfWrite(turn: Turn, request: number, work: NodeWork): void
 
 const SAVED_PART = 'remote_history';
 
+/** Passes an effect from the turn of a remote node to that of its holder. */
 function passEffect(turn: Turn, node: NodeName, effect: Effect): void {
   if (effect.kind === 'send-to-executor') {
     turn.effects.push({ ...effect, request: addNode(effect.request, node) });
@@ -79,6 +83,7 @@ function passEffect(turn: Turn, node: NodeName, effect: Effect): void {
     effect.to === turn.env.node.name &&
     effect.message.to === 'controller'
   ) {
+    // The holder is the DC. In the inner turn, `send` could not see that.
     turn.messagesToSelf.push(effect.message.body);
   } else {
     turn.effects.push(effect);

@@ -28,7 +28,7 @@ import { multicast, type Turn } from '../turn.ts';
 type Service = Pick<ServiceParameters, 'node' | 'resource'>;
 type Parameters = ServiceParameters['parameters'];
 
-/** Of one service: those in use, those of a start whose record is still in flight, and one to spare. */
+/** The versions of one service: the one in use, that of a start whose record is still in flight, and one to spare. */
 const KEPT_VERSIONS = 3;
 
 const keyOf = ({ node, resource }: Service): string => `parameters-${node}/${resource}`;
@@ -44,6 +44,7 @@ function isLatest({ serviceParameters }: ControllerState, version: ServiceParame
 /** No effect for a service of this node itself: its executor keeps the parameters. */
 export function shareParameters(turn: Turn, resource: string, all: Parameters): void {
   if (turn.holder === undefined) return;
+
   const parameters = Object.fromEntries(
     Object.entries(all).filter(([name]) => !name.startsWith('CRM_meta_')),
   );
@@ -51,11 +52,12 @@ export function shareParameters(turn: Turn, resource: string, all: Parameters): 
   if (!isLatest(turn.state, version)) multicast(turn, { kind: 'lrm_parameters', services: [version] });
 }
 
-/** Requires an agreed CIB. */
+/** Sends the parameters of the active services to the new peers (invariant 2). Requires an agreed CIB. */
 export function informNewPeers(turn: Turn): void {
   const { serviceParameters, hasNewPeers, cib } = turn.state;
   if (!hasNewPeers) return;
   updateState(turn, { hasNewPeers: false });
+
   const services = [...serviceParameters.values()].flatMap(
     versions => (versions[0] && selectVersion(versions, readRecords(cib, versions[0]))) ?? [],
   );
@@ -64,7 +66,9 @@ export function informNewPeers(turn: Turn): void {
 
 export function keepParameters(turn: Turn, version: ServiceParameters): void {
   if (isLatest(turn.state, version)) return;
-  const [name, { serviceParameters }] = [keyOf(version), turn.state];
+
+  const name = keyOf(version);
+  const { serviceParameters } = turn.state;
   const others = serviceParameters.get(name)?.filter(other => digestOf(other) !== digestOf(version)) ?? [];
   const versions = [...others, version].slice(-KEPT_VERSIONS);
   updateState(turn, { serviceParameters: withEntry(serviceParameters, name, versions) });
@@ -75,13 +79,15 @@ export function loadParameters(turn: Turn, status: readonly XmlElement[]): void 
   updateState(turn, { serviceParameters: Map.groupBy(status.flatMap(decodeServiceParameters), keyOf) });
 }
 
-/** Those of resources that are neither configured nor in the history. */
+/** Drops the parameters of resources that are neither configured nor in the history. */
 export function dropObsoleteParameters(turn: Turn): void {
   const { serviceParameters, cib, cibAgreed } = turn.state;
   if (serviceParameters.size === 0 || !cibAgreed || cib === undefined) return;
+
   for (const [name, [service]] of serviceParameters) {
     if (service === undefined || isConfigured(cib, service.resource)) continue;
     if (readRecords(cib, service).length > 0) continue;
+
     updateState(turn, { serviceParameters: withoutEntry(turn.state.serviceParameters, name) });
     turn.effects.push({ kind: 'save-status', name, content: undefined });
   }
@@ -108,13 +114,14 @@ export function findActiveParameters(
   return found;
 }
 
+/** The version whose digest the last operation of an active service has (invariant 3). */
 function selectVersion(
   versions: readonly ServiceParameters[],
   records: readonly OperationRecord[],
 ): ServiceParameters | undefined {
   if (!mayBeActive(records)) return undefined;
   const { operation = '', digest } = sortByCall(records.filter(record => !isRecurring(record))).at(-1) ?? {};
-  // These get the configured parameters, although the service keeps its own.
+  // These operations get the configured parameters, although the service keeps its own.
   if (['promote', 'demote', 'migrate_to'].includes(operation) || isReload(operation)) return versions.at(-1);
   return versions.find(version => digestOf(version) === digest);
 }

@@ -32,28 +32,45 @@ export function startShutdown(turn: Turn): void {
   updateState(turn, { shutdown: { deadline } });
 }
 
+/** Requests the shutdown from the DC, or exits if no DC is needed for it. */
 export function continueShutdown(turn: Turn): void {
-  const { shutdown, dc, join, election } = turn.state;
-  if (shutdown === undefined || turn.state.stopped) return;
+  const { shutdown, dc, join, stopped } = turn.state;
+  if (shutdown === undefined || stopped) return;
+
+  // Services may still run. The node stays expected, so the others fence it.
   if (shutdown.deadline <= turn.env.now) {
-    // Services may still run. The node stays expected, so the others fence it.
     stopController(turn, 'shutdown-escalation is over');
-  } else if (turn.state.isCibRefused && isIdle(turn)) {
-    // No DC can answer without an agreed CIB, and nothing needs a stop.
+    return;
+  }
+
+  // No DC can answer without an agreed CIB, and nothing needs a stop.
+  if (turn.state.isCibRefused && isIdle(turn)) {
     stopController(turn, 'no active resources, and the nodes have the CIBs of different clusters');
-  } else if (dc !== undefined && join?.phase === 'joined') {
-    // Only the DC can stop the services in their order, and record that the node is off. Each new DC gets the request.
+    return;
+  }
+
+  // Only the DC can stop the services in their order, and record that the node is off. Each new DC gets the request.
+  if (dc !== undefined && join?.phase === 'joined') {
     if (shutdown.requestedFrom === dc) return;
     updateState(turn, { shutdown: { deadline: shutdown.deadline, requestedFrom: dc } });
     send(turn, dc, { kind: 'req_shutdown' });
-  } else if (dc === undefined && election.kind === 'none' && canLeaveUnannounced(turn)) {
-    stopController(turn, 'no active resources and no DC');
-  } else if (isUnexpectedWithoutExecutor(turn)) {
-    stopController(turn, 'this node has no executor and has not joined');
-  } else if (shutdown.requestedFrom !== undefined) {
-    // The request may be lost, and the same node may become the DC again.
-    updateState(turn, { shutdown: { deadline: shutdown.deadline } });
+    return;
   }
+
+  // A node that has just started would wait for `dc-deadtime`, although it has nothing to stop.
+  if (dc === undefined && turn.state.election.kind === 'none' && canLeaveUnannounced(turn)) {
+    stopController(turn, 'no active resources and no DC');
+    return;
+  }
+
+  // This node cannot join, so it would wait for `shutdown-escalation`.
+  if (isUnexpectedWithoutExecutor(turn)) {
+    stopController(turn, 'this node has no executor and has not joined');
+    return;
+  }
+
+  // The join has ended. The request may be lost with it, and the same node may become the DC again.
+  if (shutdown.requestedFrom !== undefined) updateState(turn, { shutdown: { deadline: shutdown.deadline } });
 }
 
 /** After a reload, the peers expect the node although its new `pacemakerd` has not joined. They would fence it. */

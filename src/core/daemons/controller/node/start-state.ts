@@ -18,6 +18,7 @@ export function applyStartState(turn: Turn): void {
   const { hasAppliedStartState, shutdown } = turn.state;
   updateState(turn, { hasAppliedStartState: true });
   if (hasAppliedStartState || shutdown !== undefined) return;
+
   deleteShutdownAttribute(turn, turn.env.node, { kind: 'start-state' });
   const { startState } = turn.env.host;
   if (startState !== undefined && !isRestart(turn)) writeStartState(turn, turn.env.node, startState);
@@ -28,15 +29,18 @@ export function writeStartState(
   { id, name, type }: Member & { readonly type?: 'remote' },
   startState: 'standby' | 'online',
 ): void {
+  // An existing attribute is changed under its ids: beside a second one, the old value could prevail.
   const nodes = turn.state.cib && sectionOf(turn.state.cib, 'nodes');
   const node = nodes === undefined ? undefined : child(nodes, 'node', id);
   const { set, pair } = findStandby(node) ?? { set: `nodes-${id}`, pair: `nodes-${id}-standby` };
+
   const value = startState === 'standby' ? 'on' : 'off';
   const input = element('nodes', {}, [
     element('node', { id, uname: name, type }, [
       element('instance_attributes', { id: set }, [element('nvpair', { id: pair, name: 'standby', value })]),
     ]),
   ]);
+
   const subject = type === undefined ? '' : `${name} is `;
   const text = `${subject}joining the cluster in the state ${startState}, as PCMK_node_start_state requires`;
   log(turn, 'notice', text);

@@ -11,6 +11,7 @@ export function recordDeviceVote(turn: Turn, { isMissing }: EventOf<'device-vote
   const { cib, dc } = turn.state;
   const { id, name } = turn.env.node;
   const isRecorded = readTransientAttribute(nodeStateOf(cib, id), MISSING_VOTE) !== undefined;
+
   if (dc === undefined || isMissing === isRecorded) return;
   if (isMissing) writeNodeAttribute(turn, name, MISSING_VOTE, 'true');
   else deleteMatchingAttributes(turn, name, { name: MISSING_VOTE });
@@ -24,7 +25,10 @@ export function recordQuorumRules(turn: Turn, { text }: EventOf<'quorum-rules'>)
   else publishQuorumRules(turn);
 }
 
-/** At each join: the others delete the attributes of a node that has left, and an earlier `pacemakerd` can have left old rules. */
+/**
+ * Runs at each join:
+ * the others delete the attributes of a node that has left, and an earlier `pacemakerd` can have left old rules.
+ */
 export function publishQuorumRules(turn: Turn): void {
   const { cib, quorumRules } = turn.state;
   const { id, name } = turn.env.node;

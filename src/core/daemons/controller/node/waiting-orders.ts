@@ -39,6 +39,8 @@ export function acceptOrder(turn: Turn, order: ResourceOrder): void {
 export function startWaitingOrders(turn: Turn): void {
   const { executor, waitingOrders } = turn.state.local;
   if (executor !== 'ready' || waitingOrders.length === 0) return;
+
+  // An order that starts can cause further waiting orders, which stay behind the remaining ones.
   updateLocal(turn, { waitingOrders: [] });
   const remaining = waitingOrders.flatMap(waiting => {
     // An order keeps the name under which it is recorded.
@@ -49,35 +51,51 @@ export function startWaitingOrders(turn: Turn): void {
   updateLocal(turn, { waitingOrders: [...remaining, ...turn.state.local.waitingOrders] });
 }
 
-/** Returns the order if it has to wait longer. */
+/** Executes the order, or rejects it. Returns the order if it has to wait longer. */
 function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | undefined {
   const { order, record } = waitingOrder;
+
   // The end of a connection would make a running action on its node fail.
   if (isConnectionBusy(turn.state, order)) return waitingOrder;
+
+  // The failure of this move would have the remote node fenced.
   if (isOutdatedHandover(turn.state, order))
     return void rejectOrder(turn, waitingOrder, 'the connection has ended');
+
+  // A start, promotion or migration runs only after the CIB has confirmed its pending record.
   if (isWrittenAhead(order.operation)) {
-    const target = checkMigrationTarget(turn, order);
     // The service would arrive on a node that cannot record it.
+    const target = checkMigrationTarget(turn, order);
     if (target === 'offline') return void rejectOrder(turn, waitingOrder, 'the target node is not online');
+
     if (record === undefined) return recordOrder(turn, waitingOrder);
+
     // After a cleanup, the CIB would not show that the resource may be active.
     if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
+
     // An unconfirmed record can vanish with this node, and the next DC would start the resource elsewhere.
     if (!record.isConfirmed || target === 'unrecorded') return repeatRecord(turn, waitingOrder);
   }
+
   if (isReload(order.operation)) {
+    // The metadata name the action for a reload. They are requested only once, because the agent can fail to print them.
     const action = createExecutorAction(turn, order);
     if (reloadRulesOf(turn, action.agent) === undefined && !waitingOrder.hasRequestedMetadata) {
+      // The request has the number of this call, which the next action must not share.
       updateLocal(turn, { nextCall: action.call + 1 });
       requestMetadata(turn, action);
       return { ...waitingOrder, hasRequestedMetadata: true };
     }
     if (isMetadataPending(turn.state.local, action.agent)) return waitingOrder;
+
+    // The reload would record the new parameters without applying them. The next transition restarts the resource.
     if (isReloadImpossible(turn, action))
       return void rejectOrder(turn, waitingOrder, 'the agent cannot apply the change without a restart');
   }
+
+  // A queued start is recorded ahead, before it has a slot. The DC has counted the other orders against the limit.
   if (waitingOrder.isQueued && countFreeSlots(turn.state, order) <= 0) return waitingOrder;
+
   assert(
     turn.state.dc !== undefined || order.transitionKey.endsWith(NO_DC),
     'an order ends with the term of its DC',
@@ -93,9 +111,11 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
 function checkMigrationTarget({ state }: Turn, order: ResourceOrder): 'offline' | 'unrecorded' | 'ready' {
   const { operation, attributes } = order;
   if (operation !== 'migrate_to') return 'ready';
+
   const name = nodeName(attributes.CRM_meta_migrate_target ?? '');
   const { view, cib } = state;
   if (findServingPeer(state, name) === undefined) return 'offline';
+
   // The id of a remote node is its name.
   return isRecordedByTarget(nodeStateOf(cib, view.members.get(name) ?? name), order) ? 'ready' : 'unrecorded';
 }
@@ -104,9 +124,11 @@ function checkMigrationTarget({ state }: Turn, order: ResourceOrder): 'offline' 
 export function handleRecordOutcome(turn: Turn, transitionKey: string, outcome: ClientReply): void {
   const isOrder = ({ order }: WaitingOrder) => order.transitionKey === transitionKey;
   if (!outcome.ok) return void rejectOrders(turn, isOrder, 'its record could not be written');
+
   // The DC decides again: without quorum, fewer starts are safe.
   const hadQuorum = (waiting: WaitingOrder) => isOrder(waiting) && waiting.record?.hadQuorum === true;
   if (!turn.state.view.quorate) rejectOrders(turn, hadQuorum, 'the quorum is lost');
+
   const waitingOrders = turn.state.local.waitingOrders.map(waiting =>
     isOrder(waiting) ? settleRecord(turn, waiting, outcome) : waiting,
   );

@@ -35,7 +35,9 @@ const afterThisStep = ({ env }: Turn, { isQueued }: WaitingOrder): Instant | und
 /** Returns the order with its record, or unchanged if it cannot be recorded yet. */
 export function recordOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder {
   const { order } = waitingOrder;
+  // The result of a running operation would replace the record (invariant 2).
   if (isOperationRunning(turn.state.local, order.resource.id)) return waitingOrder;
+
   const replaced = order.operation === 'migrate_to' ? undefined : findRecord(turn, order);
   addPendingRecord(turn, createExecutorAction(turn, order));
   writeResourceHistory(turn, order.resource.id, [], {
@@ -54,6 +56,8 @@ export function settleRecord(
   const { record, order } = waitingOrder;
   const { cib } = turn.state;
   if (record === undefined || cib === undefined) return waitingOrder;
+
+  // The CIB of an absent node could replace a provisional record (invariant 1).
   const mustWait = reply.provisional !== undefined && requiresFencing(cib, order);
   return { ...waitingOrder, record: { ...record, ...(mustWait ? { heldAt: cib } : { isConfirmed: true }) } };
 }
@@ -70,6 +74,7 @@ export function repeatRecord(turn: Turn, waitingOrder: WaitingOrder): WaitingOrd
 function requiresFencing(cib: XmlElement, { resource }: ResourceOrder): boolean {
   if (resource.class === 'stonith' || isConnectionAgent({ ...resource, standard: resource.class }))
     return false;
+
   const meta = new Map<string, string>();
   const path = findPath(sectionOf(cib, 'resources'), stripInstanceNumber(resource.id));
   for (const xml of [...path, sectionOf(cib, 'rsc_defaults')])
@@ -85,19 +90,24 @@ function findPath(xml: XmlElement | undefined, id: string): readonly XmlElement[
   return path.length === 0 ? [] : [...path, xml];
 }
 
+/** Whether the pending record of the order is still in the history (invariant 2). */
 export function hasRecord(turn: Turn, order: ResourceOrder): boolean {
   const record = findRecord(turn, order);
   return record !== undefined && isPending(record) && record.transitionKey === order.transitionKey;
 }
 
+/** Takes back the pending record of an order that will not run (invariant 3). */
 export function withdrawRecord(turn: Turn, waitingOrder: WaitingOrder): void {
   const { order, record } = waitingOrder;
   const { id } = order.resource;
   const agent = turn.state.local.history?.get(id)?.agent;
   if (record === undefined || agent === undefined || !hasRecord(turn, order)) return;
+
   const pending = findRecord(turn, order);
   if (record.replaced === undefined) deleteRecords(turn, id, other => other === pending);
   else addRecords(turn, id, { agent, records: [record.replaced] });
+
+  // The order has created this history.
   if (listRecords(turn.state, id).length === 0) setResourceHistory(turn, id, undefined);
   writeResourceHistory(turn, id, [], { sendBy: afterThisStep(turn, waitingOrder) });
 }

@@ -16,6 +16,7 @@ export const hasYieldingAttempt = (cib: XmlElement | undefined): boolean =>
 export function interruptYieldingStarts(turn: Turn): void {
   const { cib, local } = turn.state;
   if (local.executor !== 'ready') return;
+
   const node = turn.env.node.name;
   const starts = [...local.running.values()].filter(
     ({ resource, operation, agent }) =>
@@ -23,6 +24,7 @@ export function interruptYieldingStarts(turn: Turn): void {
       isSafeToCancel(agent) &&
       listNodes(findAttempt(cib, { resource, node })).includes(node),
   );
+
   const added = starts.filter(start => !local.interruptedStarts.includes(start));
   if (added.length === 0) return;
   updateLocal(turn, { interruptedStarts: starts });
