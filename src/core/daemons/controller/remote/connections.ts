@@ -10,7 +10,7 @@ import type {
 import { type ConnectionChange, isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
-import { isRecurring } from '../../../operation-history/operation-record.ts';
+import { isRecurring, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import { endsConnection } from '../node/connection-conditions.ts';
 import { deleteRecords } from '../node/history.ts';
 import { acknowledgeResults, writeResourceHistory } from '../node/history-writes.ts';
@@ -33,14 +33,21 @@ export function routeExecutorReply(turn: Turn, reply: ExecutorReply, handleReply
     return;
   }
   if (reply.kind === 'certificates') writeCertificateExpiries(turn, reply.expiries);
+
+  // A reply about this node can open or end connections, because these are resources of this node.
   const node = findNode(reply);
   if (node === undefined) {
     if (reply.kind === 'listed') handleListings(turn, reply.connections);
-    if (reply.kind === 'result' && stopInsteadOfFailure(turn, reply.result)) return;
-    if (reply.kind === 'result') followResult(turn, reply.result);
+    if (reply.kind === 'result') {
+      if (stopInsteadOfFailure(turn, reply.result)) return;
+      followResult(turn, reply.result);
+    }
     handleReply(turn, reply);
     return;
   }
+
+  // Only the holder writes the history of a remote node. After a restart, the listing keeps the results until it is the holder again.
+  // Any other result is dropped: the node may be fenced, or have another holder.
   const { isHeld, local } = getServedNode(turn.state, nodeName(node));
   if (isHeld || local.listing !== undefined)
     onServedNode(turn, nodeName(node), inner => handleReply(inner, reply));
@@ -53,18 +60,24 @@ function findNode(reply: ExecutorReply): string | undefined {
   return 'node' in reply ? reply.node : undefined;
 }
 
+/** After each connection to the executor, its list decides which connections to remote nodes exist. */
 function handleListings(turn: Turn, listings: readonly ConnectionListing[] | undefined): void {
   const byName = new Map(listings?.map(listing => [nodeName(listing.node), listing]));
   for (const name of new Set([...turn.state.servedNodes.keys(), ...byName.keys()])) {
     const listing = byName.get(name);
     const connection = listing && readConnection(listing);
+
+    // The served connection has ended, or the executor has opened another one meanwhile.
     const previous = getServedNode(turn.state, name).connection;
     if (previous !== undefined && previous.id !== connection?.id) {
       withdrawMigrationsTo(turn, name);
       stopServing(turn, name);
     }
     updateServedNode(turn, name, { connection });
+
     if (listing === undefined) continue;
+
+    // Without a connection, this node cannot record the results. The executor would keep them for ever.
     const results = listing.unacknowledged.map(({ result }) => result);
     if (connection === undefined) acknowledgeResults(turn, results);
     else onServedNode(turn, name, inner => setListing(inner, listing));
@@ -120,25 +133,35 @@ function stopInsteadOfFailure(turn: Turn, result: ExecutorResult): boolean {
   const { action, status } = result;
   const hasFailed = status === EXECUTION.error || status === EXECUTION.timeout;
   if (!hasFailed || !isRecurring(action) || !isConnectionAgent(action.agent)) return false;
+
   const { cib, local } = turn.state;
   if (local.executor !== 'ready' || readRemoteStates(cib).get(action.resource)?.isInMaintenance !== true)
     return false;
+
   acknowledgeResults(turn, [result.result]);
   acknowledgeOrder(turn, action.userData ?? '', SUCCESS);
   runLocally(turn, 'stop', action);
   return true;
 }
 
+/** Derives the state of a connection from a result of its resource. */
 function followResult(turn: Turn, { action, status, exitStatus, daemon }: ExecutorResult): void {
   if (!isConnectionAgent(action.agent) || status === EXECUTION.cancelled || action.interval > 0) return;
   const name = nodeName(action.resource);
   const { operation } = action;
   const isSuccess = status === EXECUTION.done && exitStatus === OCF.ok;
-  if (isSuccess && (operation === 'migrate_to' || operation === 'monitor'))
-    updateConnection(turn, name, { isLeaving: operation === 'migrate_to' });
-  if (operation === 'migrate_to' && isSuccess && getServedNode(turn.state, name).isHeld)
-    onServedNode(turn, name, dropMonitors);
-  if (!endsConnection(operation) && !(operation === 'monitor' && exitStatus === OCF.notRunning)) return;
+
+  // A connection that moves away is not claimed again, until a probe finds that it has stayed here.
+  if (isSuccess && operation === 'monitor') updateConnection(turn, name, { isLeaving: false });
+  if (isSuccess && operation === 'migrate_to') {
+    updateConnection(turn, name, { isLeaving: true });
+    if (getServedNode(turn.state, name).isHeld) onServedNode(turn, name, dropMonitors);
+  }
+
+  const isFoundStopped = operation === 'monitor' && exitStatus === OCF.notRunning;
+  if (!endsConnection(operation) && !isFoundStopped) return;
+
+  // The old connection has ended. A successful `start` or `migrate_from` has opened a new one.
   const isOpened = isSuccess && operation !== 'stop';
   if (!isOpened && !turn.state.servedNodes.has(name)) return;
   stopServing(turn, name);
@@ -149,10 +172,11 @@ function followResult(turn: Turn, { action, status, exitStatus, daemon }: Execut
 /** The executor ends the recurring operations of a connection that moves. The DC orders them from the next holder. */
 function dropMonitors(turn: Turn): void {
   dropOperations(turn, isRecurring, SUCCESS);
+
+  // The record of a failed monitor has another id, and stays.
+  const isMonitorRecord = ({ id, operationKey, interval }: OperationRecord): boolean =>
+    interval > 0 && id === operationKey;
   for (const resource of turn.state.local.history?.keys() ?? []) {
-    if (
-      deleteRecords(turn, resource, ({ id, operationKey, interval }) => interval > 0 && id === operationKey)
-    )
-      writeResourceHistory(turn, resource, []);
+    if (deleteRecords(turn, resource, isMonitorRecord)) writeResourceHistory(turn, resource, []);
   }
 }

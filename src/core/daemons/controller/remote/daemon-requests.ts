@@ -22,21 +22,27 @@ import {
 /** A younger daemon can have restarted while no node was connected to it. The same limit as in Pacemaker. */
 const MIN_UPTIME_SECONDS = 60;
 
-/** For a new connection, before the first order. `remote` is the state that the previous holder has left. */
+/** Runs for a new connection, before the first order. `remote` is the state that the previous holder has left. */
 export function applyDaemonState(turn: Turn, name: NodeName, remote: RemoteState | undefined): void {
   const { connection } = getServedNode(turn.state, name);
   if (connection === undefined) return;
   checkWatchdog(turn, name, connection);
+
+  // A daemon that has only changed its holder keeps its state.
   const { uptimeSeconds = MIN_UPTIME_SECONDS, startState } = connection.daemon ?? {};
   const hasContinued = remote?.isExpectedUp === true;
   if (hasContinued && uptimeSeconds >= MIN_UPTIME_SECONDS) return;
+
   // The agents set their promotion scores again when they are probed.
   if (hasContinued) deleteMatchingAttributes(turn, name, { pattern: '^master-' });
   if (startState === 'standby' || startState === 'online')
     writeStartState(turn, { id: nodeId(name), name, type: 'remote' }, startState);
 }
 
-/** For the health. The executor repeats its report, and a value that is unchanged causes no write of the CIB. */
+/**
+ * The health reads these attributes.
+ * The executor repeats its report, and a value that is unchanged causes no write of the CIB.
+ */
 export function writeCertificateExpiries(turn: Turn, expiries: readonly CertificateExpiry[]): void {
   if (turn.state.join?.phase !== 'joined') return;
   for (const { node, expiry } of expiries) {
@@ -59,10 +65,13 @@ function checkWatchdog(turn: Turn, name: NodeName, { openedBy, checkedConfigurat
   const configuration = cib && sectionOf(cib, 'configuration');
   if (cib === undefined || configuration === checkedConfiguration) return;
   updateConnection(turn, name, { checkedConfiguration: configuration });
+
+  // A guest is fenced by the stop of its container.
   const timeout = readWatchdogFencingTimeout(cib, turn.env);
   if (timeout === 0 || openedBy.parameters.CRM_meta_container !== undefined) return;
   const targets = readWatchdogTargets(cib, turn.env);
   if (targets.length > 0 && !targets.some(target => isSameNodeName(target, name))) return;
+
   sendToExecutor(turn, { kind: 'check-watchdog', node: name, timeout: `${timeout}ms` });
 }
 

@@ -17,16 +17,21 @@ export function isProbeCertain(cib: XmlElement, resource: string, node: NodeName
   };
   const top = findTop(stripInstanceNumber(resource));
   if (top === undefined || areProbesDisabled(cib, node)) return false;
+
+  // A constraint whose resource is unknown may concern this one, and one without a node may concern this node.
   const select = (discovery: string) =>
     (sectionOf(cib, 'constraints')?.children ?? []).filter(
       xml =>
         attribute(xml, 'resource-discovery') === discovery && (findTop(attribute(xml, 'rsc')) ?? top) === top,
     );
   const mayApply = (xml: XmlElement) => isSameNodeName(attribute(xml, 'node') ?? node, node);
+  if (select('never').some(mayApply)) return false;
+
+  // With `exclusive`, the DC probes only on the nodes of these constraints.
   const applies = (xml: XmlElement) =>
     attribute(xml, 'rsc') === idOf(top) && isSameNodeName(attribute(xml, 'node'), node);
   const exclusive = select('exclusive');
-  return !select('never').some(mayApply) && (exclusive.length === 0 || exclusive.some(applies));
+  return exclusive.length === 0 || exclusive.some(applies);
 }
 
 /** Whether the primitive itself defines an enabled recurring operation. */

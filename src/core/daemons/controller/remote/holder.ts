@@ -64,12 +64,18 @@ import { startServing, stopServing } from './takeover.ts';
 export function continueRemoteNodes(turn: Turn, nodeWork: NodeWork): void {
   const { cib, cibAgreed, local, servedNodes } = turn.state;
   if (local.executor !== 'ready') return;
+
   for (const [name, node] of servedNodes) {
     if (node.isHeld && hasWork(turn.state, name, node.local)) onServedNode(turn, name, nodeWork);
+
+    // The fields decide who may give orders. So they must be agreed, and include the last write of this node.
     if (cibAgreed && !isWriting(getServedNode(turn.state, name), 'other'))
       followConnection(turn, name, nodeWork);
   }
-  for (const { name, holder } of cibAgreed ? readRemoteStates(cib).values() : []) {
+
+  // The CIB can name this node as a holder although the connection has ended with an earlier executor.
+  if (!cibAgreed) return;
+  for (const { name, holder } of readRemoteStates(cib).values()) {
     if (holder === turn.env.node.name && !servedNodes.has(name)) followConnection(turn, name, nodeWork);
   }
 }
@@ -91,6 +97,7 @@ export const areServedNodesWritten = ({ servedNodes }: ControllerState): boolean
       pendingWrites.size === 0 && !(isHeld && local.rewriteAt !== undefined),
   );
 
+/** Compares the executor's connection with the fields in the CIB, and takes the next step of the holder. */
 function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void {
   const { connection, isHeld } = getServedNode(turn.state, name);
   const remote = readRemoteStates(turn.state.cib).get(name);
@@ -98,24 +105,28 @@ function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void 
     release(turn, name, remote);
     return;
   }
+
   const isRecorded = remote?.incarnation === connection.id;
   const isHolder = remote?.holder === turn.env.node.name;
   if (isRecorded && remote.isFenced) {
-    // The services may start elsewhere now, so this connection must carry no further order.
+    // The services may start elsewhere now, so this connection must carry no further order (invariant 2).
     endFencedConnection(turn, name, connection);
   } else if (isRecorded && isHolder && !isHeld) {
     // `pacemakerd` has restarted, and the executor has kept the recorded connection: the history is still complete.
     startServing(turn, name, 'resumed');
     onServedNode(turn, name, nodeWork);
   } else if (isHeld && remote?.holder !== undefined && !isHolder) {
-    // The daemon obeys every connection, so only the CIB keeps two nodes from giving orders.
+    // The daemon obeys every connection, so only the CIB keeps two nodes from giving orders (invariant 1).
     log(turn, 'warning', `${remote.holder} has taken over the node ${name}`);
     stopServing(turn, name);
   }
+
+  // A fencing above has marked the connection as lost.
   const current = getServedNode(turn.state, name).connection ?? connection;
   const successor = findSuccessor(turn.state, current);
-  if (current.isLost || (successor ?? findEndingOperation(turn.state, current)) !== undefined) {
-    // The field `holder` stays until the running operations have their records.
+  const isEnding =
+    current.isLost || successor !== undefined || findEndingOperation(turn.state, current) !== undefined;
+  if (isEnding) {
     leave(turn, name, { remote, connection: current, successor });
   } else if (isRecorded && isHolder) {
     continueServing(turn, remote);
@@ -134,6 +145,8 @@ function endFencedConnection(turn: Turn, name: NodeName, { isLost }: Connection)
 function continueServing(turn: Turn, remote: RemoteState): void {
   const { name, xml } = remote;
   continueDaemonRequests(turn, remote);
+
+  // The CIB has lost the history, for example because an older one has prevailed.
   const { local, pendingWrites } = getServedNode(turn.state, name);
   if (child(xml, 'lrm') === undefined && local.rewriteAt === undefined && pendingWrites.size === 0)
     onServedNode(turn, name, scheduleRewrite);
@@ -145,15 +158,19 @@ interface Claim {
   readonly nodeWork: NodeWork;
 }
 
-/** Also restores the fields of a node that is served already, for example after an older CIB has prevailed. */
+/** Makes this node the holder. Also restores the fields of a node that is served already, for example after an older CIB has prevailed. */
 function claim(turn: Turn, name: NodeName, { remote, connection, nodeWork }: Claim): void {
-  // The history is written only from then on, and must precede the fields: with them it counts as that of this connection.
+  // The history is written only after the join, and must precede the fields: with them it counts as that of this connection.
   if (!isJoinAccepted(turn.state)) return;
-  if (getServedNode(turn.state, name).isHeld) {
+
+  const { isHeld, pendingWrites } = getServedNode(turn.state, name);
+  if (isHeld) {
+    // A CIB that has lost the fields can have an outdated history, too.
     onServedNode(turn, name, scheduleRewrite);
-  } else if (getServedNode(turn.state, name).pendingWrites.size > 0) {
-    return;
   } else {
+    // The new connection begins with the history in the CIB, which the writes of the last one still change.
+    if (pendingWrites.size > 0) return;
+
     const hasMoved = connection.openedBy.operation === 'migrate_from' && remote?.holder !== undefined;
     const text = hasMoved ? `the connection to ${name} has moved here` : `connected to the node ${name}`;
     log(turn, 'notice', text);
@@ -161,6 +178,8 @@ function claim(turn: Turn, name: NodeName, { remote, connection, nodeWork }: Cla
     if (!hasMoved) applyDaemonState(turn, name, remote);
   }
   onServedNode(turn, name, nodeWork);
+
+  // From this write on, the DC sends orders for the node, and has it fenced if the connection is lost (invariants 1 to 3).
   const fields = { in_ccm: 'true', node_fenced: '0', expected_up: 'true', incarnation: connection.id };
   writeFields(turn, name, { ...fields, ...formatOptionSupport(connection), holder: turn.env.node.name });
 }
@@ -171,40 +190,60 @@ interface Departure {
   readonly successor: NodeName | undefined;
 }
 
-/** The connection has failed or moved, or it is stopping. */
+/** Gives up a connection that has failed or moved, or that is stopping. */
 function leave(turn: Turn, name: NodeName, { remote, connection, successor }: Departure): void {
   const { local, connection: present } = getServedNode(turn.state, name);
   if (local.waitingOrders.length > 0)
     onServedNode(turn, name, inner => rejectOrders(inner, () => true, `the connection to ${name} is ending`));
+
+  // The field `holder` stays until the running operations have their records (invariant 1).
   if (hasRunningOperation(turn.state, name)) return;
+
   const ending = findEndingOperation(turn.state, connection);
-  const isHolder = remote?.holder === turn.env.node.name;
   if (getServedNode(turn.state, name).isHeld || local.listing !== undefined) stopServing(turn, name);
-  if (isHolder && successor !== undefined) writeFields(turn, name, { holder: successor });
-  else if (isHolder)
-    writeDisconnection(turn, name, connection.isLost ? 'failed' : ending === 'stop' ? 'stopped' : 'vanished');
+
+  // No other node can give orders until this one has passed the field on, or cleared it.
+  if (remote?.holder === turn.env.node.name) {
+    if (successor !== undefined) writeFields(turn, name, { holder: successor });
+    else if (connection.isLost) writeDisconnection(turn, name, 'failed');
+    else writeDisconnection(turn, name, ending === 'stop' ? 'stopped' : 'vanished');
+  }
+
+  // A working connection is dropped with the result of the operation that ends it, and a lost one now.
   if (!connection.isLost || present === undefined) return;
   updateServedNode(turn, name, { connection: undefined });
   if (successor === undefined && ending === undefined) probeUnmonitoredConnection(turn, connection);
 }
 
-/** The executor has no connection. */
+/** Drops the state of a node to which the executor has no connection. */
 function release(turn: Turn, name: NodeName, remote: RemoteState | undefined): void {
   stopServing(turn, name);
-  if (remote?.holder === turn.env.node.name) {
-    const records = listRecords(turn.state, name);
-    const last = records.find(({ id }) => id === lastRecordId(name));
-    const hasFailed = records.some(record => isLastFailure(record) && record.call > (last?.call ?? 0));
-    const isStopped = last?.operation === 'stop' && isSuccess(last) && !last.exitReason;
-    writeDisconnection(turn, name, isStopped ? 'stopped' : hasFailed ? 'failed' : 'vanished');
-  }
+  if (remote?.holder === turn.env.node.name) writeDisconnection(turn, name, readCause(turn.state, name));
+
+  // The outcome of a pending write still needs that state.
   if (getServedNode(turn.state, name).pendingWrites.size === 0)
     updateState(turn, { servedNodes: withoutEntry(turn.state.servedNodes, name) });
 }
 
-/** `vanished`: the connection has ended with the executor, or is being replaced. */
-function writeDisconnection(turn: Turn, name: NodeName, cause: 'stopped' | 'failed' | 'vanished'): void {
+/** Why a connection has ended. `vanished`: it has ended with the executor, or is being replaced. */
+type DisconnectionCause = 'stopped' | 'failed' | 'vanished';
+
+/** Reads the cause from the history of the connection. */
+function readCause(state: ControllerState, name: NodeName): DisconnectionCause {
+  const records = listRecords(state, name);
+  const last = records.find(({ id }) => id === lastRecordId(name));
+
+  // A stop has an exit reason if the connection had ended before. It then proves nothing about the services (invariant 3).
+  if (last?.operation === 'stop' && isSuccess(last) && !last.exitReason) return 'stopped';
+
+  const hasFailed = records.some(record => isLastFailure(record) && record.call > (last?.call ?? 0));
+  return hasFailed ? 'failed' : 'vanished';
+}
+
+/** Clears `holder`. Only a stop ends `expected_up` (invariant 3), and the attributes outlast a vanished connection (invariant 4). */
+function writeDisconnection(turn: Turn, name: NodeName, cause: DisconnectionCause): void {
   if (cause !== 'vanished') deleteAttributes(turn, name);
+
   const { cib } = turn.state;
   const isShutdown = cause === 'stopped' && findShutdownTime(cib, nodeId(name)) !== undefined;
   writeFields(turn, name, {
@@ -242,6 +281,7 @@ function findSuccessor({ local, cib }: ControllerState, { openedBy }: Connection
   const name = openedBy.resource;
   const departure = local.history?.get(name)?.records.get(migrateToKey(name));
   if (departure === undefined || departure.call < openedBy.call || !isSuccess(departure)) return undefined;
+
   const target = nodeName(departure.migrationTarget ?? '');
   const arrival = readRecords(findNodeState(cib, target), name).find(({ id }) => id === migrateFromKey(name));
   return arrival !== undefined && isSuccess(arrival) ? target : undefined;

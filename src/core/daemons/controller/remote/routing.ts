@@ -19,12 +19,19 @@ export function routeHistoryRequest(turn: Turn, request: HistoryRequest): void {
   const { node } = request;
   if (node === undefined) {
     addHistoryRequest(turn, request);
-  } else if (findServingPeer(turn.state, node) === turn.env.node.name) {
+    return;
+  }
+
+  if (findServingPeer(turn.state, node) === turn.env.node.name) {
     onServedNode(turn, node, inner => addHistoryRequest(inner, request));
-  } else if (!sendHistoryRequest(turn, node, request) && request.kind === 'lrm_delete') {
+    return;
+  }
+
+  // The holder has changed since the request was sent. Without a new one, the DC would wait for the timeout of its order.
+  const isForwarded = sendHistoryRequest(turn, node, request);
+  if (!isForwarded && request.kind === 'lrm_delete' && request.transitionKey !== undefined) {
     const reason = `no node has a connection to ${node}`;
-    if (request.transitionKey !== undefined)
-      acknowledgeOrder(turn, request.transitionKey, { kind: 'lost', reason });
+    acknowledgeOrder(turn, request.transitionKey, { kind: 'lost', reason });
   }
 }
 

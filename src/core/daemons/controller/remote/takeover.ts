@@ -52,16 +52,21 @@ const EMPTY_LISTING: Listing = {
 /** `resumed`: the connection is that of the previous `pacemakerd`, which has saved the history. */
 export type Takeover = 'resumed' | 'moved' | 'new';
 
+/** Prepares the state of a remote node. `node/reconciliation.ts` then compares its history with the listing. */
 export function startServing(turn: Turn, name: NodeName, takeover: Takeover): void {
   updateServedNode(turn, name, { isHeld: true });
   onServedNode(turn, name, inner => {
     const { cib, local } = inner.state;
     updateLocal(inner, { executor: 'listing', listing: local.listing ?? EMPTY_LISTING });
     if (takeover === 'resumed' || cib === undefined) return;
+
+    // The last holder has left the history in the CIB.
     const remote = readRemoteStates(cib).get(name);
     const history = remote && findLastHistory(remote);
     const resources = (history && child(history, 'lrm_resources'))?.children ?? [];
     const recorded = readResources(resources.map(resource => adoptRecords(resource, turn.env.node.name)));
+
+    // After a move the history continues (invariant 1). After any other start, it is no proof (invariant 2).
     updateLocal(inner, {
       runningParameters: findActiveParameters(inner, recorded),
       inheritedAgents: new Map([...recorded].map(([resource, { agent }]) => [resource, agent])),
@@ -95,28 +100,48 @@ function requestParameters({ env }: Turn, cib: XmlElement, recorded: History): H
   );
 }
 
+/** The histories that outlast a new connection. */
 function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): History {
   const kept = new Map<string, ResourceHistory>();
   for (const [resource, history] of recorded) {
-    const records = [...history.records.values()];
-    const needsRecord = mayBeActive(records) && !isProbeCertain(cib, resource, turn.env.node.name);
-    // No result and no probe will replace a pending record.
-    const pending = needsRecord ? records.find(isPendingAction) : undefined;
-    // The DC repeats a probe that it has requested.
-    const isProbeRepeated = pending?.operation === 'monitor' && isConfigured(cib, resource);
-    const cause = findInterruption(resource, history) ?? (isProbeRepeated ? undefined : pending);
-    const running =
-      needsRecord && hasFailedSince(resource, history) ? undefined : selectRunningRecord(resource, history);
-    // Only a resource that is certainly stopped, or will certainly be probed, may lose its history (invariants 2 and 3).
-    const lostMigration = selectLostMigration(history);
-    if (lostMigration !== undefined) kept.set(resource, lostMigration);
-    else if (cause !== undefined)
-      kept.set(resource, { agent: history.agent, records: createFailure(turn, resource, cause) });
-    else if (history.lock !== undefined) kept.set(resource, withOnlyLock(history));
-    else if (running !== undefined) kept.set(resource, running);
-    else if (needsRecord && !isProbeRepeated) kept.set(resource, { ...history, needsProbe: true });
+    const remainder = selectRemainder(turn, cib, resource, history);
+    if (remainder !== undefined) kept.set(resource, remainder);
   }
   return kept;
+}
+
+/** Only a resource that is certainly stopped, or will certainly be probed, may lose its history (invariants 2 and 3). */
+function selectRemainder(
+  turn: Turn,
+  cib: XmlElement,
+  resource: string,
+  history: ResourceHistory,
+): ResourceHistory | undefined {
+  // The migration may continue without its agent, and bring the service to the target after a probe there.
+  const lostMigration = selectLostMigration(history);
+  if (lostMigration !== undefined) return lostMigration;
+
+  // Without a probe, only the history shows the service. No result will replace a pending record in it, unless the DC repeats its probe.
+  const records = [...history.records.values()];
+  const needsRecord = mayBeActive(records) && !isProbeCertain(cib, resource, turn.env.node.name);
+  const pending = needsRecord ? records.find(isPendingAction) : undefined;
+  const isProbeRepeated = pending?.operation === 'monitor' && isConfigured(cib, resource);
+
+  // The agent of an action without a result may still run. The failure gets the resource stopped.
+  const interrupted = findInterruption(resource, history) ?? (isProbeRepeated ? undefined : pending);
+  if (interrupted !== undefined)
+    return { agent: history.agent, records: createFailure(turn, resource, interrupted) };
+
+  // Without its lock, the resource would start on another node.
+  if (history.lock !== undefined) return withOnlyLock(history);
+
+  // A running service must not look stopped before its probe. But its last record alone would hide a failure that no probe finds again.
+  const mustKeepFailure = needsRecord && hasFailedSince(resource, history);
+  const running = mustKeepFailure ? undefined : selectRunningRecord(resource, history);
+  if (running !== undefined) return running;
+
+  // Any other service that may be active would be left running unnoticed.
+  return needsRecord && !isProbeRepeated ? { ...history, needsProbe: true } : undefined;
 }
 
 const isPendingAction = (record: OperationRecord): boolean => isPending(record) && record.interval === 0;
@@ -149,6 +174,8 @@ function createFailure(turn: Turn, resource: string, cause: OperationRecord): Re
     changedAt: hostNow(turn.env),
     origin: 'do_update_resource',
   });
+
+  // The digest of the interrupted action selects the parameters for the stop (`node/service-parameters.ts`).
   const addDigest = (xml: XmlElement) => new OperationRecord(withAttribute(xml, 'op-digest', cause.digest));
   return new Map(records.map(({ id = '', xml }) => [id, addDigest(xml)]));
 }
@@ -157,8 +184,11 @@ function createFailure(turn: Turn, resource: string, cause: OperationRecord): Re
 export function stopServing(turn: Turn, name: NodeName): void {
   if (!turn.state.servedNodes.has(name)) return;
   const reason = `${turn.env.node.name} does not have the connection to ${name}`;
+
   onServedNode(turn, name, inner => {
     rejectOrders(inner, () => true, reason);
+
+    // The DC would wait for the timeout of each order, and the executor would keep its results for ever.
     const { running, cancelling, historyRequests, listing, unsavedResults, nextCall } = inner.state.local;
     const orders = [
       ...[...running.values()].map(({ userData }) => userData),
@@ -170,6 +200,8 @@ export function stopServing(turn: Turn, name: NodeName): void {
       ...unsavedResults,
       ...(listing?.unacknowledged.map(({ result }) => result) ?? []),
     ]);
+
+    // The empty history deletes the saved one. The numbers of the calls continue.
     updateLocal(inner, { history: new Map() });
     saveHistory(inner);
     updateLocal(inner, { ...INITIAL_STATE.local, nextCall });
