@@ -100,6 +100,7 @@ function UserDialog(): ReactNode {
   return (
     <Dialog
       title="Give a role"
+      manual="operating/security.md#acls"
       action="Add to draft"
       onSubmit={({ user = '', role }) => submit(user, role as RoleName)}
     >
@@ -118,6 +119,7 @@ function Tokens(): ReactNode {
     dialogStore.set(
       <Dialog
         title={`Revoke ${name}`}
+        manual="operating/web.md#security"
         action="Revoke"
         onSubmit={() => backend.request(`DELETE tokens/${name}`)}
       >
@@ -177,7 +179,7 @@ async function createToken({
 }
 
 const TokenDialog = (): ReactNode => (
-  <Dialog title="Create a token" action="Create" onSubmit={createToken}>
+  <Dialog title="Create a token" manual="operating/web.md#security" action="Create" onSubmit={createToken}>
     <Field name="name" label="Name" required pattern="[\w\-]+" />
     <Choice name="role" label="Role" options={ROLE_OPTIONS} />
     <Field name="days" label="Valid for days" type="number" required min={1} max={3650} defaultValue={90} />

@@ -100,6 +100,7 @@ const EVENTS = [
 const AlertDialog = (): ReactNode => (
   <Dialog
     title="Add an alert"
+    manual="operating/monitoring.md#alerts"
     action="Add to draft"
     onSubmit={({ name, path = '', events, to = '' }) =>
       addObjects(`alert ${name} ${quote(path)} ${events} ${to && `to ${quote(to)}`}`)

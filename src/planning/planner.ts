@@ -3,7 +3,7 @@
 import { isExpectedFailure } from '../core/base/failure.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
 import type { Values } from '../core/crm-language/recipes/parameter-types.ts';
-import { fillNamedTemplate } from '../core/crm-language/recipes/templates.ts';
+import { fillNamedTemplate, sketchTemplate } from '../core/crm-language/recipes/templates.ts';
 import { rehearseLoss, simulateNodeLosses } from '../core/healing/node-losses.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { assumeFirstScores, withoutDatabaseRecords } from '../core/rehearsal/agent-attributes.ts';
@@ -57,6 +57,8 @@ export const answer = <Name extends Kind>(
   kind: Name,
   argument: Argument<Name>,
 ): Result<Name> => (planner[kind] as (argument: Argument<Name>) => Result<Name>).call(planner, argument);
+
+type RecipeCall = Change & { readonly name: string; readonly values: Values };
 
 /** Rules can depend on the time, so a schedule expires. */
 const MAX_AGE_MS = 10_000;
@@ -178,8 +180,13 @@ export class Planner {
   }
 
   /** The statements of a recipe. `text` is the draft that gets them. */
-  recipe({ name, values, ...change }: Change & { readonly name: string; readonly values: Values }) {
+  recipe({ name, values, ...change }: RecipeCall) {
     return fillNamedTemplate(name, values, describeTargetCluster(readClusterStatus(this.#change(change))));
+  }
+
+  /** The same statements while the form is not complete. */
+  recipeSketch({ name, values, ...change }: RecipeCall): string {
+    return sketchTemplate(name, values, describeTargetCluster(readClusterStatus(this.#change(change))));
   }
 
   /** The values of the cluster options or defaults after a change. */

@@ -45,10 +45,14 @@ test('the playground works from a file, without a network', { skip, timeout: 900
   await context.test('a configuration starts a cluster, and a recipe adds to it', async () => {
     await open('primitive db Dummy\nclone dbs db meta promotable=true\nproperty stonith-enabled=false');
     await waitForCell(/^dbs on node\d: promoted/);
+    await page.getByRole('searchbox').fill('unmanage dbs');
+    await page.keyboard.press('Enter');
     await goTo(page, 'Configuration');
+    await press(page, 'Add a service');
     await press(page, /^nginx/);
+    await page.getByLabel('Address', { exact: true }).fill('192.0.2.80');
+    await press(page, 'Next');
     await page.getByText('systemctl disable --now nginx').waitFor();
-    await page.getByLabel('ip', { exact: true }).fill('192.0.2.80');
     await press(page, 'Add to draft');
     await press(page, 'Graph');
     await page.getByRole('img', { name: 'Order of the actions' }).getByText('start nginx-server').waitFor();

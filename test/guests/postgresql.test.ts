@@ -1,7 +1,7 @@
 /** Unlike a lab host, a guest loses its unsynced writes in a power cut. */
 import assert from 'node:assert/strict';
+import { SETUP } from '../../src/core/crm-language/recipes/postgresql.ts';
 import { fillTemplate } from '../../src/core/crm-language/recipes/templates.ts';
-import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
 import { DATA } from '../lab/postgresql.ts';
 import { PowerCuts } from '../lab/postgresql-power-cuts.ts';
 import { AS_POSTGRES, DatabaseSite } from '../lab/postgresql-site.ts';

@@ -1,8 +1,8 @@
 /** The configurations that the pages of the manual create. */
 import assert from 'node:assert/strict';
+import { SETUP } from '../../src/core/crm-language/recipes/postgresql.ts';
 import { TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
 import { fillScript } from '../../src/crmsh/commands/script.ts';
-import { SETUP } from '../../src/crmsh/postgresql/templates.ts';
 import { readFile, readPage } from './pages.ts';
 
 export const RECIPES = { ...TEMPLATES, postgresql: SETUP };

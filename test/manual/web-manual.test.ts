@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { buildManual } from '../../scripts/build-manual.ts';
+import { SETUP } from '../../src/core/crm-language/recipes/postgresql.ts';
+import { TEMPLATES } from '../../src/core/crm-language/recipes/templates.ts';
 import { PROBLEM_TABLE } from '../../src/core/health/problem-table.ts';
 import { getManualAddress, getPagePath } from '../../src/page/manual-paths.ts';
 import { PAGES, ROOT, readFile } from './pages.ts';
@@ -65,6 +67,10 @@ test('the comments for tests are not delivered', () => {
 
 test('each problem links to a delivered section', () => {
   assert.deepEqual(listMissing(Object.values(PROBLEM_TABLE).map(({ page }) => page)), []);
+});
+
+test('each recipe links to a delivered section', () => {
+  assert.deepEqual(listMissing([...Object.values(TEMPLATES), SETUP].map(({ page }) => page)), []);
 });
 
 test('each section that the source of the page names is delivered', () => {

@@ -5,12 +5,12 @@ import {
   type TargetCluster,
   type Template,
 } from '../../core/crm-language/recipes/definition.ts';
+import { RESTORE, SETUP, TAKEOVER } from '../../core/crm-language/recipes/postgresql.ts';
 import { type FilledTemplate, fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import { readValues } from '../../core/crm-language/recipes/values.ts';
 import { hostTime } from '../../system/clock.ts';
 import { commitDraft, reportProblems } from '../cib/commit.ts';
 import { loadStatements } from '../cib/load.ts';
-import { RESTORE, SETUP, TAKEOVER } from '../postgresql/templates.ts';
 import type { Level } from '../session/command.ts';
 import type { Session } from '../session/session.ts';
 
@@ -21,7 +21,7 @@ const DATABASE_SCRIPTS = {
   'postgresql-takeover': TAKEOVER,
   'postgresql-restore': RESTORE,
 };
-export const SCRIPTS: typeof TEMPLATES = { ...TEMPLATES, ...DATABASE_SCRIPTS };
+export const SCRIPTS: Readonly<Record<string, Template>> = { ...TEMPLATES, ...DATABASE_SCRIPTS };
 
 const isDatabaseScript = (name = ''): boolean => Object.hasOwn(DATABASE_SCRIPTS, name);
 

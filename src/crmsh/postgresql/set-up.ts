@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { assert } from '../../core/base/assert.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
+import { SETUP } from '../../core/crm-language/recipes/postgresql.ts';
 import { fillTemplate } from '../../core/crm-language/recipes/templates.ts';
 import { attribute, idOf, walk } from '../../core/xml/element.ts';
 import type { SetupJob } from '../../postgresql/setup.ts';
@@ -24,7 +25,6 @@ import {
 } from './database.ts';
 import { isUnprepared, listSetupObstacles } from './obstacles.ts';
 import { compareSettings, listSettingWarnings } from './settings-findings.ts';
-import { SETUP } from './templates.ts';
 import { watchCopies } from './watch-copies.ts';
 
 function findRequestProblem(

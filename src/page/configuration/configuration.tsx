@@ -10,6 +10,8 @@ import { useDraft } from '../draft/draft.tsx';
 import { formatProblem } from '../draft/forecast.tsx';
 import { AddResource } from '../draft/forms/add.tsx';
 import { Settings } from '../draft/forms/settings.tsx';
+import { AddServiceButton } from '../draft/service/button.tsx';
+import { selectSubject } from '../overview/actions.tsx';
 import {
   Button,
   Empty,
@@ -23,7 +25,7 @@ import {
   Tabs,
   Title,
 } from '../parts/controls.tsx';
-import { Editor, Graph, Recipes } from '../parts/lazy.tsx';
+import { Editor, Graph } from '../parts/lazy.tsx';
 import { useAbility } from '../parts/permitted.tsx';
 import { readChosenFile } from '../parts/read-file.ts';
 import { formatRevision } from '../parts/revision.ts';
@@ -64,6 +66,7 @@ export function ConfigurationPage({ overview }: PageProps): ReactNode {
       >
         {mayChange && <FileButton onOpen={importText}>Import…</FileButton>}
         <Button onClick={() => showFailure(save())}>Export</Button>
+        <AddServiceButton onAdded={selectSubject} />
       </Title>
       <div className={mayChange ? 'columns narrow-side' : ''}>
         <Sheet
@@ -81,7 +84,6 @@ export function ConfigurationPage({ overview }: PageProps): ReactNode {
             {hasServer && <AddResource />}
             <Relations />
             <Settings />
-            <Recipes />
           </div>
         )}
       </div>

@@ -16,6 +16,7 @@ function ImportDialog({ text }: { readonly text: string }): ReactNode {
   return (
     <Dialog
       title="Import"
+      manual="operating/changes.md#plans"
       action="Show the plan"
       onSubmit={() => showEdit(isReplacing ? { text } : { update: text })}
     >

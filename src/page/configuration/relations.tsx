@@ -10,6 +10,8 @@ import { Dialog, dialogStore } from '../parts/dialog.tsx';
 interface Relation {
   readonly keyword: string;
   readonly summary: string;
+  /** Its section of the manual. */
+  readonly page: string;
   /** By label: the kinds of objects to choose from, words with their titles, or a name to type. */
   readonly fields: Readonly<
     Record<string, 'name' | RegExp | readonly (readonly [word: string, title: string])[]>
@@ -19,9 +21,8 @@ interface Relation {
 }
 
 const RESOURCE = /^(?:primitive|group|clone|ms|bundle)$/;
-const SCORES = [
-  ['inf', 'always, if it can'],
-  ['100', 'rather'],
+const RATHER = ['100', 'rather'] as const;
+const AVOIDANCES = [
   ['-100', 'rather not'],
   ['-inf', 'never'],
 ] as const;
@@ -30,15 +31,18 @@ const RELATIONS: readonly Relation[] = [
   {
     keyword: 'location',
     summary: 'prefer or avoid a node',
-    fields: { Resource: RESOURCE, Runs: SCORES, On: /^node$/ },
+    page: 'concepts/placement.md#on-a-certain-node-location',
+    // The first choice is the default. "Always" would outweigh the stickiness and each watch.
+    fields: { Resource: RESOURCE, Runs: [RATHER, ['inf', 'always, if it can'], ...AVOIDANCES], On: /^node$/ },
     format: (id, score, node) => `${id}-on-${node} ${id} ${score}: ${node}`,
   },
   {
     keyword: 'colocation',
     summary: 'keep resources together or apart',
+    page: 'concepts/placement.md#together-or-apart-colocation',
     fields: {
       Resource: RESOURCE,
-      Runs: [['inf', 'only'], ...SCORES.slice(1)],
+      Runs: [['inf', 'only'], RATHER, ...AVOIDANCES],
       With: RESOURCE,
       'In its role': [
         ['', 'any'],
@@ -50,6 +54,7 @@ const RELATIONS: readonly Relation[] = [
   {
     keyword: 'order',
     summary: 'start one resource after another',
+    page: 'concepts/placement.md#one-after-the-other-order',
     fields: {
       First: RESOURCE,
       Is: [
@@ -64,6 +69,7 @@ const RELATIONS: readonly Relation[] = [
   {
     keyword: 'clone',
     summary: 'run a resource on all nodes',
+    page: 'concepts/resources.md#a-clone-the-same-service-on-several-nodes',
     fields: {
       Resource: /^(?:primitive|group)$/,
       Instances: [
@@ -76,6 +82,7 @@ const RELATIONS: readonly Relation[] = [
   {
     keyword: 'rsc_ticket',
     summary: 'run a resource at one of several sites',
+    page: 'operating/two-sites.md#configure-both-clusters',
     fields: {
       Ticket: 'name',
       Resource: RESOURCE,
@@ -115,7 +122,7 @@ export const Relations = (): ReactNode => (
   </Sheet>
 );
 
-function RelationDialog({ keyword, summary, fields, format }: Relation): ReactNode {
+function RelationDialog({ keyword, summary, page, fields, format }: Relation): ReactNode {
   const { answer: objects, error } = usePlanner('objects', { text: draftStore.get()?.text });
   const [chosen, setChosen] = useState<Readonly<Record<string, string>>>({});
   const choices = Object.entries(fields).map(([label, source]) => {
@@ -130,6 +137,7 @@ function RelationDialog({ keyword, summary, fields, format }: Relation): ReactNo
   return (
     <Dialog
       title={`${keyword.replace('rsc_', '')}: ${summary}`}
+      manual={page}
       action="Add to draft"
       onSubmit={() => addObjects(text)}
     >

@@ -90,7 +90,7 @@ function findObstacle({ draft, plan, error }: FooterProps): string | undefined {
 }
 
 /** The button names its effect. */
-function describeCommit(plan: Plan | undefined, dangers: readonly string[]): string {
+export function describeCommit(plan: Plan | undefined, dangers: readonly string[]): string {
   if (plan === undefined || plan.problems.length > 0) return 'Commit';
   const parts = [describeCost(plan), dangers.length > 0 && `despite ${count(dangers.length, 'risk')}`];
   return `Commit, ${parts.filter(Boolean).join(', ') || 'interrupting nothing'}`;
@@ -125,6 +125,7 @@ function confirmDeletions({ overview }: PageProps, { differences }: Plan, commit
     dialogStore.set(
       <Dialog
         title={`Delete ${count(active.length, 'active resource')}`}
+        manual="operating/changes.md#delete-a-running-resource"
         action="Delete"
         confirmation={active[0]}
         onSubmit={commit}

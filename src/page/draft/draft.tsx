@@ -24,13 +24,13 @@ export function useDraft(): Reply<Draft> {
   return { answer: useMemo(() => stored ?? (answer && createDraft(answer)), [stored, answer]), error };
 }
 
-const isChanged = ({ text, base, steps }: Draft): boolean => text !== base || steps.length > 0;
+export const isChanged = ({ text, base, steps }: Draft): boolean => text !== base || steps.length > 0;
 
 /**
  * The worker's plan is there first, also without a cluster. The server's plan replaces it, because only the server has the
  * passwords, the schema and the past durations. Only that plan can be committed.
  */
-function usePlan(draft: Draft) {
+export function usePlan(draft: Draft) {
   const [attempt, setAttempt] = useState(0);
   const settled = useSettled(draft);
   const change: Change = { text: settled.text, steps: settled.steps };

@@ -1,8 +1,10 @@
 import type { ReactNode } from 'react';
 import { usePlanner } from '../data/queries.ts';
 import { useSelection } from '../data/selection.ts';
+import { AddServiceButton } from '../draft/service/button.tsx';
 import type { PageProps } from '../parts/controls.tsx';
 import { CELL_TEXTS, StateSymbol } from '../parts/symbols.tsx';
+import { selectSubject } from './actions.tsx';
 import { Attention } from './attention.tsx';
 import { RecentEvents } from './events.tsx';
 import { HostCommandsButton } from './host-buttons.tsx';
@@ -16,7 +18,10 @@ export function OverviewPage({ overview }: PageProps): ReactNode {
   return (
     <div className="with-panel">
       <div className="page">
-        <h2 className="hidden">Overview</h2>
+        <div className="title spread">
+          <h2>Overview</h2>
+          <AddServiceButton onAdded={selectSubject} />
+        </div>
         <Attention overview={overview} />
         <Matrix overview={overview} selection={selection} places={places} unreadyPlaces={unreadyPlaces} />
         <p className="legend wide">

@@ -8,7 +8,7 @@ export const dialogStore = new Store<ReactNode>(null);
 
 type Values = Readonly<Partial<Record<string, string>>>;
 
-interface DialogProps {
+export interface DialogProps {
   readonly title: string;
   /** Its section of the manual: see `ManualLink`. */
   readonly manual?: string | undefined;
@@ -18,6 +18,12 @@ interface DialogProps {
   readonly confirmation?: string;
   /** Gets the named fields. After a rejection, the dialog stays open with its message. */
   readonly onSubmit?: (values: Values) => unknown;
+  /** A further step follows, so the main button does not close the dialog. */
+  readonly staysOpen?: boolean;
+  /** Disables the main button. */
+  readonly isWaiting?: boolean;
+  /** Returns to the step before. */
+  readonly onBack?: () => void;
   readonly children?: ReactNode;
 }
 
@@ -29,6 +35,9 @@ export function Dialog({
   action,
   confirmation = '',
   onSubmit,
+  staysOpen,
+  isWaiting,
+  onBack,
   children,
 }: DialogProps): ReactNode {
   const [typed, setTyped] = useState('');
@@ -36,7 +45,12 @@ export function Dialog({
   const submit = async (form: HTMLFormElement): Promise<void> => {
     setState({ isBusy: true });
     await onSubmit?.(Object.fromEntries(new FormData(form)) as Values);
-    form.closest('dialog')?.close();
+    if (staysOpen) setState({});
+    else form.closest('dialog')?.close();
+  };
+  const goBack = (): void => {
+    setState({});
+    onBack?.();
   };
   return (
     <dialog
@@ -65,11 +79,12 @@ export function Dialog({
           <Button onClick={({ currentTarget }) => currentTarget.closest('dialog')?.close()}>
             {action === undefined ? 'Close' : 'Cancel'}
           </Button>
+          {onBack !== undefined && <Button onClick={goBack}>Back</Button>}
           {action !== undefined && (
             <Button
               type="submit"
               kind={confirmation === '' ? 'main' : 'danger'}
-              disabled={state.isBusy || typed !== confirmation}
+              disabled={state.isBusy || isWaiting || typed !== confirmation}
             >
               {action}
             </Button>

@@ -4,7 +4,7 @@ import { Pending } from './controls.tsx';
 
 const Missing = () => <Pending error="This part of the page could not be loaded. Reload the page." />;
 
-function loadLater<Props extends object>(
+export function loadLater<Props extends object>(
   load: () => Promise<FunctionComponent<Props>>,
 ): FunctionComponent<Props> {
   const Loaded = lazy<FunctionComponent<Props>>(async () => ({ default: await load().catch(() => Missing) }));
@@ -17,7 +17,6 @@ function loadLater<Props extends object>(
 
 export const Graph = loadLater(async () => (await import('./graph.tsx')).Graph);
 export const Editor = loadLater(async () => (await import('../configuration/editor.tsx')).Editor);
-export const Recipes = loadLater(async () => (await import('../draft/forms/recipes.tsx')).Recipes);
 export const Service = loadLater(async () => (await import('../overview/service.tsx')).Service);
 
 const loadHostDialogs = () => import('../overview/host-dialogs.tsx');

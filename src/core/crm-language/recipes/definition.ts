@@ -1,7 +1,7 @@
-/** The form of a recipe, and the parts that several recipes share. `templates.ts` lists all recipes. */
+/** The form of a recipe. `templates.ts` lists all recipes. */
 import type { Failure } from '../../base/failure.ts';
 import type { GatePlace } from '../../model/gate-agent.ts';
-import * as types from './parameter-types.ts';
+import type * as types from './parameter-types.ts';
 import type { TemplateParameter } from './values.ts';
 
 /** The cluster that gets the configuration. */
@@ -24,7 +24,8 @@ export interface Template {
   readonly summary: string;
   /**
    * Steps and limits for the administrator, which the cluster cannot check. Each is plain text in whole sentences, which can be followed to
-   * the letter on a server with data. The help, the output, the forms and the reference show them.
+   * the letter on a server with data. The help, the output, the forms and the reference show them. In a quoted command, the name of a
+   * parameter in capitals stands for its value.
    */
   readonly conditions?: readonly string[];
   /** Every template also has the parameter `id`: the id of its resource, by default the name of the template. */
@@ -40,11 +41,53 @@ export interface Template {
   ) => Derivation | Failure;
 }
 
-export const required = (type: types.ParameterType, help: string): TemplateParameter => ({ type, help });
+/** A parameter with its place in the form of the web page. */
+export interface RecipeParameter extends TemplateParameter {
+  /** A few plain words. */
+  readonly label: string;
+  /** The form shows it at once, although it is not required. */
+  readonly isUsual?: true;
+  /** The form proposes its value as the id. */
+  readonly givesName?: true;
+  /** One of the recipe's conditions, which matters only if this parameter has a value. */
+  readonly condition?: string;
+}
 
-export const optional = (type: types.ParameterType, help: string): TemplateParameter => ({
+/** A template that the web page lists. */
+interface ListedTemplate extends Template {
+  /** The kind of service, in plain words. */
+  readonly title: string;
+  /** Its section of the manual, relative to docs/. */
+  readonly page: string;
+}
+
+/** It changes only the configuration, so the web page has a form for it. */
+export interface Recipe extends ListedTemplate {
+  readonly parameters: Readonly<Record<string, RecipeParameter>>;
+  /** It adds something to another service, and serves no client by itself. */
+  readonly isPart?: true;
+  /** A question of the form. "Yes" leads to the other recipe, which has no entry of its own in the list. */
+  readonly alternative?: {
+    readonly question: string;
+    readonly recipe: string;
+    readonly ifNo: string;
+    readonly ifYes: string;
+  };
+}
+
+/** It also changes the hosts, which needs root. The web page shows its command. */
+export interface TerminalRecipe extends ListedTemplate {
+  readonly command: string;
+}
+
+export const required = (type: types.ParameterType, label: string, help: string): RecipeParameter => ({
   type,
+  label,
   help,
+});
+
+export const optional = (type: types.ParameterType, label: string, help: string): RecipeParameter => ({
+  ...required(type, label, help),
   isOptional: true,
 });
 
@@ -53,24 +96,3 @@ export function describeNeed({ isOptional, default: value }: TemplateParameter):
   if (isOptional) return 'optional';
   return value === undefined ? 'required' : `default: ${value}`;
 }
-
-export const ADDRESS = {
-  ip: required(types.ADDRESS, 'IP address, such as 192.0.2.9 or 192.0.2.9/24'),
-  cidr_netmask: optional(types.NETMASK, 'length of the network part, such as 24'),
-};
-
-/**
- * A ban would stop the service when all hosts have lost their carrier, so the rule is a preference. A node without a value gets it, too:
- * otherwise the start or the stop of the watch would move the service.
- */
-export const formatCarrierWatch = ({
-  id,
-  resource,
-}: {
-  readonly id: string;
-  readonly resource: string;
-}): string =>
-  `primitive ${id}-watch ocf:pacemaker:carrier params ip={ip} nic={nic} name=${id} meta self-heal=true \\
-  op start timeout=20s op stop timeout=20s op monitor interval=5s timeout=20s
-clone ${id} ${id}-watch
-location ${id}-preferred ${resource} rule 10000: not_defined ${id} or ${id} ne 0`;

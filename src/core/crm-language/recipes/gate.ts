@@ -1,6 +1,6 @@
 /** The recipe `gate`: pauses a pooler while a service moves. */
 import { type Failure, failWith, isExpectedFailure } from '../../base/failure.ts';
-import { type Derivation, required, type TargetCluster, type Template } from './definition.ts';
+import { type Derivation, type Recipe, required, type TargetCluster } from './definition.ts';
 import * as types from './parameter-types.ts';
 
 /** The agent also calls tools of the cluster, each with a limit. */
@@ -22,7 +22,10 @@ const SECONDS: types.ParameterType = {
   },
 };
 
-export const GATE: Template = {
+export const GATE: Recipe = {
+  title: 'Gate of a connection pooler',
+  page: 'operating/postgresql-changes.md#a-pooler-that-waits',
+  isPart: true,
   category: 'Database',
   summary: 'pause a connection pooler while a service moves',
   conditions: [
@@ -31,11 +34,29 @@ export const GATE: Template = {
     'Release 0.7.0 lacks the agent: delete all gates before you go back to it.',
   ],
   parameters: {
-    resource: required(types.ID, 'id of the service; of a promotable clone, the gate follows the address'),
-    close: required(COMMAND, 'command that holds new requests back, and waits for the running ones'),
-    open: required(COMMAND, 'command that lets the requests pass'),
-    patience: { type: SECONDS, help: 'limit for each command, also in a failover', default: '5s' },
-    lease: { type: SECONDS, help: 'time after which a host opens what it has closed', default: '60s' },
+    resource: required(
+      types.ID,
+      'Service',
+      'id of the service; of a promotable clone, the gate follows the address',
+    ),
+    close: required(
+      COMMAND,
+      'Command to pause',
+      'command that holds new requests back, and waits for the running ones',
+    ),
+    open: required(COMMAND, 'Command to resume', 'command that lets the requests pass'),
+    patience: {
+      type: SECONDS,
+      label: 'Time limit',
+      help: 'limit for each command, also in a failover',
+      default: '5s',
+    },
+    lease: {
+      type: SECONDS,
+      label: 'Longest pause',
+      help: 'time after which a host opens what it has closed',
+      default: '60s',
+    },
   },
   // Each operation names its `on-fail`, because a default such as `fence` or `standby` would reach the service.
   text: `primitive {id} ocf:pacemaker:gate params close={close} open={open} patience={patience} lease={lease} \\

@@ -2,16 +2,9 @@
 import { type Failure, failWith } from '../../base/failure.ts';
 import { isIpv4, isSameAddress } from '../../model/ip-addresses.ts';
 import { parseCheckUrl } from '../../model/url-check.ts';
-import {
-  ADDRESS,
-  type Derivation,
-  formatCarrierWatch,
-  optional,
-  required,
-  type TargetCluster,
-  type Template,
-} from './definition.ts';
+import { type Derivation, optional, type Recipe, required, type TargetCluster } from './definition.ts';
 import * as types from './parameter-types.ts';
+import { ADDRESS, formatCarrierWatch } from './shared-parts.ts';
 
 /** A lost node that still has the address can teach the neighbours its hardware address. So each monitor repeats the announcement. */
 const IPV4_VALUES = { announcements: '1' };
@@ -57,7 +50,9 @@ function derive(
   return { values: { ...familyValues, ...EARLY_START } };
 }
 
-export const STATELESS: Template = {
+export const STATELESS: Recipe = {
+  title: 'Your own application on all hosts',
+  page: 'operating/own-application.md#move-the-address-to-a-host-that-serves',
   category: 'Basic',
   summary: 'a systemd unit without data on all nodes, and an address that follows a node where it serves',
   conditions: [
@@ -66,19 +61,25 @@ export const STATELESS: Template = {
     'The program must start and answer its check on a node that lacks the address. Let it listen on all addresses, or set the sysctl net.ipv4.ip_nonlocal_bind=1 (for IPv6: net.ipv6.ip_nonlocal_bind=1) on all nodes.',
   ],
   parameters: {
-    unit: required(types.UNIT, 'name of the unit, such as haproxy'),
+    unit: {
+      ...required(types.UNIT, 'Unit of systemd', 'name of the unit, such as haproxy'),
+      givesName: true,
+    },
     ...ADDRESS,
-    nic: optional(types.INTERFACE, 'network interface'),
+    nic: optional(types.INTERFACE, 'Network interface', 'network interface'),
     'check-url': required(
       types.CHECK_URL,
+      'URL to check',
       'URL that each node requests from itself twice a second, such as http://127.0.0.1:8404/alive',
     ),
     'check-address': optional(
       types.CHECK_ADDRESS,
+      'Address for the check',
       'address that gets the request, if it is not the one in that URL',
     ),
     'check-timeout': {
       type: types.CHECK_TIMEOUT,
+      label: 'Time limit of the check',
       help: 'the address leaves a node whose answers take twice this time; raise it if an overload slows the program',
       default: '1s',
     },

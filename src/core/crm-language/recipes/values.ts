@@ -31,16 +31,39 @@ export function readValues(
     const similar = findSimilarName(unknown, Object.keys(parameters));
     return failWith(`${recipe} has no parameter ${unknown}${similar ? `; did you mean ${similar}?` : ''}`);
   }
+
+  const { values, mistakes, missing } = readPartialValues(recipe, ownParameters, written);
+  const refusal = failWithAny([...mistakes.values()]);
+  if (refusal !== undefined) return refusal;
+  if (missing.length === 0) return values;
+  return failWith(
+    `${recipe} needs values for: ${missing.map(key => `${key} (${parameters[key]?.help})`).join(', ')}`,
+  );
+}
+
+export interface PartialValues {
+  /** Only the valid ones. */
+  readonly values: ReadonlyMap<string, string>;
+  /** The refusal of each wrong value. */
+  readonly mistakes: ReadonlyMap<string, string>;
+  /** The required parameters without a valid value. */
+  readonly missing: readonly string[];
+}
+
+/** Also for a form that is not complete yet. */
+export function readPartialValues(recipe: string, ownParameters: Parameters, written: Values): PartialValues {
+  const parameters: Parameters = { id: ID_PARAMETER, ...ownParameters };
   const texts = dropEmptyValues(parameters, written);
   const values = new Map<string, string>();
-  const problems: string[] = [];
+  const mistakes = new Map<string, string>();
   const implied: Record<string, string> = {};
   for (const [key, { type, default: preset }] of Object.entries(parameters)) {
     const text = texts[key] ?? implied[key] ?? preset;
     if (text === undefined) continue;
     const value = /\p{Cc}/u.test(text) ? undefined : type.read(text, texts);
     if (value === undefined)
-      problems.push(
+      mistakes.set(
+        key,
         type.explain?.(text) ??
           `${recipe} cannot use ${JSON.stringify(text)} for ${key}: expected ${type.expected}, such as ${type.example}`,
       );
@@ -49,7 +72,7 @@ export function readValues(
       Object.assign(implied, type.imply?.(text));
     }
   }
-  return failWithAny(problems) ?? findMissingValues(recipe, parameters, values) ?? values;
+  return { values, mistakes, missing: listMissing(parameters, values) };
 }
 
 /** A script passes `nic=$NIC` also without a value. An empty id is a mistake, which would drop a constraint. */
@@ -60,14 +83,9 @@ const dropEmptyValues = (parameters: Parameters, written: Values): Values =>
       .filter(([key, text]) => text !== '' || !parameters[key]?.isOptional || parameters[key].type === ID),
   );
 
-function findMissingValues(
-  recipe: string,
-  parameters: Parameters,
-  values: ReadonlyMap<string, string>,
-): Failure | undefined {
+function listMissing(parameters: Parameters, values: ReadonlyMap<string, string>): readonly string[] {
   const needed = [...values.keys()].flatMap(key => parameters[key]?.needs ?? []);
-  const missing = Object.entries(parameters)
+  return Object.entries(parameters)
     .filter(([key, { isOptional }]) => (!isOptional || needed.includes(key)) && !values.has(key))
-    .map(([key, { help }]) => `${key} (${help})`);
-  return missing.length === 0 ? undefined : failWith(`${recipe} needs values for: ${missing.join(', ')}`);
+    .map(([key]) => key);
 }

@@ -20,6 +20,9 @@ export type OptionScope = 'cluster' | 'resource' | 'operation' | 'fence-device' 
 /** `advanced`: only for special cases; `deprecated`: still supported; `generated`: set by the cluster itself. */
 type OptionCategory = 'ordinary' | 'advanced' | 'deprecated' | 'generated';
 
+/** A kind of resource. `program`: a primitive that is no address, guest node or fence device. */
+export type OptionSubject = 'program' | 'address' | 'guest' | 'clone' | 'bundle';
+
 /** Entry in the registry of options, the single source for validation, defaults, completion and documentation. */
 export interface OptionDefinition {
   readonly name: string;
@@ -32,6 +35,8 @@ export interface OptionDefinition {
   /** Default in the syntax of the configuration. Absent if there is none or if it depends on other settings. */
   readonly default?: string;
   readonly category?: OptionCategory;
+  /** The kind of resource that a meta attribute is meant for, if not all. Its form has the option first. */
+  readonly appliesTo?: OptionSubject;
   /** One line without a full stop. */
   readonly summary: string;
   readonly help?: string;

@@ -9,11 +9,16 @@ import { AgentSearch } from './agents.tsx';
 import { Parameters, useAgent } from './forms.tsx';
 import { formatPrimitive, type Values } from './statements.ts';
 
-/** Adds objects to the draft, and shows the plan. Rejects if one of them exists. */
-export async function addObjects(create: string): Promise<void> {
+/** Rejects if the draft or the configuration has one of these objects. */
+export async function refuseExisting(create: string): Promise<void> {
   const existing = splitStatements(draftStore.get()?.text ?? (await backend.query('text', 'crm')));
   const duplicate = [...splitStatements(create).keys()].find(id => existing.has(id));
   if (duplicate !== undefined) throw new Error(`${duplicate} exists already: choose another name`);
+}
+
+/** Adds objects to the draft, and shows the plan. Rejects if one of them exists. */
+export async function addObjects(create: string): Promise<void> {
+  await refuseExisting(create);
   await showEdit({ create });
 }
 
@@ -29,7 +34,12 @@ function AgentDialog({ name }: { readonly name: string }): ReactNode {
   const [values, setValues] = useState<Values>({});
   const text = formatPrimitive(id, { name, operations: agent?.operations ?? [] }, values);
   return (
-    <Dialog title={name} action="Add to draft" onSubmit={() => addObjects(text)}>
+    <Dialog
+      title={name}
+      manual="concepts/resources.md#a-primitive-one-service-on-one-node"
+      action="Add to draft"
+      onSubmit={() => addObjects(text)}
+    >
       <p className="hint" title={agent?.help}>
         {agent?.summary}
       </p>

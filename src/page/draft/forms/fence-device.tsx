@@ -39,6 +39,7 @@ export function FenceDeviceDialog({ node: first }: { readonly node: string }): R
   return (
     <Dialog
       title={`Add a fence device for ${node}`}
+      manual="operating/fencing.md#devices"
       {...(agent !== undefined && { action: 'Add to draft' })}
       onSubmit={() => addObjects(format(values))}
     >

@@ -26,6 +26,7 @@ export function GroupDialog({ group }: { readonly group?: string }): ReactNode {
   return (
     <Dialog
       title={group === undefined ? 'Add a group' : `Members of ${group}`}
+      manual="concepts/resources.md#a-group-together-and-in-order"
       action={group === undefined ? 'Add to draft' : 'Show the plan'}
       onSubmit={({ name }) => submit(name)}
     >

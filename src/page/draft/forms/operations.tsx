@@ -24,6 +24,7 @@ export function OperationsDialog({ resource }: { readonly resource: string }): R
   return (
     <Dialog
       title={`Operations of ${resource}`}
+      manual="reference/options.md#options-of-operations"
       {...(stored !== undefined && { action: 'Show the plan' })}
       onSubmit={() => showEdit({ operations: { resource, list: rows.map(({ operation }) => operation) } })}
     >

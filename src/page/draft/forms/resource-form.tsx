@@ -6,10 +6,11 @@ import { usePlanner } from '../../data/queries.ts';
 import { select, useSelection } from '../../data/selection.ts';
 import { Button, Choice, Empty, Pending } from '../../parts/controls.tsx';
 import { dialogStore } from '../../parts/dialog.tsx';
-import { listOptions } from './completion.ts';
+import { ManualLink } from '../../parts/manual-link.tsx';
 import { Parameters, useAgent } from './forms.tsx';
 import { GroupDialog } from './group.tsx';
 import { OperationsDialog } from './operations.tsx';
+import { listResourceOptions } from './resource-options.ts';
 import { MaintenanceDialog } from './settings.tsx';
 
 /** The form of a resource in the text of the draft. */
@@ -42,6 +43,7 @@ export function ResourceForm({ text }: { readonly text: string }): ReactNode {
 
 function ResourceFields({ id, kind, agent, parameters, meta }: ObjectSummary): ReactNode {
   const { answer } = useAgent(agent);
+  const { own, others } = listResourceOptions({ kind, agent, meta });
   const change = (set: string) => (name: string, text: string) =>
     showFailure(editDraft({ value: { kind, object: id, set, name, text } }));
   return (
@@ -53,7 +55,14 @@ function ResourceFields({ id, kind, agent, parameters, meta }: ObjectSummary): R
         onChange={change('instance_attributes')}
       />
       <h4>Options for the cluster</h4>
-      <Parameters parameters={listOptions('resource')} values={meta} onChange={change('meta_attributes')} />
+      <Parameters
+        parameters={[...own, ...others]}
+        values={{ ...Object.fromEntries(own.map(({ name }) => [name, ''])), ...meta }}
+        onChange={change('meta_attributes')}
+      />
+      <ManualLink page="reference/options.md#meta-attributes-of-resources">
+        These options in the manual
+      </ManualLink>
     </>
   );
 }

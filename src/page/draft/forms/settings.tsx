@@ -17,6 +17,8 @@ interface OptionForm {
   readonly scope: OptionScope;
   readonly title: string;
   readonly summary: string;
+  /** Its section of the manual. */
+  readonly page: string;
   /** Shown also without a value. */
   readonly usual: readonly string[];
 }
@@ -27,6 +29,7 @@ const OPTION_FORMS: readonly OptionForm[] = [
     scope: 'cluster',
     title: 'Cluster options',
     summary: 'fencing, quorum, placement',
+    page: 'reference/options.md#cluster-options',
     usual: ['stonith-enabled', 'no-quorum-policy'],
   },
   {
@@ -34,6 +37,7 @@ const OPTION_FORMS: readonly OptionForm[] = [
     scope: 'resource',
     title: 'Resource defaults',
     summary: 'stickiness, failures',
+    page: 'reference/options.md#meta-attributes-of-resources',
     usual: ['resource-stickiness', 'migration-threshold', 'failure-timeout'],
   },
   {
@@ -41,6 +45,7 @@ const OPTION_FORMS: readonly OptionForm[] = [
     scope: 'operation',
     title: 'Operation defaults',
     summary: 'timeout',
+    page: 'reference/options.md#options-of-operations',
     usual: ['timeout'],
   },
 ];
@@ -63,14 +68,19 @@ export const Settings = (): ReactNode => (
   </Sheet>
 );
 
-function OptionsDialog({ kind, scope, title, usual }: OptionForm): ReactNode {
+function OptionsDialog({ kind, scope, title, page, usual }: OptionForm): ReactNode {
   const { answer, error } = usePlanner('options', { kind, text: draftStore.get()?.text });
   const [values, setValues] = useState<Values>({});
   const present = Object.entries(answer ?? {}).filter(([name]) => !GENERATED.includes(name));
   const parameters = listOptions(scope, [...usual, ...present.map(([name]) => name)]);
   const first = usual.filter(name => parameters.some(parameter => parameter.name === name));
   return (
-    <Dialog title={title} action="Show the plan" onSubmit={() => showEdit({ options: { kind, values } })}>
+    <Dialog
+      title={title}
+      manual={page}
+      action="Show the plan"
+      onSubmit={() => showEdit({ options: { kind, values } })}
+    >
       <p className="hint">An empty field has the default.</p>
       {answer === undefined ? (
         <Pending error={error} />
@@ -108,7 +118,12 @@ export function MaintenanceDialog({ subject: first = CLUSTER }: { readonly subje
   };
   const configured = new Set(objects?.flatMap(({ kind, id }) => (kind === 'node' ? [] : id)));
   return (
-    <Dialog title="Maintenance" action={isOn ? 'End maintenance' : 'Begin maintenance'} onSubmit={submit}>
+    <Dialog
+      title="Maintenance"
+      manual="operating/maintenance.md#work-on-one-service"
+      action={isOn ? 'End maintenance' : 'Begin maintenance'}
+      onSubmit={submit}
+    >
       <Choice
         label="Of"
         value={subject}

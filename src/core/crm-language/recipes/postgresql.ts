@@ -1,7 +1,7 @@
-/** The scripts for PostgreSQL. Unlike the others, they also change the hosts, so only the shell has them. */
+/** The scripts for PostgreSQL. Unlike the others, they also change the hosts, so only the shell runs them. */
 
-import type { Template } from '../../core/crm-language/recipes/definition.ts';
-import * as types from '../../core/crm-language/recipes/parameter-types.ts';
+import type { Template, TerminalRecipe } from './definition.ts';
+import * as types from './parameter-types.ts';
 
 const REPLACE = {
   type: types.NAMES,
@@ -9,7 +9,10 @@ const REPLACE = {
   isOptional: true,
 } as const;
 
-export const SETUP: Template = {
+export const SETUP: TerminalRecipe = {
+  title: 'PostgreSQL',
+  page: 'operating/replicated-database.md#set-it-up',
+  command: 'crm script run postgresql ip=ADDRESS primary=NODE',
   category: 'Database',
   summary: 'a replicated PostgreSQL on all nodes, with an address that follows its primary',
   conditions: [

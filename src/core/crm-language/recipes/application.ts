@@ -1,0 +1,98 @@
+/** The recipe for a systemd unit that runs on one node, with its address. */
+import { optional, type Recipe, required } from './definition.ts';
+import * as types from './parameter-types.ts';
+import {
+  ADDRESS,
+  formatCarrierWatch,
+  formatDisabledUnit,
+  formatFileSystem,
+  ONLY_THE_CLUSTER_MOUNTS,
+  OWN_ADDRESS,
+} from './shared-parts.ts';
+
+/** The unit has no `self-heal` by default: only its owner can judge whether a start harms a repair of its data. */
+const formatApplication = (members: string): string => `${OWN_ADDRESS}
+primitive {id}-unit systemd:{unit} meta verify-stop=true self-heal={self-heal} check-url={check-url} check-restart={check-restart} same-files={same-files} \\
+  op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=30s
+group {id} ${members}
+${formatCarrierWatch({ id: '{id}-carrier', resource: '{id}' })}`;
+
+const NO_HEALING_WITH_DATA =
+  'Leave self-heal out if the application has data of its own: the cluster could start it while you repair them.';
+
+export const APPLICATION: Recipe = {
+  title: 'Your own application',
+  page: 'operating/own-application.md#give-it-to-the-cluster',
+  category: 'Basic',
+  summary: 'your own systemd unit with an address, and optionally a file system',
+  conditions: [
+    `${formatDisabledUnit('UNIT')} A move would keep a copy that runs on a spare host, even without its disk.`,
+    NO_HEALING_WITH_DATA,
+    'Files on a local disk stay behind in a failover. To take them along, put them on a shared disk, and name it in device.',
+    ONLY_THE_CLUSTER_MOUNTS,
+  ],
+  parameters: {
+    unit: { ...required(types.UNIT, 'Unit of systemd', 'name of the unit, such as shop'), givesName: true },
+    ...ADDRESS,
+    nic: optional(types.INTERFACE, 'Network interface', 'network interface'),
+    device: {
+      ...optional(types.DEVICE, 'Shared disk', 'shared disk with its file system, such as /dev/sdb1'),
+      needs: ['directory', 'fstype'],
+      condition: ONLY_THE_CLUSTER_MOUNTS,
+    },
+    directory: {
+      ...optional(types.MOUNT_POINT, 'Mount point', 'mount point of that disk'),
+      needs: ['device', 'fstype'],
+    },
+    fstype: {
+      ...optional(
+        types.FILE_SYSTEM_TYPE,
+        'Type of file system',
+        'type of that file system, such as xfs or ext4',
+      ),
+      needs: ['device', 'directory'],
+    },
+    'self-heal': {
+      ...optional(
+        types.BOOLEAN,
+        'Retry after failed starts',
+        'true: the cluster may start it again at any moment, on any node; not for an application with data',
+      ),
+      condition: NO_HEALING_WITH_DATA,
+      noteWithoutValue:
+        'after failed starts on all nodes, {id} stays stopped until "crm resource retry {id}". If it has no data, and may start at any moment on any node, declare that: crm resource meta {id}-unit set self-heal true',
+    },
+    'check-url': {
+      ...optional(
+        types.CHECK_URL,
+        'URL to check',
+        'URL that shows whether it serves, such as http://localhost:8080/health',
+      ),
+      isUsual: true,
+    },
+    'check-restart': {
+      ...optional(
+        types.CHECK_DURATION,
+        'Restart after a silence of',
+        'restart it when that URL is silent for this long, such as 2min',
+      ),
+      needs: ['check-url'],
+    },
+    'same-files': optional(
+      types.PATHS,
+      'Files to compare',
+      'files and folders that must be equal on all nodes, such as /etc/shop',
+    ),
+  },
+  alternative: {
+    question: 'May it run on all hosts at once?',
+    recipe: 'stateless',
+    ifNo: 'It runs on one host, and starts on another after a failure. Its local data stay behind.',
+    ifYes: 'It has no data of its own. Only its address moves, to a host on which it serves.',
+  },
+  text: formatApplication('{id}-ip {id}-unit'),
+  variant: {
+    parameter: 'device',
+    text: `${formatFileSystem('{id}-files')}\n${formatApplication('{id}-files {id}-ip {id}-unit')}`,
+  },
+};

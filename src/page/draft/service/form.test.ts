@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createExampleValues } from '../../../../test/support/data/recipe-values.ts';
+import {
+  fillNamedTemplate,
+  sketchTemplate,
+  TEMPLATES,
+} from '../../../core/crm-language/recipes/templates.ts';
+import { listKinds, readForm } from './form.ts';
+
+const SHOP = { unit: 'shop.service', ip: '192.0.2.9' };
+const readApplication = (typed: Record<string, string>, isAlternative = false) =>
+  readForm({ kind: 'application', isAlternative, typed });
+
+test('the list of kinds and its questions lead to each recipe once', () => {
+  const reached = listKinds().flatMap(([name, { alternative }]) => [
+    name,
+    ...(alternative ? [alternative.recipe] : []),
+  ]);
+  assert.deepEqual(reached.toSorted(), Object.keys(TEMPLATES).toSorted());
+});
+
+test('no two fields of a form have the same label', () => {
+  for (const kind of Object.keys(TEMPLATES)) {
+    const labels = Object.values(readForm({ kind, isAlternative: false, typed: {} }).fields).map(
+      ({ label }) => label,
+    );
+    assert.deepEqual(labels, [...new Set(labels)], kind);
+  }
+});
+
+test('an application that may run on all hosts gets the recipe stateless, without the values that only the other has', () => {
+  const typed = { ...SHOP, 'self-heal': 'true' };
+  assert.equal(readApplication(typed).name, 'application');
+
+  const { name, values, mistakes } = readApplication(typed, true);
+  assert.equal(name, 'stateless');
+  assert.deepEqual(values, { ...SHOP, id: 'shop' });
+  assert.deepEqual([...mistakes.keys()], ['check-url']);
+});
+
+test('the unit gives the name, unless the user types one or the unit is no id', () => {
+  assert.equal(readApplication({ unit: 'shop@1.service' }).values.id, 'shop-1');
+  assert.equal(readApplication({ ...SHOP, id: 'store' }).values.id, 'store');
+  assert.equal(readApplication({ unit: '3proxy' }).values.id, 'application');
+});
+
+test('a wrong value and a value that another one needs are mistakes of their fields', () => {
+  const { mistakes } = readApplication({ ...SHOP, ip: '192.0.2', 'check-restart': '2min' });
+  assert.deepEqual(Object.fromEntries(mistakes), {
+    ip: 'Expected an IPv4 or IPv6 address, such as 192.0.2.9',
+    'check-url': 'Needs a value, such as http://localhost:8080/health',
+  });
+});
+
+test('the conditions name the unit, and those about a disk need a disk', () => {
+  const withoutDisk = readApplication(SHOP).conditions.join('\n');
+  assert.match(withoutDisk, /"systemctl disable --now shop.service".*stay behind/s);
+  assert.doesNotMatch(withoutDisk, /fstab/);
+  assert.match(readApplication({ ...SHOP, device: '/dev/sdb1' }).conditions.join('\n'), /fstab/);
+});
+
+test('the condition of a parameter is one of its recipe, so that the shell shows it too', () => {
+  for (const { parameters, conditions = [] } of Object.values(TEMPLATES))
+    for (const { condition } of Object.values(parameters))
+      assert.ok(condition === undefined || conditions.includes(condition), condition);
+});
+
+for (const [name, recipe] of Object.entries(TEMPLATES))
+  test(`the sketch of ${name} has no placeholder while its form is empty, and is the real text when the form is complete`, () => {
+    assert.match(sketchTemplate(name, {}), /^primitive [^{}]*$/);
+
+    const values = createExampleValues(recipe);
+    assert.equal(sketchTemplate(name, values), fillNamedTemplate(name, values).text);
+  });
+
+test('the sketch has each value as soon as it is valid', () => {
+  const sketch = sketchTemplate('application', readApplication({ unit: 'shop', ip: '192.0.' }).values);
+  assert.match(sketch, /^primitive shop-ip \S+ params ip=IP .*^primitive shop-unit systemd:shop /ms);
+});

@@ -1,0 +1,91 @@
+/** The form of a recipe, as data: its values, its mistakes and its conditions. */
+import { expectDefined } from '../../../core/base/assert.ts';
+import { lookUp } from '../../../core/base/table.ts';
+import type { Recipe, RecipeParameter } from '../../../core/crm-language/recipes/definition.ts';
+import { ID, type Values } from '../../../core/crm-language/recipes/parameter-types.ts';
+import { TEMPLATES } from '../../../core/crm-language/recipes/templates.ts';
+import { readPartialValues } from '../../../core/crm-language/recipes/values.ts';
+
+/** What the user has chosen and typed. */
+export interface Entries {
+  /** The name of a recipe in the list. */
+  readonly kind: string;
+  /** The answer to the question of that recipe. */
+  readonly isAlternative: boolean;
+  /** They outlast a change of the answer. */
+  readonly typed: Values;
+}
+
+export interface ServiceForm {
+  readonly name: string;
+  readonly recipe: Recipe;
+  /** Those of the recipe, and `id`. */
+  readonly fields: Readonly<Record<string, RecipeParameter>>;
+  /** For the recipe. `id` always has one. */
+  readonly values: Values & { readonly id: string };
+  /** By field: a sentence about a wrong or missing value. */
+  readonly mistakes: ReadonlyMap<string, string>;
+  /** Those that matter with these values, which stand in their commands. */
+  readonly conditions: readonly string[];
+}
+
+const NAME_FIELD: RecipeParameter = {
+  type: ID,
+  label: 'Name',
+  help: 'name of the service in the cluster',
+  isOptional: true,
+  isUsual: true,
+};
+
+export const getRecipe = (name: string): Recipe => expectDefined(lookUp(TEMPLATES, name), `recipe ${name}`);
+
+/** The recipes with an entry in the list of kinds. */
+export function listKinds(): readonly (readonly [name: string, recipe: Recipe])[] {
+  const alternatives = Object.values(TEMPLATES).map(({ alternative }) => alternative?.recipe);
+  return Object.entries(TEMPLATES).filter(([name]) => !alternatives.includes(name));
+}
+
+export const isRequired = ({ isOptional, default: preset }: RecipeParameter): boolean =>
+  !isOptional && preset === undefined;
+
+export function readForm({ kind, isAlternative, typed }: Entries): ServiceForm {
+  const name = (isAlternative ? getRecipe(kind).alternative?.recipe : undefined) ?? kind;
+  const recipe = getRecipe(name);
+  const fields = { ...recipe.parameters, id: NAME_FIELD };
+
+  const given = Object.fromEntries(
+    Object.entries(typed).filter(([key, text]) => Object.hasOwn(fields, key) && text.trim() !== ''),
+  );
+  const values = { id: proposeId(recipe, given) ?? name, ...given };
+  const partial = readPartialValues(name, recipe.parameters, values);
+
+  const mistakes = Object.entries(fields).flatMap(([key, { type }]): readonly [string, string][] => {
+    if (partial.mistakes.has(key))
+      return [
+        [key, type.explain?.(given[key] ?? '') ?? `Expected ${type.expected}, such as ${type.example}`],
+      ];
+    return partial.missing.includes(key) ? [[key, `Needs a value, such as ${type.example}`]] : [];
+  });
+
+  const conditions = listConditions(recipe, partial.values);
+  return { name, recipe, fields, values, mistakes: new Map(mistakes), conditions };
+}
+
+/** `shop` for the unit `shop.service`. */
+function proposeId({ parameters }: Recipe, given: Values): string | undefined {
+  const [key = '', parameter] = Object.entries(parameters).find(([, { givesName }]) => givesName) ?? [];
+  const value = parameter?.type.read(given[key]?.trim() ?? '', given) ?? '';
+  return ID.read(value.replace(/\.service$/, '').replaceAll('@', '-'), {});
+}
+
+function listConditions(
+  { conditions = [], parameters }: Recipe,
+  values: ReadonlyMap<string, string>,
+): readonly string[] {
+  const idle = Object.entries(parameters).flatMap(([key, { condition }]) =>
+    values.has(key) ? [] : condition,
+  );
+  const insertValues = (command: string): string =>
+    command.replace(/\b[A-Z]+\b/g, word => values.get(word.toLowerCase()) ?? word);
+  return conditions.filter(text => !idle.includes(text)).map(text => text.replace(/"[^"]*"/g, insertValues));
+}

@@ -1,0 +1,34 @@
+/** The first step: the kinds of service. */
+import type { ReactNode } from 'react';
+import { SETUP } from '../../../core/crm-language/recipes/postgresql.ts';
+import { Command } from '../../parts/command.tsx';
+import { MenuButton } from '../../parts/controls.tsx';
+import { ManualLink } from '../../parts/manual-link.tsx';
+import { listKinds } from './form.ts';
+
+export function Kinds({ onChoose }: { readonly onChoose: (name: string) => void }): ReactNode {
+  const listButtons = ({ areParts }: { readonly areParts: boolean }): ReactNode =>
+    listKinds()
+      .filter(([, { isPart = false }]) => isPart === areParts)
+      .map(([name, { title, summary }]) => (
+        <MenuButton key={name} title={title} summary={summary} onClick={() => onChoose(name)} />
+      ));
+  return (
+    <>
+      <div className="menu kinds">{listButtons({ areParts: false })}</div>
+      <div className="terminal-kind">
+        <p>
+          <strong>{SETUP.title}</strong> <small>{SETUP.summary}</small>
+        </p>
+        <p className="hint">
+          Its set-up also changes the hosts, so type this as root on a node. <ManualLink page={SETUP.page} />
+        </p>
+        <Command text={SETUP.command} />
+      </div>
+      <details>
+        <summary>Parts for a service: disks, watches, mail</summary>
+        <div className="menu kinds">{listButtons({ areParts: true })}</div>
+      </details>
+    </>
+  );
+}
