@@ -101,8 +101,8 @@ export class PacemakerExecd {
         void requestUrl(request, answer =>
           this.#loop.post({ kind: 'url-answered', effect, resource, answer }),
         ),
-      'read-log': ({ id, source }) =>
-        void this.#agents.readLog(source).then(answer => this.#loop.post({ kind: 'log-read', id, answer })),
+      'run-task': ({ id, task }) =>
+        void this.#agents.runTask(task).then(answer => this.#loop.post({ kind: 'task-ended', id, answer })),
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),
       'spawn-alert': effect => void this.#alerts.spawn(effect),
       'kill-group': ({ effect, signal, isTimeout }) => {

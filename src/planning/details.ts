@@ -1,7 +1,7 @@
 /** Facts about single resources, nodes and objects of the configuration, as plain data. */
 
 import { type CrmObject, getMemberIds, listObjects, type ObjectKind } from '../core/crm-language/objects.ts';
-import { listHostNodes } from '../core/health/node-checks.ts';
+import { describeFindingsOf, listHostNodes } from '../core/health/node-checks.ts';
 import { judgeTicket } from '../core/health/tickets.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { EXECUTION, OCF } from '../core/model/operation-status.ts';
@@ -47,6 +47,7 @@ export function describeNode(status: ClusterStatus, name: string) {
   return {
     /** Only a host has a check. */
     isHost: listHostNodes(status).some(host => host === node),
+    findings: describeFindingsOf(status, name),
     attributes: [...(node?.attributes ?? [])].filter(([key]) => !/^#(?!health)/.test(key)),
     utilization: [...(node?.utilization ?? [])],
   };

@@ -11,6 +11,7 @@ import { CHANGE_ROUTES } from './api/changes.ts';
 import { FENCING_ROUTES } from './api/fencing.ts';
 import { HISTORY_ROUTES } from './api/history.ts';
 import { LOG_ROUTES } from './api/logs.ts';
+import { NODE_TASK_ROUTES } from './api/node-tasks.ts';
 import { createDescriptionRoute } from './api/openapi.ts';
 import { createProcedureRoutes } from './api/procedures.ts';
 import { addRoutes, MAX_BODY_BYTES } from './api/route.ts';
@@ -50,6 +51,7 @@ export function createApp(services: Services, monitoring: Hono, pageFolder: stri
   const routes = [
     ...createStatusRoutes(),
     ...createProcedureRoutes(),
+    ...NODE_TASK_ROUTES,
     ...CHANGE_ROUTES,
     ...HISTORY_ROUTES,
     ...LOG_ROUTES,

@@ -80,7 +80,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/daemons/cib-manager',
     'core/daemons/controller',
     'core/daemons/fencer',
-    'core/daemons/log-relay',
+    'core/daemons/task-relay',
     'core/daemons/recorder',
   ],
   'core/daemons/remoted': [

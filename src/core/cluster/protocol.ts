@@ -14,8 +14,8 @@ const ABILITIES = {
   'shields-resources': 4,
   /** A host has the agent `ocf:pacemaker:gate`. */
   'runs-gates': 5,
-  /** A node accepts the messages of `daemons/log-relay`. */
-  'sends-logs': 5,
+  /** A node accepts the messages of `daemons/task-relay`. */
+  'runs-tasks': 5,
 } as const;
 
 export interface PeerProtocols {

@@ -21,8 +21,8 @@ import type { Assessment, AssessmentRequest } from '../events/weaknesses.ts';
 import type { AttributeState } from '../messages/attributes.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, Notification } from '../messages/client.ts';
 import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages/executor.ts';
+import type { NodeTask, TaskAnswer } from '../messages/node-tasks.ts';
 import type { PeerMessage } from '../messages/peer.ts';
-import type { LogAnswer, LogSource } from '../messages/resource-log.ts';
 import type { DownLink } from '../model/down-links.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
@@ -289,7 +289,7 @@ export type ExecutorEvent =
       readonly resource: string;
       readonly answer: UrlAnswer;
     }
-  | { readonly kind: 'log-read'; readonly id: string; readonly answer: LogAnswer }
+  | { readonly kind: 'task-ended'; readonly id: string; readonly answer: TaskAnswer }
   /** `processes`: `812 (nginx)`. `spared`: those that others may use. `problem`: why some may still run. */
   | {
       readonly kind: 'service-killed';
@@ -355,8 +355,8 @@ export type ExecutorEffect =
       readonly resource: string;
       readonly request: UrlRequest;
     }
-  /** Reads the log of a resource, and masks its secrets. The event `log-read` follows within `LOG_TIMEOUTS_MS.host`. */
-  | { readonly kind: 'read-log'; readonly id: string; readonly source: LogSource }
+  /** The event `task-ended` follows within the time `host` of `TASK_TIMEOUTS_MS`. The secrets of a log are masked. */
+  | { readonly kind: 'run-task'; readonly id: string; readonly task: NodeTask }
   /** Runs an alert agent in a new process group, as the user of the cluster. The world adds variables with the time. */
   | {
       readonly kind: 'spawn-alert';

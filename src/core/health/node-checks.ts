@@ -13,7 +13,7 @@ import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { getServiceId } from '../status/healing-settings.ts';
 import { listRecords } from '../status/history/doubts.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
-import { findAcceptance } from './acceptance.ts';
+import { applyAcceptance, findAcceptance } from './acceptance.ts';
 import { findBarredPrimitives } from './barred-primitives.ts';
 import { isServing, isStoppedOnPurpose } from './expectations.ts';
 import { compareFacts, type Difference, findDeclarer, listSameFiles } from './host-facts.ts';
@@ -282,6 +282,16 @@ function describeFinding(status: ClusterStatus, finding: NodeFinding): Finding {
     ...describeAge(status, sentence, time),
   };
 }
+
+/** All findings of one node, also those that a forecast stands for in the list of problems. */
+export const describeFindingsOf = (
+  status: ClusterStatus,
+  name: string,
+): readonly Pick<Finding, 'severity' | 'text'>[] =>
+  listCurrentFindings(status)
+    .filter(({ node }) => node.name === name)
+    .map(finding => applyAcceptance(status, describeFinding(status, finding)))
+    .map(({ severity, text, weakness }) => ({ severity, text: weakness?.text ?? text }));
 
 /** No node of a cluster that has just started has a result, which needs no note. */
 function findMissingChecks(status: ClusterStatus): readonly Finding[] {

@@ -143,8 +143,12 @@ const CLIENT_REQUEST = variants('kind', {
   controller: CONTROLLER_REQUEST,
   fencer: FENCER_REQUEST,
   events: EVENTS_REQUEST,
-  /** The log of a primitive on a node. `resource-log.ts` has the element of the reply. */
+  /** The log of a primitive on a node. `node-tasks.ts` has the element of the reply. */
   log: record({ resource: name<ResourceId>(), node: NODE }),
+  /** Runs `ExecReload=` of the unit of a primitive on a node. The reply follows its end. */
+  reload: record({ resource: name<ResourceId>(), node: NODE }),
+  /** Runs the check of a host. The reply follows its end. */
+  check: record({ node: NODE }),
   subscribe: record({ topics: list(TOPIC) }),
 });
 export type ClientRequest = TypeOf<typeof CLIENT_REQUEST>;
@@ -155,7 +159,7 @@ export type AttributeRequest = RequestOf<'attribute'>;
 export type ControllerRequest = RequestOf<'controller'>;
 export type EventsRequest = RequestOf<'events'>;
 export type FencerRequest = RequestOf<'fencer'>;
-export type LogRequest = RequestOf<'log'>;
+export type TaskRequest = RequestOf<'log' | 'reload' | 'check'>;
 
 /**
  * Longer requests are refused. A configuration of this length has some 30,000 resources, and each step of its processing

@@ -9,8 +9,8 @@ import type { UnitTrait } from '../model/known-agents.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
 import type { CheckNote, CheckVerdict } from '../model/url-check.ts';
 import type { ConnectionPhase, ConnectionReply, ConnectionRequest } from './executor-remote.ts';
+import type { NodeTask, TaskAnswer } from './node-tasks.ts';
 import type { RemoteDaemon } from './remote.ts';
-import type { LogAnswer, LogSource } from './resource-log.ts';
 
 /** The daemon in `pacemakerd` that gets the result. */
 export type ExecutorClient = 'controller' | 'fencer';
@@ -97,8 +97,8 @@ export type ExecutorRequest =
   | { readonly kind: 'hint'; readonly resource: string }
   /** Runs an alert agent. The reply `alert-ended` follows, if the call has a `key`. */
   | { readonly kind: 'alert'; readonly alert: AlertCall }
-  /** Requests the reply `log` with the same id. Only for an executor whose reply `listed` has `readsLogs`. */
-  | { readonly kind: 'read-log'; readonly id: string; readonly node?: string; readonly source: LogSource }
+  /** Requests the reply `task-ended` with the same id. Only for an executor whose reply `listed` has `runsTasks`. */
+  | { readonly kind: 'run-task'; readonly id: string; readonly node?: string; readonly task: NodeTask }
   /** Deletes the records of a resource. There is only a reply, `forgotten`, if the resource may be active. */
   | { readonly kind: 'forget'; readonly node?: string; readonly resource: string };
 
@@ -167,7 +167,7 @@ export type ExecutorReply =
   /** `failure` is the outcome of an agent that has not succeeded. */
   | { readonly kind: 'alert-ended'; readonly key: string; readonly failure?: string }
   | { readonly kind: 'pong' }
-  | { readonly kind: 'log'; readonly id: string; readonly answer: LogAnswer }
+  | { readonly kind: 'task-ended'; readonly id: string; readonly answer: TaskAnswer }
   | { readonly kind: 'result'; readonly result: ExecutorResult }
   | {
       readonly kind: 'nothing-to-cancel';
@@ -184,7 +184,7 @@ export type ExecutorReply =
       /** Absent for earlier versions. */
       readonly answersPings?: true;
       /** Absent up to 0.7.0. */
-      readonly readsLogs?: true;
+      readonly runsTasks?: true;
       /** Absent if the executor does not support remote nodes. */
       readonly connections?: readonly ConnectionListing[];
       /** The last `set-options`, unless it was empty. */

@@ -9,9 +9,9 @@ import { decodeCibMessage, encodeCibMessage } from './cib-codec.ts';
 import { decodeControllerMessage, encodeControllerMessage } from './controller-codec.ts';
 import { decodeFencerMessage, encodeFencerMessage } from './fencer-codec.ts';
 import { decodeMessage } from './json.ts';
+import { decodeTaskMessage, encodeTaskMessage } from './node-tasks.ts';
 import { PEER_MESSAGE, type PeerMessage } from './peer.ts';
 import { decodeRecorderMessage, encodeRecorderMessage } from './recorder.ts';
-import { decodeLogMessage, encodeLogMessage } from './resource-log.ts';
 
 /**
  * Releases without a recorder log a warning for each message that they cannot read. They read only the first child, so
@@ -38,8 +38,8 @@ export function encodePeerMessage(message: PeerMessage): XmlElement {
         FOR_EARLIER_RELEASES,
         encodeRecorderMessage(message.body),
       ]);
-    case 'logs':
-      return element('message', { to: message.to }, [encodeLogMessage(message.body)]);
+    case 'tasks':
+      return element('message', { to: message.to }, [encodeTaskMessage(message.body)]);
     default:
       return unreachable(message);
   }
@@ -83,8 +83,8 @@ function decodeBody(to: string, content: XmlElement): PeerMessage['body'] | unde
       return decodeFencerMessage(content);
     case 'recorder':
       return decodeRecorderMessage(content);
-    case 'logs':
-      return decodeLogMessage(content);
+    case 'tasks':
+      return decodeTaskMessage(content);
     default:
       return undefined;
   }

@@ -4,8 +4,8 @@ import { ATTRIBUTE_MESSAGE } from './attributes.ts';
 import { CIB_MESSAGE } from './cib.ts';
 import { CONTROLLER_MESSAGE } from './controller.ts';
 import { FENCER_MESSAGE } from './fencer.ts';
+import { TASK_MESSAGE } from './node-tasks.ts';
 import { RECORDER_MESSAGE } from './recorder.ts';
-import { LOG_MESSAGE } from './resource-log.ts';
 
 export const PEER_MESSAGE = variants('to', {
   cib: record({ body: CIB_MESSAGE }),
@@ -13,6 +13,6 @@ export const PEER_MESSAGE = variants('to', {
   controller: record({ body: CONTROLLER_MESSAGE }),
   fencer: record({ body: FENCER_MESSAGE }),
   recorder: record({ body: RECORDER_MESSAGE }),
-  logs: record({ body: LOG_MESSAGE }),
+  tasks: record({ body: TASK_MESSAGE }),
 });
 export type PeerMessage = TypeOf<typeof PEER_MESSAGE>;

@@ -6,6 +6,7 @@ import { ANSWER_KINDS, type UrlAnswer } from '../model/url-check.ts';
 import { attribute, child, childrenNamed, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
+import { decodeTaskAnswer, encodeTaskAnswer } from './node-tasks.ts';
 import type { ChannelInput, RemoteDaemon, RemoteMessage, RemoteReply, RemoteResult } from './remote.ts';
 import {
   createProxyMessage,
@@ -27,7 +28,6 @@ import {
   refuse,
 } from './remote-fields.ts';
 import { repairMessage } from './remote-repair.ts';
-import { decodeLogAnswer, encodeLogAnswer } from './resource-log.ts';
 
 export function encodeRemoteMessage(message: RemoteMessage): string {
   const frame =
@@ -66,7 +66,7 @@ function encodeContent(message: RemoteMessage): XmlElement {
 }
 
 function encodeReply(reply: RemoteReply): XmlElement {
-  const { code, call, daemon, clientId, registered, answer, log, recurring = [] } = reply;
+  const { code, call, daemon, clientId, registered, answer, taskAnswer, recurring = [] } = reply;
   const attributes = {
     lrmd_rc: code,
     lrmd_callid: call,
@@ -80,7 +80,7 @@ function encodeReply(reply: RemoteReply): XmlElement {
     lrmd_verifies_stops: daemon?.verifiesStops,
     lrmd_checks_urls: daemon?.checksUrls,
     lrmd_takes_check_settings: daemon?.takesCheckSettings,
-    lrmd_reads_logs: daemon?.readsLogs,
+    lrmd_runs_tasks: daemon?.runsTasks,
     lrmd_url_outcome: answer?.kind,
     lrmd_url_text: answer?.text,
     ...(registered && { lrmd_rsc_id: registered.resource, ...encodeAgent(registered.agent) }),
@@ -98,7 +98,11 @@ function encodeReply(reply: RemoteReply): XmlElement {
       ),
     ),
   );
-  return element('lrmd_reply', attributes, log === undefined ? resources : [encodeLogAnswer(log)]);
+  return element(
+    'lrmd_reply',
+    attributes,
+    taskAnswer === undefined ? resources : [encodeTaskAnswer(taskAnswer)],
+  );
 }
 
 const encodeResult = (result: RemoteResult): XmlElement =>
@@ -152,7 +156,7 @@ export const decodeRemoteMessage = (text: string): Decoded<RemoteMessage> =>
 
 function readReply(root: XmlElement): RemoteReply {
   const resource = readOptionalName(root, 'lrmd_rsc_id');
-  const log = child(root, 'log');
+  const taskAnswer = child(root, 'answer');
   const recurring = childrenNamed(root, 'lrmd_rsc').flatMap(entry =>
     childrenNamed(entry, 'lrmd_rsc_op').map(operation => ({
       resource: readName(entry, 'lrmd_rsc_id'),
@@ -171,7 +175,7 @@ function readReply(root: XmlElement): RemoteReply {
       clientId: readOptionalName(root, 'lrmd_clientid'),
       registered: resource === undefined ? undefined : { resource, agent: readAgent(root) },
       answer: readAnswer(root),
-      log: log && decodeLogAnswer(log),
+      taskAnswer: taskAnswer && decodeTaskAnswer(taskAnswer),
       recurring: recurring.length === 0 ? undefined : recurring,
     }),
   };
@@ -194,7 +198,7 @@ function readDaemon(root: XmlElement): RemoteDaemon {
       verifiesStops: readFlag(root, 'lrmd_verifies_stops'),
       checksUrls: readFlag(root, 'lrmd_checks_urls'),
       takesCheckSettings: readFlag(root, 'lrmd_takes_check_settings'),
-      readsLogs: readFlag(root, 'lrmd_reads_logs'),
+      runsTasks: readFlag(root, 'lrmd_runs_tasks'),
     }),
   };
 }

@@ -4,6 +4,7 @@ import { DEFAULT_CHECK_TIMEOUT, MIN_CHECK_TIME_MS, type UrlRequest } from '../mo
 import { type AttributeValues, attribute, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
+import { type NodeTask, TASK_KINDS } from './node-tasks.ts';
 import type { ChannelOutput, RemoteCommand, RemoteRequest } from './remote.ts';
 import {
   createProxyMessage,
@@ -26,7 +27,6 @@ import {
   readWrapped,
   refuse,
 } from './remote-fields.ts';
-import type { LogSource } from './resource-log.ts';
 
 /** Bits of `lrmd_callopt`. Pacemaker 2.1 needs two bits for `dropsRecurring`, later releases only the lowest. */
 const OPTION = { dropsRecurring: 0b11, reportsChangesOnly: 0b100 } as const;
@@ -82,13 +82,8 @@ function encodeCommand(command: RemoteCommand): XmlElement {
       return createCommand('lrmd_rsc_poke', createResource());
     case 'request-url':
       return createCommand('lrmd_request_url', createResource(encodeUrlRequest(command.request)));
-    case 'read-log': {
-      const { resource, agent } = command.source;
-      return createCommand(
-        'lrmd_read_log',
-        createResource({ lrmd_rsc_id: resource, ...(agent && encodeAgent(agent)) }),
-      );
-    }
+    case 'run-task':
+      return createCommand('lrmd_run_task', createResource(encodeTask(command.task)));
     case 'check':
       return createCommand('lrmd_check', element('lrmd_op', { lrmd_watchdog: command.watchdogTimeout }));
     case 'alert': {
@@ -171,8 +166,8 @@ function readCommand(root: XmlElement): RemoteCommand {
       return { kind: 'poke' };
     case 'lrmd_request_url':
       return { kind: 'request-url', request: readUrlRequest(readData()) };
-    case 'lrmd_read_log':
-      return { kind: 'read-log', source: readLogSource(readData()) };
+    case 'lrmd_run_task':
+      return { kind: 'run-task', task: readTask(readData()) };
     case 'lrmd_check':
       return {
         kind: 'check',
@@ -187,10 +182,21 @@ function readCommand(root: XmlElement): RemoteCommand {
   }
 }
 
-const readLogSource = (data: XmlElement): LogSource => ({
-  resource: readName(data, 'lrmd_rsc_id'),
-  ...(attribute(data, 'lrmd_class') !== undefined && { agent: readAgent(data) }),
-});
+function encodeTask(task: NodeTask): AttributeValues {
+  if (task.kind === 'check') return { lrmd_task: task.kind };
+  return { lrmd_task: task.kind, lrmd_rsc_id: task.resource, ...(task.agent && encodeAgent(task.agent)) };
+}
+
+function readTask(data: XmlElement): NodeTask {
+  const kind =
+    TASK_KINDS.find(known => known === attribute(data, 'lrmd_task')) ?? refuse('the task is unknown');
+  if (kind === 'check') return { kind };
+
+  const resource = readName(data, 'lrmd_rsc_id');
+  return attribute(data, 'lrmd_class') === undefined
+    ? { kind, resource }
+    : { kind, resource, agent: readAgent(data) };
+}
 
 const readAlert = (data: XmlElement): RemoteCommand => ({
   kind: 'alert',

@@ -9,7 +9,7 @@ import type { ExecutorOptions } from '../model/executor-options.ts';
 import type { UnitTrait } from '../model/known-agents.ts';
 import type { UrlAnswer, UrlRequest } from '../model/url-check.ts';
 import type { XmlElement } from '../xml/element.ts';
-import type { LogAnswer, LogSource } from './resource-log.ts';
+import type { NodeTask, TaskAnswer } from './node-tasks.ts';
 
 export const REMOTE_PORT = 3121;
 
@@ -98,8 +98,8 @@ export type RemoteCommand =
   | { readonly kind: 'poke' }
   /** Only for a daemon with `checksUrls`. The reply waits for the outcome, so later requests can overtake it. Replies with `overdue` can precede it. */
   | { readonly kind: 'request-url'; readonly request: UrlRequest }
-  /** Only for a daemon with `readsLogs`. Later requests can overtake the reply. */
-  | { readonly kind: 'read-log'; readonly source: LogSource }
+  /** Only for a daemon with `runsTasks`. Later requests can overtake the reply. */
+  | { readonly kind: 'run-task'; readonly task: NodeTask }
   /** With a value other than 0, the daemon exits unless `sbd` runs. */
   | { readonly kind: 'check'; readonly watchdogTimeout?: string }
   | {
@@ -131,8 +131,8 @@ export interface RemoteDaemon {
   readonly checksUrls?: true;
   /** Also its address and its timeout, which 0.7.0 ignores. */
   readonly takesCheckSettings?: true;
-  /** The daemon accepts `read-log`. */
-  readonly readsLogs?: true;
+  /** The daemon accepts `run-task`. */
+  readonly runsTasks?: true;
 }
 
 /** Not in Pacemaker: the name of a `notification` with a hint that its resource has failed. */
@@ -151,8 +151,8 @@ export interface RemoteReply {
   readonly registered?: { readonly resource: string; readonly agent: RemoteAgent };
   /** For `request-url`. */
   readonly answer?: UrlAnswer;
-  /** For `read-log`. */
-  readonly log?: LogAnswer;
+  /** For `run-task`. */
+  readonly taskAnswer?: TaskAnswer;
   /** For `list-recurring`. */
   readonly recurring?: readonly (RemoteOperation & { readonly timeout: Duration })[];
 }

@@ -49,6 +49,9 @@ export function classifyRepetition(request: ClientRequest): Repetition {
       return FENCER_QUERIES.has(request.operation) ? 'query' : 'once';
     case 'events':
       return request.operation === 'query' ? 'query' : 'once';
+    case 'reload':
+    case 'check':
+      return 'once';
     case 'log':
     case 'subscribe':
       return 'query';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { getOperation } from '../../../test/support/hosts/fake-operations.ts';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
-import { CANNOT_RELOAD } from '../hosts/scripts/reload.ts';
+import { CANNOT_RELOAD } from '../../system/reload-unit.ts';
 
 const site = new ProcedureSite();
 site.cluster.configure(`primitive files systemd:srv.mount; primitive api systemd:shop; primitive jobs systemd:jobs

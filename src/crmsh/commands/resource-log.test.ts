@@ -44,7 +44,7 @@ test('a wrong operand or an offline node is named', async () => {
     ['', 'usage: log RSC [NODE]'],
     ['sshd.service', 'resource sshd.service does not exist'],
     ['web z', 'node z does not exist'],
-    ['web c', 'no log of web on c: c is offline, so its logs cannot be read'],
+    ['web c', 'no log of web on c: c is offline'],
     ['unused', 'unused is not active and has no failure; name the node whose log you want'],
   ])
     assert.deepEqual(await site.crm(`resource log ${operands}`), {

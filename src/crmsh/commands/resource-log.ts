@@ -1,7 +1,7 @@
 /** `resource log`. */
 
 import { instant } from '../../core/base/time.ts';
-import { decodeLogAnswer } from '../../core/messages/resource-log.ts';
+import { decodeTaskAnswer } from '../../core/messages/node-tasks.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
 import { describeEmptyLog, describeLog } from '../../core/report/log-text.ts';
 import { formatDateTime } from '../../core/report/status/operation-text.ts';
@@ -19,7 +19,7 @@ export async function showResourceLog(session: Session, id: string, givenNode?: 
 
   const { resource, node } = place;
   const reply = await session.request({ kind: 'log', resource: resourceId(resource), node: nodeName(node) });
-  const log = reply.ok && reply.output !== undefined ? decodeLogAnswer(reply.output) : undefined;
+  const log = reply.ok && reply.output !== undefined ? decodeTaskAnswer(reply.output) : undefined;
   if (log?.kind !== 'log')
     return session.error(
       `no log of ${resource} on ${node}: ${reply.ok ? 'the reply is empty' : reply.message}`,

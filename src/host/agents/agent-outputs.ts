@@ -4,7 +4,7 @@
  */
 
 import { stripVTControlCharacters } from 'node:util';
-import type { LogLine } from '../../core/messages/resource-log.ts';
+import type { LogLine } from '../../core/messages/node-tasks.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { type ExitResult, OUTPUT_GAP } from './agent-process.ts';
 

@@ -2,11 +2,12 @@ import { describeError } from '../../core/base/failure.ts';
 import type { EffectId, ExecutorEffect, ExecutorEvent, SpawnFailure } from '../../core/daemons/contract.ts';
 import {
   fitAnswer,
-  LOG_TIMEOUTS_MS,
-  type LogAnswer,
-  type LogSource,
-  refuseLog,
-} from '../../core/messages/resource-log.ts';
+  type NodeTask,
+  refuseTask,
+  TASK_TIMEOUTS_MS,
+  type TaskAnswer,
+  type TaskSubject,
+} from '../../core/messages/node-tasks.ts';
 import { findSystemError } from '../../core/model/system-errors.ts';
 import { waitAtMost } from '../../system/blocking-queue.ts';
 import { hasSecrets } from '../../system/secrets/secret-store.ts';
@@ -37,6 +38,7 @@ import { createSecretFilter, listAgentSecrets } from './secret-filter.ts';
 import { type SecretLogs, secretLogEnvironment } from './secret-logs.ts';
 import { rejectOnAbort, Systemd } from './systemd.ts';
 import { toUnitName } from './systemd-unit.ts';
+import { checkNode, reloadUnit } from './unit-tasks.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 export type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' | 'recorded' }>;
@@ -213,21 +215,34 @@ export class AgentRunner {
     return isUnit ? toUnitName(type) : undefined;
   }
 
+  /** Never rejects. */
+  runTask(task: NodeTask): Promise<TaskAnswer> {
+    if (task.kind === 'check') return checkNode();
+    if (task.kind === 'log') return this.readLog(task);
+    return this.#reload(task).catch(error => refuseTask('failed', describeError(error)));
+  }
+
+  async #reload({ resource, agent }: TaskSubject): Promise<TaskAnswer> {
+    const resolved = agent && (await findAgent(check => resolveAgent(agent, this.#options.folders, check)));
+    if (resolved?.kind === 'systemd') return reloadUnit(toUnitName(resolved.unit));
+    return refuseTask('failed', `${resource} is no unit of systemd on this host`);
+  }
+
   /** Returns the journal of a unit, or else the last outputs of the agent. Never rejects. */
-  async readLog(source: LogSource): Promise<LogAnswer> {
-    const signal = AbortSignal.timeout(LOG_TIMEOUTS_MS.host);
+  async readLog(source: TaskSubject): Promise<TaskAnswer> {
+    const signal = AbortSignal.timeout(TASK_TIMEOUTS_MS.log.host);
     const answer = await rejectOnAbort(this.#readLog(source, signal), signal).catch(error =>
       signal.aborted
-        ? refuseLog(
+        ? refuseTask(
             'timeout',
-            `systemd or its journal has not answered within ${LOG_TIMEOUTS_MS.host / 1000} s`,
+            `systemd or its journal has not answered within ${TASK_TIMEOUTS_MS.log.host / 1000} s`,
           )
-        : refuseLog('failed', describeError(error)),
+        : refuseTask('failed', describeError(error)),
     );
     return fitAnswer(answer);
   }
 
-  async #readLog({ resource, agent }: LogSource, signal: AbortSignal): Promise<LogAnswer> {
+  async #readLog({ resource, agent }: TaskSubject, signal: AbortSignal): Promise<TaskAnswer> {
     const resolved = agent && (await findAgent(check => resolveAgent(agent, this.#options.folders, check)));
     if (resolved?.kind === 'systemd') return this.#systemd.readLog(resolved.unit, signal);
     return { kind: 'log', lines: this.#outputs.listLines(resource), isCut: false };

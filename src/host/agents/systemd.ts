@@ -12,7 +12,7 @@
  */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { type LogAnswer, refuseLog } from '../../core/messages/resource-log.ts';
+import { refuseTask, type TaskAnswer } from '../../core/messages/node-tasks.ts';
 import { SHORT_RUN_MS, type UnitTrait } from '../../core/model/known-agents.ts';
 import { JOURNAL_PREFIX } from '../../core/model/operation-status-text.ts';
 import { formatServiceMetadata } from './lsb-metadata.ts';
@@ -131,9 +131,9 @@ export class Systemd {
   }
 
   /** Rejects if systemd refuses a query. The work ends when `signal` aborts. */
-  async readLog(agent: string, signal: AbortSignal): Promise<LogAnswer> {
+  async readLog(agent: string, signal: AbortSignal): Promise<TaskAnswer> {
     const connection = this.#connection;
-    if (connection === undefined) return refuseLog('failed', 'the host does not run systemd');
+    if (connection === undefined) return refuseTask('failed', 'the host does not run systemd');
     const unit = new Unit(connection, toUnitName(agent), signal);
     return connection.use(() => this.#logReader.read(unit, signal));
   }

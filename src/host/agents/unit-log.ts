@@ -3,7 +3,7 @@
 import { access } from 'node:fs/promises';
 import { setImmediate as yieldToLoop } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { keepLastLines, type LogAnswer, type LogLine, refuseLog } from '../../core/messages/resource-log.ts';
+import { keepLastLines, type LogLine, refuseTask, type TaskAnswer } from '../../core/messages/node-tasks.ts';
 import { createMasker } from '../../core/model/secrets.ts';
 import { readProgram } from './agent-files.ts';
 import { AgentProcess, type ExitResult } from './agent-process.ts';
@@ -34,22 +34,22 @@ export class UnitLogReader {
   }
 
   /** Kills `journalctl` when `signal` aborts. Rejects if systemd does not answer. */
-  async read(unit: Unit, signal: AbortSignal): Promise<LogAnswer> {
+  async read(unit: Unit, signal: AbortSignal): Promise<TaskAnswer> {
     const secrets = await readSecretValues(unit);
     if (typeof secrets === 'string')
-      return refuseLog(
+      return refuseTask(
         'failed',
         `the journal of ${unit.name} is not shown, because its secrets cannot be masked: ${secrets}`,
       );
     return this.readJournal(unit.name, secrets, signal);
   }
 
-  async readJournal(unit: string, secrets: readonly string[], signal: AbortSignal): Promise<LogAnswer> {
+  async readJournal(unit: string, secrets: readonly string[], signal: AbortSignal): Promise<TaskAnswer> {
     // On a stalled disk, even a killed process stays. Each further request would add one.
-    if (this.#isRunning) return refuseLog('timeout', 'journalctl still hangs in an earlier request');
+    if (this.#isRunning) return refuseTask('timeout', 'journalctl still hangs in an earlier request');
     const { status, stdout, stderr } = await this.#runJournalctl(unit, signal);
     if (status !== 0)
-      return refuseLog('failed', `journalctl has failed: ${stderr.trim().split('\n').at(-1)}`);
+      return refuseTask('failed', `journalctl has failed: ${stderr.trim().split('\n').at(-1)}`);
 
     const { lines, isCut } = parseJournal(stdout);
     // The masker runs in the event loop that starts the monitors, so it gets only the lines that can be sent.

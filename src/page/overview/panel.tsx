@@ -6,6 +6,7 @@ import type { ResourceRow } from '../../core/health/rows.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { isServiceUnit } from '../../core/model/service-units.ts';
 import { formatNames } from '../../planning/names.ts';
+import type { Result } from '../../planning/planner.ts';
 import { parseStep, type Verb } from '../../planning/steps.ts';
 import { usePlanner } from '../data/queries.ts';
 import { type Selection, select } from '../data/selection.ts';
@@ -199,7 +200,7 @@ function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary 
           )}
         </div>
       )}
-      {answer?.isHost && !isDown && <HostCheck overview={overview} node={node} />}
+      {answer?.isHost && !isDown && <HostCheck {...node} findings={answer.findings} />}
       <h3>Active resources</h3>
       {active.length === 0 && <p className="hint">None.</p>}
       <ul className="links">
@@ -218,13 +219,7 @@ function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary 
   );
 }
 
-function HostCheck({
-  overview,
-  node: { name, checkedAt },
-}: PageProps & { readonly node: NodeSummary }): ReactNode {
-  const findings = overview.problems.filter(
-    ({ kind, nodes }) => (kind === 'node-check' || kind === 'service-check') && nodes.includes(name),
-  );
+function HostCheck({ name, checkedAt, findings }: NodeSummary & Pick<Result<'node'>, 'findings'>): ReactNode {
   return (
     <>
       <h3>Check of the host</h3>

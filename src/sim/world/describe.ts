@@ -103,8 +103,8 @@ export function describeExecutorEffect(effect: ExecutorEffect): string | undefin
       return effect.kind;
     case 'kill-service':
       return `kill-service ${effect.effect} ${effect.resource}`;
-    case 'read-log':
-      return `read-log ${effect.source.resource}`;
+    case 'run-task':
+      return `run-task ${effect.task.kind}`;
     case 'request-url':
       return `request-url ${effect.effect} ${effect.resource}`;
     case 'watch':

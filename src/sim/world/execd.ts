@@ -4,12 +4,13 @@ import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.
 import * as executor from '../../core/daemons/executor/executor.ts';
 import type { LinkEffect } from '../../core/daemons/remote-link.ts';
 import type { ExecutorReply } from '../../core/messages/executor.ts';
-import type { LogAnswer } from '../../core/messages/resource-log.ts';
+import type { NodeTask, TaskAnswer } from '../../core/messages/node-tasks.ts';
 import { Process, type Tracing } from '../base/process.ts';
 import type { SimHost } from './host.ts';
 
-/** Simulated agents print nothing. */
-export const EMPTY_LOG: LogAnswer = { kind: 'log', lines: [], isCut: false };
+/** Simulated agents print nothing, and simulated hosts have no systemd. */
+export const answerTask = ({ kind }: NodeTask): TaskAnswer =>
+  kind === 'log' ? { kind, lines: [], isCut: false } : { kind: 'done' };
 
 export type Of<Kind extends ExecutorEffect['kind']> = Extract<ExecutorEffect, { readonly kind: Kind }>;
 
@@ -114,8 +115,8 @@ export abstract class Execd {
     unwatch: effect => this.watches.perform(effect),
     'kill-service': effect => this.watches.perform(effect),
     'request-url': effect => this.requestUrl(effect),
-    'read-log': ({ id }) =>
-      this.#host.schedule(1, () => this.handle({ kind: 'log-read', id, answer: EMPTY_LOG })),
+    'run-task': ({ id, task }) =>
+      this.#host.schedule(1, () => this.handle({ kind: 'task-ended', id, answer: answerTask(task) })),
     'open-link': effect => this.links.perform(effect),
     'send-on-link': effect => this.links.perform(effect),
     'close-link': effect => this.links.perform(effect),

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { ResourceLogReply } from '../../core/api/inventory.ts';
 import { isExpectedFailure } from '../../core/base/failure.ts';
-import { decodeLogAnswer } from '../../core/messages/resource-log.ts';
+import { decodeTaskAnswer } from '../../core/messages/node-tasks.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
 import { chooseLogPlace } from '../../planning/resource-log.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
@@ -40,7 +40,7 @@ async function readResourceLog(caller: Caller, id: string, givenNode?: string): 
 
   const request = { kind: 'log', resource: resourceId(place.resource), node: nodeName(place.node) } as const;
   const output = expectSuccess(await caller.cluster.request(request, caller.user));
-  const log = output && decodeLogAnswer(output);
+  const log = output && decodeTaskAnswer(output);
   if (log?.kind !== 'log') throw new ApiError(409, 'failed', 'The reply of pacemakerd has no log');
 
   const lines = log.lines.map(({ time, text }) => ({ time: new Date(time).toISOString(), text }));

@@ -81,8 +81,8 @@ function formatEffect(effect: executor.Effect): string {
       return `${effect.kind} ${effect.resource}`;
     case 'kill-service':
       return `kill-service ${effect.effect} ${effect.resource}`;
-    case 'read-log':
-      return `read-log ${effect.source.resource}`;
+    case 'run-task':
+      return `run-task ${effect.task.kind}`;
     case 'request-url':
       return `request-url ${effect.effect} ${effect.request.url}`;
     case 'exit':

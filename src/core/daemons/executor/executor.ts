@@ -15,7 +15,7 @@
  * 9. The options of a resource only run its agent earlier or once more, or end its processes at a stop; see
  *    `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`.
  * 10. A stop succeeds without its agent only if the resource is known to be stopped; see `stopped-resources.ts`.
- * 11. No action waits for the check of a URL, or for the reading of a log; see `url-checks.ts`.
+ * 11. No action waits for the check of a URL, or for a task of a client; see `url-checks.ts`.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -50,7 +50,7 @@ import {
   listConnections,
   updateChannels,
 } from './remote/connections.ts';
-import { type LogRequest, reportLog, requestRemoteLog } from './remote/logs.ts';
+import { reportTask, requestRemoteTask, type TaskRequest } from './remote/tasks.ts';
 import { endKill, endRun, enforceTimeouts, handleExit, interruptStart, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
@@ -147,8 +147,8 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'url-answered':
       handleAnswer(turn, event);
       return;
-    case 'log-read':
-      reportLog(turn, event.id, event.answer);
+    case 'task-ended':
+      reportTask(turn, event.id, event.answer);
       return;
     case 'service-killed': {
       const run = turn.state.runs.get(event.effect);
@@ -178,7 +178,7 @@ function changeClient(turn: Turn, { connected }: Pick<State, 'connected'>): void
     reportsNearMisses: false,
     reportsChecks: false,
     reportsAlerts: false,
-    reportsLogs: false,
+    reportsTasks: false,
   };
   endClientCheck(turn);
   updateChannels(turn);
@@ -197,11 +197,11 @@ function setOptions(turn: Turn, table: ExecutorOptionTable): void {
   for (const node of turn.state.remoteNodes.keys()) handleRequestForNode(turn, node, updateAllChecks);
 }
 
-function readLog(turn: Turn, request: LogRequest): void {
-  const { id, node, source } = request;
-  turn.state = { ...turn.state, reportsLogs: true };
-  if (node === undefined) turn.effects.push({ kind: 'read-log', id, source });
-  else changeConnection(turn, node, connection => requestRemoteLog(turn, connection, request));
+function runTask(turn: Turn, request: TaskRequest): void {
+  const { id, node, task } = request;
+  turn.state = { ...turn.state, reportsTasks: true };
+  if (node === undefined) turn.effects.push({ kind: 'run-task', id, task });
+  else changeConnection(turn, node, connection => requestRemoteTask(turn, connection, request));
 }
 
 function exitWhenDone(turn: Turn): void {
@@ -254,8 +254,8 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
     case 'alert':
       submitAlert(turn, request.alert);
       return;
-    case 'read-log':
-      readLog(turn, request);
+    case 'run-task':
+      runTask(turn, request);
       return;
     case 'answer-shutdown':
     case 'node-fenced':
@@ -284,7 +284,7 @@ function sendList(turn: Turn): void {
       kind: 'listed',
       ...listNode(state, results),
       answersPings: true,
-      readsLogs: true,
+      runsTasks: true,
       connections: listConnections(turn),
       ...(state.options !== EMPTY_OPTION_TABLE && { options: state.options }),
     },

@@ -28,8 +28,8 @@ export interface ExecutorState {
   readonly reportsChecks: boolean;
   /** Whether it has sent an alert with a `key`, for the same reason. */
   readonly reportsAlerts: boolean;
-  /** Whether it has sent `read-log`, for the same reason. */
-  readonly reportsLogs: boolean;
+  /** Whether it has sent `run-task`, for the same reason. */
+  readonly reportsTasks: boolean;
   readonly options: ExecutorOptionTable;
   /** By resource; see `url-checks.ts`. */
   readonly checks: ReadonlyMap<string, Check>;
@@ -228,7 +228,7 @@ export const INITIAL_STATE: ExecutorState = {
   reportsNearMisses: false,
   reportsChecks: false,
   reportsAlerts: false,
-  reportsLogs: false,
+  reportsTasks: false,
   options: EMPTY_OPTION_TABLE,
   watched: new Set(),
   remoteNodes: new Map(),

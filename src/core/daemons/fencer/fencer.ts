@@ -260,7 +260,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'nothing-to-cancel':
     case 'forgotten':
     case 'near-miss':
-    case 'log':
+    case 'task-ended':
     case 'check':
     case 'pong':
     case 'alert-ended':

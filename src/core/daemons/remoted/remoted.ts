@@ -30,7 +30,6 @@ import {
   loseChannelsOf,
   removeClient,
 } from './channels.ts';
-import { requestLog, sendLog } from './logs.ts';
 import {
   cancel,
   dropRecurring,
@@ -52,6 +51,7 @@ import {
   sendToAll,
   type Turn,
 } from './state.ts';
+import { requestTask, sendAnswer } from './tasks.ts';
 
 export type State = RemotedState;
 export type Effect = RemotedEffect;
@@ -79,7 +79,7 @@ export const initial: State = {
   recurring: [],
   unfinished: new Map(),
   keptResults: [],
-  logRequests: new Map(),
+  taskRequests: new Map(),
   channels: new Map(),
   clients: new Map(),
   isShuttingDown: false,
@@ -93,7 +93,7 @@ const OWN_ABILITIES = {
   verifiesStops: true,
   checksUrls: true,
   takesCheckSettings: true,
-  readsLogs: true,
+  runsTasks: true,
 } as const;
 /** Connections of holders that have lost their power never end by themselves. */
 export const MAX_LINKS = 8;
@@ -123,7 +123,7 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'executor-reply':
       if (event.reply.kind === 'result') reportResult(turn, event.reply.result);
-      if (event.reply.kind === 'log') sendLog(turn, event.reply.id, event.reply.answer);
+      if (event.reply.kind === 'task-ended') sendAnswer(turn, event.reply.id, event.reply.answer);
       return;
     case 'library-message':
       handleLibraryMessage(turn, event.message);
@@ -235,9 +235,9 @@ function handleRequest(turn: Turn, link: LinkId, request: RemoteRequest): void {
       request: request.request,
       origin: { link, id: request.id, call },
     });
-  } else if (isAllowed && request.kind === 'read-log') {
-    requestLog(turn, { link, id: request.id, call }, request.source);
-  } else if (isAllowed && request.kind !== 'request-url' && request.kind !== 'read-log') {
+  } else if (isAllowed && request.kind === 'run-task') {
+    requestTask(turn, { link, id: request.id, call }, request.task);
+  } else if (isAllowed && request.kind !== 'request-url' && request.kind !== 'run-task') {
     const answer = performRequest(turn, link, request, call);
     reply(answer);
     const name = NOTIFICATIONS[request.kind];
@@ -299,7 +299,7 @@ function register(
 function performRequest(
   turn: Turn,
   link: LinkId,
-  request: Exclude<RemoteRequest, RequestOf<'register' | 'check' | 'request-url' | 'read-log'>>,
+  request: Exclude<RemoteRequest, RequestOf<'register' | 'check' | 'request-url' | 'run-task'>>,
   call: number,
 ): Answer {
   const { resources, recurring, keptResults, isShuttingDown } = turn.state;

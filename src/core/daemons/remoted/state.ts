@@ -53,8 +53,8 @@ export interface RemotedState {
   /** The resource of each call without an interval that has no result yet. */
   readonly unfinished: ReadonlyMap<number, string>;
   readonly keptResults: readonly RemoteResult[];
-  /** The requests for logs that the executor has not answered yet, by their id there. */
-  readonly logRequests: ReadonlyMap<string, RequestOrigin>;
+  /** The tasks that the executor has not answered yet, by their id there. */
+  readonly taskRequests: ReadonlyMap<string, RequestOrigin>;
   readonly channels: ReadonlyMap<string, Channel>;
   /** The names of our tools that are connected. */
   readonly clients: ReadonlyMap<ClientId, string | undefined>;

@@ -18,7 +18,7 @@ const RESTART = {
  * daemons the process restarts, which touches no service; a young process does not, because the message may come again.
  *
  * A DC drops no message. The error may be in the work of a DC, which would then never get past that message. Its end is
- * counted, and so it gives up the role: see `controller/crash-loop.ts`. The request for a log changes no state of
+ * counted, and so it gives up the role: see `controller/crash-loop.ts`. A task on a node changes no state of
  * the cluster, so it never ends the process.
  */
 export function stepContainingErrors(
@@ -30,7 +30,7 @@ export function stepContainingErrors(
     return supervisor.step(state, event, env);
   } catch (error) {
     if (event.kind !== 'client-request' && event.kind !== 'message') throw error;
-    const isAboutCluster = event.kind === 'message' && event.message.to !== 'logs';
+    const isAboutCluster = event.kind === 'message' && event.message.to !== 'tasks';
     if (isAboutCluster && state.controller.dcState !== undefined) throw error;
     const description = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const effects = dropEvent(event, description.replace(/\n\s*/g, ' '));

@@ -12,15 +12,15 @@ import type { ClientId, SupervisorEffect, SupervisorEvent } from '../contract.ts
 import type * as controller from '../controller/controller.ts';
 import type { Announcement, EventOf } from '../daemon-messages.ts';
 import type * as fencer from '../fencer/fencer.ts';
-import type * as logRelay from '../log-relay/log-relay.ts';
 import type * as recorder from '../recorder/recorder.ts';
+import type * as taskRelay from '../task-relay/task-relay.ts';
 
 export type Delivery =
   | { readonly to: 'cib'; readonly event: cibManager.Event }
   | { readonly to: 'attributes'; readonly event: attributes.Event }
   | { readonly to: 'fencer'; readonly event: fencer.Event }
   | { readonly to: 'controller'; readonly event: controller.Event }
-  | { readonly to: 'logs'; readonly event: logRelay.Event };
+  | { readonly to: 'tasks'; readonly event: taskRelay.Event };
 
 type Sender = Delivery['to'] | 'recorder';
 
@@ -29,7 +29,7 @@ export type DaemonEffect =
   | attributes.Effect
   | fencer.Effect
   | controller.Effect
-  | logRelay.Effect;
+  | taskRelay.Effect;
 
 export interface Clients {
   readonly clients: ReadonlyMap<
@@ -64,6 +64,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
         { to: 'attributes', event },
         { to: 'fencer', event },
         { to: 'controller', event },
+        { to: 'tasks', event },
       ];
     case 'tick':
       return [
@@ -71,7 +72,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
         { to: 'attributes', event },
         { to: 'fencer', event },
         { to: 'controller', event },
-        { to: 'logs', event },
+        { to: 'tasks', event },
       ];
     case 'message':
       return routeMessage(event);
@@ -84,7 +85,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
       return [
         { to: 'fencer', event },
         { to: 'controller', event },
-        { to: 'logs', event },
+        { to: 'tasks', event },
       ];
     case 'executor-reply':
       return routeReply(event);
@@ -126,8 +127,8 @@ function routeMessage({ from, message }: EventOf<'message'>): readonly Delivery[
       return [{ to: 'controller', event: { kind, from, body: message.body } }];
     case 'fencer':
       return [{ to: 'fencer', event: { kind, from, body: message.body } }];
-    case 'logs':
-      return [{ to: 'logs', event: { kind, from, body: message.body } }];
+    case 'tasks':
+      return [{ to: 'tasks', event: { kind, from, body: message.body } }];
     case 'recorder':
       return [];
     default:
@@ -142,10 +143,10 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
       return [
         { to: 'fencer', event },
         { to: 'controller', event },
-        { to: 'logs', event },
+        { to: 'tasks', event },
       ];
-    case 'log':
-      return [{ to: 'logs', event }];
+    case 'task-ended':
+      return [{ to: 'tasks', event }];
     case 'result':
       return [{ to: reply.result.action.asker, event }];
     case 'nothing-to-cancel':
@@ -182,7 +183,9 @@ function routeRequest(
     case 'fencer':
       return [{ to: 'fencer', event: { kind, client, request, identity, body } }];
     case 'log':
-      return [{ to: 'logs', event: { kind, client, request, identity, body } }];
+    case 'reload':
+    case 'check':
+      return [{ to: 'tasks', event: { kind, client, request, identity, body } }];
     case 'events':
     case 'subscribe':
       return [];

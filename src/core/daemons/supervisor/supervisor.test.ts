@@ -55,7 +55,7 @@ test('an announcement reaches all daemons except the sender', () => {
 
 test('an event goes to the daemons in a fixed order', () => {
   const daemons = routeEvent({ kind: 'tick' }, initial).map(({ to }) => to);
-  assert.deepEqual(daemons, ['cib', 'attributes', 'fencer', 'controller', 'logs']);
+  assert.deepEqual(daemons, ['cib', 'attributes', 'fencer', 'controller', 'tasks']);
 });
 
 test('messages between daemons are delivered within the step, and effects keep their order', () => {

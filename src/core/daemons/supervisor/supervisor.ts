@@ -17,8 +17,8 @@ import * as cibManager from '../cib-manager/cib-manager.ts';
 import type { ClientId, SupervisorEffect, SupervisorEnv, SupervisorEvent } from '../contract.ts';
 import * as controller from '../controller/controller.ts';
 import * as fencer from '../fencer/fencer.ts';
-import * as logRelay from '../log-relay/log-relay.ts';
 import * as recorder from '../recorder/recorder.ts';
+import * as taskRelay from '../task-relay/task-relay.ts';
 import { type Channels, NO_CHANNELS, stepWithChannels } from './channels.ts';
 import { type DaemonEffect, type Delivery, routeClockStep, routeEffect, routeEvent } from './route.ts';
 
@@ -37,7 +37,7 @@ export interface State {
   readonly fencer: fencer.State;
   readonly controller: controller.State;
   readonly recorder: recorder.State;
-  readonly logs: logRelay.State;
+  readonly tasks: taskRelay.State;
   readonly clients: ReadonlyMap<ClientId, Client>;
   readonly channels: Channels;
   /** `HostProperties.clockOffset` at the last step. */
@@ -50,7 +50,7 @@ export const initial: State = {
   fencer: fencer.initial,
   controller: controller.initial,
   recorder: recorder.initial,
-  logs: logRelay.initial,
+  tasks: taskRelay.initial,
   clients: new Map(),
   channels: NO_CHANNELS,
   clockOffset: 0,
@@ -121,7 +121,7 @@ export const deadline = (state: State): Instant | undefined =>
     fencer.deadline(state.fencer),
     controller.deadline(state.controller),
     recorder.deadline(state.recorder),
-    logRelay.deadline(state.logs),
+    taskRelay.deadline(state.tasks),
   );
 
 function updateClients(state: State, event: Event): readonly [State, readonly Effect[]] {
@@ -171,10 +171,10 @@ function deliver(state: State, delivery: Delivery, env: Env): readonly [State, r
       const [next, effects] = controller.step(state.controller, delivery.event, env);
       return [next === state.controller ? state : { ...state, controller: next }, effects];
     }
-    case 'logs': {
+    case 'tasks': {
       const { cib, view } = state.controller;
-      const [next, effects] = logRelay.step(state.logs, delivery.event, { ...env, cib, peers: view.peers });
-      return [next === state.logs ? state : { ...state, logs: next }, effects];
+      const [next, effects] = taskRelay.step(state.tasks, delivery.event, { ...env, cib, peers: view.peers });
+      return [next === state.tasks ? state : { ...state, tasks: next }, effects];
     }
     default:
       return unreachable(delivery);

@@ -12,7 +12,7 @@ import type { Turn } from '../../../core/daemons/executor/state.ts';
 import * as remoted from '../../../core/daemons/remoted/remoted.ts';
 import type { ExecutorAction } from '../../../core/messages/executor.ts';
 import { REMOTE_PORT, type RemoteRequest } from '../../../core/messages/remote.ts';
-import { EMPTY_LOG } from '../execd.ts';
+import { answerTask } from '../execd.ts';
 import { type Client, type EndedCall, RemoteDaemon } from './daemon.ts';
 import type { RemoteHost } from './host.ts';
 
@@ -123,10 +123,10 @@ export class OwnDaemon extends RemoteDaemon {
       client.disconnect('connection closed');
     } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'interrupt-start') {
       this.interruptStart(effect.request.resource);
-    } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'read-log') {
+    } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'run-task') {
       this.#step({
         kind: 'executor-reply',
-        reply: { kind: 'log', id: effect.request.id, answer: EMPTY_LOG },
+        reply: { kind: 'task-ended', id: effect.request.id, answer: answerTask(effect.request.task) },
       });
     } else if (effect.kind === 'send-to-executor' && effect.request.kind === 'execute') {
       const { action } = effect.request;

@@ -59,7 +59,7 @@ interface Link {
 
 export type Purpose =
   | { readonly kind: 'register' }
-  | { readonly kind: 'read-log'; readonly id: string }
+  | { readonly kind: 'run-task'; readonly id: string }
   | { readonly kind: 'request-url'; readonly effect: EffectId; readonly resource: string }
   | { readonly kind: 'poke' | 'execute'; readonly run: EffectId };
 

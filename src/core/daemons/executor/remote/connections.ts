@@ -13,8 +13,8 @@ import { unreachable } from '../../../base/assert.ts';
 import { earliest, type Instant, milliseconds } from '../../../base/time.ts';
 import type { ConnectionListing, ExecutorRequest } from '../../../messages/executor.ts';
 import type { ConnectionRequest } from '../../../messages/executor-remote.ts';
+import { refuseTask } from '../../../messages/node-tasks.ts';
 import { HINT_NOTIFICATION, type RemoteMessage, type RemoteReply } from '../../../messages/remote.ts';
-import { refuseLog } from '../../../messages/resource-log.ts';
 import type { LinkEvent } from '../../remote-link.ts';
 import { handleHint } from '../early-monitor.ts';
 import { listNode } from '../listing.ts';
@@ -40,7 +40,7 @@ import {
 import { continueConnectionActions, handlePokeReply } from './connection-actions.ts';
 import { createClosedConnection } from './connection-state.ts';
 import { continueAttempts, finishRegistration, handleEndOfLink, loseConnection, register } from './link.ts';
-import { reportLog } from './logs.ts';
+import { reportTask } from './tasks.ts';
 
 const createClosedNode = (node: string): RemoteNode => ({ ...createClosedConnection(node), work: NO_WORK });
 
@@ -182,11 +182,12 @@ function handleReply(turn: Turn, connection: Connection, reply: RemoteReply): vo
   connection.link = { ...link, pending };
   if (purpose.kind === 'register') finishRegistration(turn, connection, reply);
   else if (purpose.kind === 'poke') handlePokeReply(turn, connection, purpose.run);
-  else if (purpose.kind === 'read-log')
-    reportLog(
+  else if (purpose.kind === 'run-task')
+    reportTask(
       turn,
       purpose.id,
-      reply.log ?? refuseLog('failed', `pacemaker-remoted has refused the request (error ${reply.code})`),
+      reply.taskAnswer ??
+        refuseTask('failed', `pacemaker-remoted has refused the request (error ${reply.code})`),
     );
   else if (purpose.kind === 'request-url') {
     // A daemon that obeys the next holder already refuses the request.

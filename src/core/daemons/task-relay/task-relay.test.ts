@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { Random } from '../../base/random.ts';
 import { instant } from '../../base/time.ts';
 import type { ExecutorReply } from '../../messages/executor.ts';
+import { decodeTaskAnswer, MAX_LOG_BYTES, type TaskAnswer } from '../../messages/node-tasks.ts';
 import { formatPeerMessage, parsePeerMessage } from '../../messages/peer-codec.ts';
-import { decodeLogAnswer, type LogAnswer, MAX_LOG_BYTES } from '../../messages/resource-log.ts';
 import { nodeId, nodeName, resourceId } from '../../model/names.ts';
 import { parseXml } from '../../xml/parse.ts';
-import * as relay from './log-relay.ts';
+import * as relay from './task-relay.ts';
 
 const parsed = parseXml(`<cib><configuration>
   <crm_config><cluster_property_set id="o"><nvpair id="o-a" name="enable-acl" value="true"/></cluster_property_set></crm_config>
@@ -22,11 +22,13 @@ const parsed = parseXml(`<cib><configuration>
     <acl_role id="reader"><acl_permission id="p1" kind="read" xpath="/cib"/></acl_role>
     <acl_role id="of-shop"><acl_permission id="p2" kind="write" reference="shop"/><acl_permission id="p3" kind="write" xpath="/cib/status"/></acl_role>
     <acl_role id="of-all"><acl_permission id="p4" kind="write" xpath="/cib/configuration/resources"/></acl_role>
+    <acl_role id="cleaner"><acl_permission id="p5" kind="write" xpath="/cib/status/node_state/lrm"/></acl_role>
+    <acl_target id="joe"><role id="reader"/><role id="cleaner"/></acl_target>
     <acl_target id="sue"><role id="reader"/></acl_target>
     <acl_target id="tom"><role id="reader"/><role id="of-shop"/></acl_target>
     <acl_target id="ann"><role id="of-all"/></acl_target>
   </acls></configuration>
-  <status><node_state id="far" uname="far" remote_node="true" holder="b"/><node_state id="gone" uname="gone" remote_node="true"/></status></cib>`);
+  <status><node_state id="2" uname="b"><lrm id="2"/></node_state><node_state id="far" uname="far" remote_node="true" holder="b"/><node_state id="gone" uname="gone" remote_node="true"/></status></cib>`);
 assert.ok(parsed.ok);
 const CIB = parsed.root;
 
@@ -38,7 +40,7 @@ const LISTED = {
   known: [],
   begun: [],
 } as const;
-const LOG: LogAnswer = {
+const LOG: TaskAnswer = {
   kind: 'log',
   unit: 'shop.service',
   lines: [{ time: 5, text: '\t<b>"ä"</b> ' }],
@@ -51,12 +53,13 @@ class Relays {
   readonly replies: Extract<relay.Effect, { kind: 'reply' }>['reply'][] = [];
   readonly executorRequests: Extract<relay.Effect, { kind: 'send-to-executor' }>['request'][] = [];
   readonly payloads: string[] = [];
+  readonly peers = new Set(['a', 'b']);
   protocol = 5;
   losesMessages = false;
   now = 0;
 
   constructor() {
-    this.reply({ ...LISTED, readsLogs: true });
+    this.reply({ ...LISTED, runsTasks: true });
   }
 
   step(node: 'a' | 'b', event: relay.Event): void {
@@ -67,7 +70,7 @@ class Relays {
       host: { incarnation: `${node}-`.padEnd(36, '0') },
       protocolOf: () => this.protocol,
       cib: CIB,
-      peers: new Set(['a', 'b']),
+      peers: this.peers,
     };
     const [state, effects] = relay.step(this.states[node], event, env as relay.Env);
     this.states[node] = state;
@@ -77,14 +80,14 @@ class Relays {
       else if (!this.losesMessages) {
         this.payloads.push(formatPeerMessage(effect.message));
         const received = parsePeerMessage(this.payloads.at(-1) ?? '');
-        assert.ok(received.ok && received.message.to === 'logs');
+        assert.ok(received.ok && received.message.to === 'tasks');
         this.step(effect.to as 'a', { kind: 'message', from: nodeName(node), body: received.message.body });
       }
     }
   }
 
-  request(resource: string, node: string, { user = 'root', on = 'a' as 'a' | 'b' } = {}): void {
-    const body = { kind: 'log', resource: resourceId(resource), node: nodeName(node) } as const;
+  request(resource: string, node: string, { user = 'root', on = 'a' as 'a' | 'b', kind = 'log' } = {}): void {
+    const body = { kind, resource: resourceId(resource), node: nodeName(node) } as const;
     this.step(on, { kind: 'client-request', client: 1, request: 1, identity: { user, groups: [] }, body });
   }
 
@@ -93,8 +96,8 @@ class Relays {
     this.step('b', { kind: 'executor-reply', reply });
   }
 
-  answer(answer: LogAnswer): void {
-    this.reply({ kind: 'log', id: this.executorRequests.at(-1).id, answer });
+  answer(answer: TaskAnswer): void {
+    this.reply({ kind: 'task-ended', id: this.executorRequests.at(-1).id, answer });
   }
 
   /** Runs until the next deadline of a node. */
@@ -107,10 +110,10 @@ class Relays {
     return this.replies.flatMap(reply => (reply.ok ? [] : `${reply.refusal}: ${reply.message}`));
   }
 
-  get log(): LogAnswer {
+  get log(): TaskAnswer {
     const reply = this.replies.at(-1);
     assert.ok(reply?.ok && reply.output !== undefined);
-    return decodeLogAnswer(reply.output);
+    return decodeTaskAnswer(reply.output);
   }
 }
 
@@ -123,17 +126,21 @@ test('the client gets the log from the executor of another node, and nothing sta
 });
 
 for (const [id, node, expected] of [
-  ['shop', 'b', { source: { resource: 'shop', agent: { standard: 'service', type: 'shop' } } }],
-  ['worker:1', 'b', { source: { resource: 'worker', agent: { standard: 'systemd', type: 'worker@blue' } } }],
-  ['box-podman-0', 'b', { source: { resource: 'box-podman-0' } }],
-  ['ip', 'far', { source: { resource: 'ip' }, node: 'far' }],
+  ['shop', 'b', { task: { kind: 'log', resource: 'shop', agent: { standard: 'service', type: 'shop' } } }],
+  [
+    'worker:1',
+    'b',
+    { task: { kind: 'log', resource: 'worker', agent: { standard: 'systemd', type: 'worker@blue' } } },
+  ],
+  ['box-podman-0', 'b', { task: { kind: 'log', resource: 'box-podman-0' } }],
+  ['ip', 'far', { task: { kind: 'log', resource: 'ip' }, node: 'far' }],
 ] as const)
   test(`the request for ${id} on ${node} reaches the executor with the agent of the configuration`, () => {
     const relays = new Relays();
     relays.request(id, node);
     assert.deepEqual(
       relays.executorRequests.map(({ id: _, ...request }) => request),
-      [{ kind: 'read-log', ...expected }],
+      [{ kind: 'run-task', ...expected }],
     );
   });
 
@@ -142,8 +149,8 @@ for (const [id, node, refusal] of [
   ['/etc/shadow', 'b', 'no-such-object: /etc/shadow is no configured primitive resource'],
   ['base', 'b', 'no-such-object: base is no configured primitive resource'],
   ['shop', 'z', 'no-such-object: node z does not exist'],
-  ['shop', 'off', 'not-connected: off is offline, so its logs cannot be read'],
-  ['shop', 'gone', 'not-connected: gone is offline, so its logs cannot be read'],
+  ['shop', 'off', 'not-connected: off is offline'],
+  ['shop', 'gone', 'not-connected: gone is offline'],
   ['shop', 'a', 'not-connected: pacemaker-execd does not run on a'],
 ] as const)
   test(`the request for ${id} on ${node} is refused`, () => {
@@ -177,8 +184,8 @@ test('a node or an executor of an earlier release gets no request', () => {
   relays.request('shop', 'b');
   assert.deepEqual(relays.executorRequests, []);
   assert.deepEqual(relays.refusals, [
-    'unsupported: b runs a release before 0.8.0; read the log on far itself',
-    'unsupported: pacemaker-execd on b is still that of a release before 0.8.0; read the log on b itself',
+    'unsupported: b runs a release before 0.8.0; do that on far itself',
+    'unsupported: pacemaker-execd on b is still that of a release before 0.8.0; do that on b itself',
   ]);
 });
 
@@ -189,7 +196,7 @@ test('one request is pending for a node, from whichever node it comes', () => {
   relays.request('ip', 'b', { on: 'b' });
   assert.deepEqual(
     relays.refusals,
-    Array(2).fill('failed: another log of b is being read; try again in a few seconds'),
+    Array(2).fill('failed: another request for a log on b is running; try again in a few seconds'),
   );
   assert.equal(relays.executorRequests.length, 1);
 
@@ -207,7 +214,7 @@ test('a silent executor ends the request within 5 s, and its late answer reaches
   assert.ok(relays.now <= 5000);
 
   relays.request('ip', 'b');
-  relays.reply({ kind: 'log', id, answer: LOG });
+  relays.reply({ kind: 'task-ended', id, answer: LOG });
   assert.equal(relays.replies.length, 1);
 });
 
@@ -245,4 +252,45 @@ test('control characters from a remote node reach no client', () => {
   relays.request('shop', 'far');
   relays.answer({ ...LOG, lines: [{ time: 1, text: 'a\x1b]0;b\x07c\rd\ne\x9bf\u202eg' }] });
   assert.equal(relays.log.lines[0].text, 'a�]0;b�c�d�e�f�g');
+});
+
+test('a reload, a check and a log of one node do not wait for each other', () => {
+  const relays = new Relays();
+  for (const kind of ['reload', 'check', 'log']) relays.request('shop', 'b', { kind });
+  const subject = { resource: 'shop', agent: { standard: 'service', type: 'shop' } };
+  assert.deepEqual(
+    relays.executorRequests.map(({ task }) => task),
+    [{ kind: 'reload', ...subject }, { kind: 'check' }, { kind: 'log', ...subject }],
+  );
+
+  relays.reply({ kind: 'task-ended', id: relays.executorRequests[0].id, answer: { kind: 'done' } });
+  assert.deepEqual(relays.log, { kind: 'done' });
+});
+
+test('only the unit of a configured resource is reloaded', () => {
+  const relays = new Relays();
+  for (const id of ['ip', 'sshd.service']) relays.request(id, 'b', { kind: 'reload' });
+  assert.deepEqual(relays.refusals, [
+    'no-such-object: ip is no service of systemd',
+    'no-such-object: sshd.service is no configured primitive resource',
+  ]);
+});
+
+for (const kind of ['reload', 'check'])
+  test(`under ACLs, a ${kind} needs the permission for a cleanup, also on a node without a history`, () => {
+    const relays = new Relays();
+    for (const node of ['b', 'far'])
+      for (const user of ['nobody', 'sue']) relays.request('shop', node, { kind, user });
+    assert.deepEqual(relays.refusals, Array(4).fill('denied: Permission denied'));
+
+    relays.request('shop', 'b', { kind, user: 'joe' });
+    assert.equal(relays.executorRequests.length, 1);
+  });
+
+test('the loss of the node ends a long request at once', () => {
+  const relays = new Relays();
+  relays.request('shop', 'b', { kind: 'reload' });
+  relays.peers.delete('b');
+  relays.step('a', { kind: 'membership' });
+  assert.deepEqual(relays.refusals, ['not-connected: b has left before its answer']);
 });

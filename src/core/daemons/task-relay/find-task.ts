@@ -1,10 +1,21 @@
 import { findResourcePart } from '../../cib/resource-index.ts';
-import type { LogSource } from '../../messages/resource-log.ts';
+import type { NodeTask, TaskKind, TaskSubject } from '../../messages/node-tasks.ts';
 import { findBundleId, stripInstanceNumber } from '../../model/names.ts';
+import { isServiceUnit } from '../../model/service-units.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 
+/** Returns the task with the agent from the configuration, or the reason why the resource cannot have it. */
+export function findTask(cib: XmlElement | undefined, kind: TaskKind, id: string): NodeTask | string {
+  if (kind === 'check') return { kind };
+
+  const subject = findSubject(cib, id);
+  if (subject === undefined) return `${id} is no configured primitive resource`;
+  const isUnit = subject.agent !== undefined && isServiceUnit(subject.agent);
+  return kind === 'reload' && !isUnit ? `${id} is no service of systemd` : { kind, ...subject };
+}
+
 /** Finds the agent of a primitive in the configuration. Returns undefined for any other id. */
-export function findLogSource(cib: XmlElement | undefined, id: string): LogSource | undefined {
+function findSubject(cib: XmlElement | undefined, id: string): TaskSubject | undefined {
   const resource = stripInstanceNumber(id);
   const primitive = findResourcePart(cib, resource)?.xml;
 

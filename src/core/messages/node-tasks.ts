@@ -1,4 +1,7 @@
-/** The log of a resource on one node, the messages that request and carry it, and their XML form. */
+/**
+ * The tasks that a client can request from the executor of any node, their messages, and the XML form of these. A task needs root on
+ * that node: it reads the log of a resource, reloads a unit, or checks the host.
+ */
 
 import {
   BOOLEAN,
@@ -28,40 +31,51 @@ const MAX_REASON_LENGTH = 1000;
  * The time limits on the way of a request. Each is shorter than the one before it, so that the client gets the reason from the place
  * that is slow.
  */
-export const LOG_TIMEOUTS_MS = { peer: 4900, executor: 4400, host: 4000 } as const;
+export const TASK_TIMEOUTS_MS = {
+  log: { peer: 4900, executor: 4400, host: 4000 },
+  // By default, systemd gives a reload 90 s.
+  reload: { peer: 122_000, executor: 121_000, host: 120_000 },
+  check: { peer: 122_000, executor: 121_000, host: 120_000 },
+} as const;
 
-/** The primitive whose log an executor reads. `agent` is present if it can be a systemd unit. */
-export interface LogSource {
+export const TASK_KINDS = ['log', 'reload', 'check'] as const;
+export type TaskKind = (typeof TASK_KINDS)[number];
+
+/** The primitive of a task. `agent` is present if it can be a systemd unit. */
+export interface TaskSubject {
   readonly resource: string;
   readonly agent?: { readonly standard: string; readonly type: string };
 }
+
+export type NodeTask = (TaskSubject & { readonly kind: 'log' | 'reload' }) | { readonly kind: 'check' };
 
 /** `time`: milliseconds since 1970, by the clock of the node. */
 const LOG_LINE = record({ time: COUNT, text: TEXT });
 export type LogLine = TypeOf<typeof LOG_LINE>;
 
-const LOG_REFUSALS = ['no-such-object', 'not-connected', 'timeout', 'unsupported', 'failed'] as const;
+const TASK_REFUSALS = ['no-such-object', 'not-connected', 'timeout', 'unsupported', 'failed'] as const;
 
-const LOG_ANSWER = variants('kind', {
+const TASK_ANSWER = variants('kind', {
   /** The journal of `unit`, or else the output of the agent. The oldest line is first. `isCut`: there are earlier lines. */
   log: record({ unit: optional(TEXT), lines: list(LOG_LINE), isCut: BOOLEAN }),
-  refused: record({ refusal: oneOf(...LOG_REFUSALS), reason: TEXT }),
+  done: record({}),
+  refused: record({ refusal: oneOf(...TASK_REFUSALS), reason: TEXT }),
 });
-export type LogAnswer = TypeOf<typeof LOG_ANSWER>;
+export type TaskAnswer = TypeOf<typeof TASK_ANSWER>;
 
-export const refuseLog = (refusal: (typeof LOG_REFUSALS)[number], reason: string): LogAnswer => ({
+export const refuseTask = (refusal: (typeof TASK_REFUSALS)[number], reason: string): TaskAnswer => ({
   kind: 'refused',
   refusal,
   reason,
 });
 
 /** `id` connects an answer with its request. */
-export const LOG_MESSAGE = variants('kind', {
-  /** `node` is the receiver, or a remote node that is connected to it. */
-  request: record({ id: TEXT, resource: TEXT, node: name<NodeName>() }),
-  answer: record({ id: TEXT, answer: LOG_ANSWER }),
+export const TASK_MESSAGE = variants('kind', {
+  /** `node` is the receiver, or a remote node that is connected to it. A check has an empty `resource`. */
+  request: record({ id: TEXT, task: oneOf(...TASK_KINDS), resource: TEXT, node: name<NodeName>() }),
+  answer: record({ id: TEXT, answer: TASK_ANSWER }),
 });
-export type LogMessage = TypeOf<typeof LOG_MESSAGE>;
+export type TaskMessage = TypeOf<typeof TASK_MESSAGE>;
 
 /** Control characters but the tab, which a terminal would execute; marks that reverse the text; and characters that XML forbids. */
 const UNPRINTABLE = /[[\p{Cc}\p{Cs}\p{Bidi_Control}\u{2028}\u{2029}\u{FFFE}\u{FFFF}]--\t]/gv;
@@ -85,7 +99,8 @@ export function keepLastLines(lines: readonly LogLine[]): readonly LogLine[] {
 }
 
 /** Returns an answer that is printable and within `MAX_LOG_BYTES`. Its secrets must be masked already. */
-export function fitAnswer(answer: LogAnswer): LogAnswer {
+export function fitAnswer(answer: TaskAnswer): TaskAnswer {
+  if (answer.kind === 'done') return answer;
   if (answer.kind === 'refused')
     return { ...answer, reason: toPrintable(answer.reason.slice(0, MAX_REASON_LENGTH)) };
 
@@ -99,15 +114,18 @@ export function fitAnswer(answer: LogAnswer): LogAnswer {
 }
 
 /** The same element goes from a remote node to its holder, between nodes, and to the client. */
-export const encodeLogAnswer = (answer: LogAnswer): XmlElement =>
-  answer.kind === 'refused'
-    ? element('log', { refusal: answer.refusal, reason: answer.reason })
-    : element('log', { unit: answer.unit, cut: answer.isCut }, answer.lines.map(encodeLine));
+export function encodeTaskAnswer(answer: TaskAnswer): XmlElement {
+  if (answer.kind === 'done') return element('answer', { done: true });
+  if (answer.kind === 'refused') return element('answer', { refusal: answer.refusal, reason: answer.reason });
+  return element('answer', { unit: answer.unit, cut: answer.isCut }, answer.lines.map(encodeLine));
+}
 
-export function decodeLogAnswer(xml: XmlElement): LogAnswer {
+export function decodeTaskAnswer(xml: XmlElement): TaskAnswer {
   const reason = attribute(xml, 'reason');
   if (reason !== undefined)
-    return refuseLog(LOG_REFUSALS.find(known => known === attribute(xml, 'refusal')) ?? 'failed', reason);
+    return refuseTask(TASK_REFUSALS.find(known => known === attribute(xml, 'refusal')) ?? 'failed', reason);
+
+  if (attribute(xml, 'done') === 'true') return { kind: 'done' };
 
   const unit = attribute(xml, 'unit');
   const lines = childrenNamed(xml, 'line').map(line => ({
@@ -117,19 +135,25 @@ export function decodeLogAnswer(xml: XmlElement): LogAnswer {
   return { kind: 'log', ...(unit !== undefined && { unit }), lines, isCut: attribute(xml, 'cut') === 'true' };
 }
 
-export const encodeLogMessage = (message: LogMessage): XmlElement =>
+export const encodeTaskMessage = (message: TaskMessage): XmlElement =>
   message.kind === 'request'
-    ? element('log_request', { id: message.id, resource: message.resource, node: message.node })
-    : element('log_answer', { id: message.id }, [encodeLogAnswer(message.answer)]);
+    ? element('task_request', {
+        id: message.id,
+        task: message.task,
+        resource: message.resource,
+        node: message.node,
+      })
+    : element('task_answer', { id: message.id }, [encodeTaskAnswer(message.answer)]);
 
-export function decodeLogMessage(xml: XmlElement): LogMessage | undefined {
+export function decodeTaskMessage(xml: XmlElement): TaskMessage | undefined {
   const id = attribute(xml, 'id') ?? '';
-  if (xml.name === 'log_request') {
+  if (xml.name === 'task_request') {
     const node = (attribute(xml, 'node') ?? '') as NodeName;
-    return { kind: 'request', id, resource: attribute(xml, 'resource') ?? '', node };
+    const task = TASK_KINDS.find(kind => kind === attribute(xml, 'task'));
+    return task && { kind: 'request', id, task, resource: attribute(xml, 'resource') ?? '', node };
   }
 
   const [answer] = xml.children;
-  if (xml.name !== 'log_answer' || answer === undefined) return undefined;
-  return { kind: 'answer', id, answer: decodeLogAnswer(answer) };
+  if (xml.name !== 'task_answer' || answer === undefined) return undefined;
+  return { kind: 'answer', id, answer: decodeTaskAnswer(answer) };
 }

@@ -1,0 +1,26 @@
+/** Passes a task to the daemon of a remote node, and reports the answers of tasks to `pacemakerd`. */
+
+import type { ExecutorRequest } from '../../../messages/executor.ts';
+import { refuseTask, type TaskAnswer } from '../../../messages/node-tasks.ts';
+import type { Turn } from '../state.ts';
+import { type Connection, isRegistered, sendCommand } from './connection.ts';
+
+export type TaskRequest = Extract<ExecutorRequest, { readonly kind: 'run-task' }>;
+
+export function requestRemoteTask(turn: Turn, connection: Connection, { id, task }: TaskRequest): void {
+  const { node, daemon } = connection;
+  if (!isRegistered(connection)) {
+    reportTask(turn, id, refuseTask('not-connected', `${node} is offline`));
+  } else if (!daemon?.runsTasks) {
+    const reason = `pacemaker-remoted on ${node} is Pacemaker's, or that of a release before 0.8.0; do that on ${node} itself`;
+    reportTask(turn, id, refuseTask('unsupported', reason));
+  } else {
+    sendCommand(turn, connection, { kind: 'run-task', task }, { kind: 'run-task', id });
+  }
+}
+
+/** Drops the answer if its `pacemakerd` has disconnected. */
+export function reportTask(turn: Turn, id: string, answer: TaskAnswer): void {
+  if (turn.state.reportsTasks)
+    turn.effects.push({ kind: 'reply', reply: { kind: 'task-ended', id, answer } });
+}

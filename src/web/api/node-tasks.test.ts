@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { startCluster, startServer } from '../../../test/support/clusters/simulated-server.ts';
+import { createToken } from '../tokens.ts';
+
+const [viewer, operator] = (['view', 'operate'] as const).map(role =>
+  createToken({ name: `as-${role}`, role, expires: '2999-01-01T00:00:00Z', networks: [] }),
+);
+const as = ({ secret }: typeof viewer) => ({ headers: { Authorization: `Bearer ${secret}` } });
+
+const cluster = startCluster(`${viewer.statement}\n${operator.statement}
+primitive address ocf:test:Echo
+primitive shop systemd:shop
+group store address shop
+location store-home store inf: hamper
+primitive proxy systemd:proxy
+clone proxies proxy
+primitive unused systemd:unused meta target-role=Stopped
+`);
+
+test('an operator reloads the unit of a group on its node, and the history has the request', async context => {
+  const { call, settle } = await startServer(context, cluster);
+  const { body } = await call('POST resources/store/reload', as(operator));
+  assert.deepEqual(body, { reloaded: [{ resource: 'shop', node: 'hamper' }] });
+
+  await settle();
+  const texts = (await call('GET history?of=store')).body.map(({ text }) => text);
+  assert.ok(texts.includes('role:token-as-operate requested crm resource reload store'), texts.join('\n'));
+});
+
+test('each instance of a clone is reloaded', async context => {
+  const { call } = await startServer(context, cluster);
+  const { reloaded } = (await call('POST resources/proxies/reload')).body;
+  assert.deepEqual(
+    reloaded.map(({ node }) => node).sort(),
+    cluster.world.nodes.map(({ member }) => member.name).sort(),
+  );
+});
+
+for (const [path, status, message] of [
+  ['resources/none/reload', 404, /^There is no resource none/],
+  ['resources/address/reload', 409, /^address has no service of systemd/],
+  ['resources/unused/reload', 409, /^unused is not running/],
+  ['nodes/none/check', 404, /^There is no node none/],
+  // Simulated hosts run no check.
+  ['nodes/hamper/check', 409, /^hamper has stored no result/],
+] as const)
+  test(`${path} is refused with its reason`, async context => {
+    const reply = await (await startServer(context, cluster)).call(`POST ${path}`);
+    assert.equal(reply.status, status);
+    assert.match(reply.body.message, message);
+  });
+
+test('a reader can neither reload nor check', async context => {
+  const { call } = await startServer(context, cluster);
+  for (const path of ['resources/store/reload', 'nodes/hamper/check'])
+    assert.equal((await call(`POST ${path}`, as(viewer))).status, 403, path);
+});

@@ -1,0 +1,94 @@
+/** The reload of a unit and the check of a node. They need root there, so the executor of that node performs them. */
+
+import { z } from 'zod';
+import { isExpectedFailure } from '../../core/base/failure.ts';
+import { readNodeChecks } from '../../core/cib/node-checks.ts';
+import { describeFindingsOf, listHostNodes } from '../../core/health/node-checks.ts';
+import { listPrimitiveIds } from '../../core/health/ties.ts';
+import { findNodeByName, nodeName, resourceId } from '../../core/model/names.ts';
+import { listActiveUnits } from '../../planning/active-units.ts';
+import {
+  type Caller,
+  findClientAddress,
+  readState,
+  readWholeState,
+  requireAnyWriteAccess,
+} from '../access.ts';
+import { ApiError, expectSuccess, reportMissing } from '../errors.ts';
+import { defineRoute } from './route.ts';
+import { COMMIT_OPTIONS, NAME } from './schemas.ts';
+
+/** They stand before the routes of the verbs, which have the same paths. */
+export const NODE_TASK_ROUTES = [
+  defineRoute({
+    method: 'post',
+    path: '/resources/:id/reload',
+    summary: 'Run ExecReload= of each active unit of a resource, one after the other, until the first error',
+    parameters: COMMIT_OPTIONS.pick({ reason: true }).extend({ id: NAME }),
+    reply: z.strictObject({ reloaded: z.array(z.strictObject({ resource: z.string(), node: z.string() })) }),
+    handle: (caller, { id, reason }) => reloadUnits(caller, id, reason),
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/nodes/:name/check',
+    summary: 'Repeat the hourly check of a host now, and wait for its result',
+    parameters: z.strictObject({ name: NAME }),
+    reply: z.strictObject({
+      checkedAt: z.string(),
+      findings: z.array(
+        z.strictObject({ severity: z.enum(['failed', 'attention', 'note']), text: z.string() }),
+      ),
+    }),
+    handle: (caller, { name }) => checkNode(caller, name),
+  }),
+];
+
+async function reloadUnits(caller: Caller, id: string, reason: string | undefined) {
+  const { cluster, history, user, context } = caller;
+  requireAnyWriteAccess(caller);
+  const { status } = readState(caller);
+  if (listPrimitiveIds(status, id).length === 0) reportMissing(`resource ${id}`);
+  const units = listActiveUnits(status, id);
+  if (isExpectedFailure(units)) throw new ApiError(409, 'refused', units.message);
+
+  const details = `${reason ? `“${reason}”, ` : ''}from ${findClientAddress(context)}`;
+  await history.addRequest(user, { text: `crm resource reload ${id}`, details, subjects: [id] });
+
+  const reloaded: { resource: string; node: string }[] = [];
+  for (const { resource, node } of units) {
+    const request = { kind: 'reload', resource: resourceId(resource), node: nodeName(node) } as const;
+    const reply = await cluster.request(request, user);
+    // A bad configuration must not reach the other instances of a clone.
+    if (!reply.ok) {
+      const earlier = reloaded.map(unit => `; ${unit.resource} is reloaded on ${unit.node}`);
+      const message = `${node}: ${reply.message}${earlier.join('')}`;
+      await history.addRequest(user, { text: '', details: message, subjects: [], hasFailed: true });
+      expectSuccess({ ...reply, message });
+    }
+    reloaded.push({ resource, node });
+  }
+  return { reloaded };
+}
+
+async function checkNode(caller: Caller, givenName: string) {
+  requireAnyWriteAccess(caller);
+  const { status } = readWholeState(caller);
+  const node = findNodeByName(status.nodes, givenName) ?? reportMissing(`node ${givenName}`);
+  const { name } = node;
+  if (!listHostNodes(status).includes(node))
+    throw new ApiError(409, 'refused', `${name} is no host of its own, so it has no check`);
+
+  const reply = await caller.cluster.request({ kind: 'check', node: nodeName(name) }, caller.user);
+  expectSuccess(reply.ok ? reply : { ...reply, message: `${name}: ${reply.message}` });
+
+  // The notification of the stored result arrives before the reply to this request.
+  await caller.cluster.readLocalNode();
+  const after = readWholeState(caller).status;
+  const time = readNodeChecks(after.cib).get(name)?.time;
+  // The unit of the check succeeds even then.
+  if (time === undefined || time === readNodeChecks(status.cib).get(name)?.time) {
+    const message = `${name} has stored no result; "journalctl -u pacemaker-check" there has the reason`;
+    throw new ApiError(409, 'failed', message);
+  }
+  return { checkedAt: new Date(time).toISOString(), findings: describeFindingsOf(after, name) };
+}
