@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { inject, startWithDc } from '../../test/support/clusters/paper-cluster.ts';
 import { now } from '../../test/support/clusters/planning-fixture.ts';
 import { rehearseLosses } from '../core/healing/node-losses.ts';
+import { listNewStarts } from '../core/rehearsal/effects.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import type { AnswerReason } from '../core/report/explanation/answer.ts';
 import { applyChange, type Change } from './change.ts';
@@ -54,6 +55,14 @@ test('the start of a restart has a reason, although it is in the second transiti
   assert.deepEqual(explainAction('web_start_0', { steps: [{ verb: 'restart', subject: 'web' }] }), [
     'web changes from Stopped to Started',
   ]));
+
+test('a restarted resource does not count as a new one', () => {
+  const { effects } = planner.plan({
+    update: 'primitive mail Dummy',
+    steps: [{ verb: 'restart', subject: 'db' }],
+  });
+  assert.deepEqual(listNewStarts(effects), ['mail']);
+});
 
 test('the plan of a deletion names the deletion as the reason of the stop', () => {
   const [stop] = planner.plan({ steps: [{ verb: 'delete', subject: 'web' }] }).effects;

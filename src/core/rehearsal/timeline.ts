@@ -82,10 +82,13 @@ export const isChanging = ({ operation }: Pick<TimedAction, 'operation'>): boole
 export const getEnd = ({ startMs, durationMs }: TimedAction): number => startMs + durationMs;
 
 /**
- * The same actions, where one without a past duration takes no time. Its timeout would dwarf the measured times: a stop of
- * one second would count as 100 s.
+ * The same actions, where one without a past duration takes `unmeasuredMs`. Its timeout would dwarf the measured times:
+ * a stop of one second would count as 100 s.
  */
-export function toMeasuredTimes(actions: readonly PlannedAction[]): readonly PlannedAction[] {
+export function toMeasuredTimes(
+  actions: readonly PlannedAction[],
+  unmeasuredMs = 0,
+): readonly PlannedAction[] {
   const timed: PlannedAction[] = [];
   let latestEndMs = 0;
   let transition = { plannedStartMs: 0, startMs: 0 };
@@ -96,7 +99,7 @@ export function toMeasuredTimes(actions: readonly PlannedAction[]): readonly Pla
 
     const inputs = action.after.flatMap(position => timed[position] ?? []);
     const startMs = inputs.reduce((latest, input) => Math.max(latest, getEnd(input)), transition.startMs);
-    const durationMs = action.isMeasured ? action.durationMs : 0;
+    const durationMs = action.isMeasured || !isChanging(action) ? action.durationMs : unmeasuredMs;
     timed.push({ ...action, startMs, durationMs });
     latestEndMs = Math.max(latestEndMs, startMs + durationMs);
   }

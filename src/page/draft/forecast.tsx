@@ -3,6 +3,7 @@
 import { type ReactNode, useState } from 'react';
 import type { Trial } from '../../core/api/inventory.ts';
 import { formatSpan } from '../../core/base/duration-text.ts';
+import { listNewStarts } from '../../core/rehearsal/effects.ts';
 import { formatLongest } from '../../core/rehearsal/forecast.ts';
 import {
   isChanging,
@@ -25,9 +26,7 @@ import type { DraftPlan } from './draft.tsx';
 import { listOtherWarnings } from './risks.tsx';
 
 export function Figures({ interruptions, effects, uncertainties }: Plan): ReactNode {
-  const starts = effects
-    .filter(({ kind, isDueAnyway }) => kind === 'Start' && !isDueAnyway)
-    .map(({ subject }) => subject);
+  const starts = listNewStarts(effects);
   const [longest, ...caveats] = formatLongest(interruptions)?.split(/[,;] /) ?? [];
   return (
     <section className="sheet figures" aria-label="Cost">

@@ -2,6 +2,7 @@
 
 import type { ReactNode } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
+import type { Forecast } from '../../core/rehearsal/forecast.ts';
 import { type Interruption, listInterruptions } from '../../core/rehearsal/interruptions.ts';
 import { getEnd, isChanging, type TimedAction, toMeasuredTimes } from '../../core/rehearsal/timeline.ts';
 import type { Plan } from '../../planning/plan.ts';
@@ -27,27 +28,41 @@ interface WaterfallProps {
   readonly onSelect?: ((resource: string) => void) | undefined;
 }
 
+/** The length in which an action is drawn if no action has a measured time. The chart then shows only their order. */
+const NOMINAL_MS = 1000;
+
+const hasMeasurement = (actions: readonly TimedAction[]): boolean =>
+  actions.some(action => isChanging(action) && action.isMeasured);
+
 /** The axis has the times of the last runs. An action that has never run is a mark on it. */
 export function PlanWaterfall({
   plan,
   onSelect,
 }: { readonly plan: Plan } & Pick<WaterfallProps, 'onSelect'>): ReactNode {
-  const actions = toMeasuredTimes(plan.actions);
+  const actions = toMeasuredTimes(plan.actions, hasMeasurement(plan.actions) ? 0 : NOMINAL_MS);
+  const findDrawn = (resource: string, matches: (planned: TimedAction) => boolean): TimedAction | undefined =>
+    actions[
+      plan.actions.findIndex(action => action.resource === resource && isChanging(action) && matches(action))
+    ];
+
   const planned = plan.interruptions.map((forecast): Downtime => {
-    const { resource, startMs, durationMs, measuredMs, isMeasured } = forecast;
-    const begin = plan.actions.findIndex(
-      action => action.resource === resource && action.startMs === startMs && isChanging(action),
-    );
-    const downtime = { resource, startMs: actions[begin]?.startMs ?? 0 };
-    if (durationMs === null) return { ...downtime, durationMs };
-    if (measuredMs === null) return { ...downtime, durationMs: 0, text: '?' };
+    const { resource, durationMs } = forecast;
+    const startMs = findDrawn(resource, action => action.startMs === forecast.startMs)?.startMs ?? 0;
+    if (durationMs === null) return { resource, startMs, durationMs };
+    const last = findDrawn(resource, action => getEnd(action) === forecast.startMs + durationMs);
     return {
-      ...downtime,
-      durationMs: measuredMs,
-      text: `${formatSpan(measuredMs)}${isMeasured ? '' : ' + ?'}`,
+      resource,
+      startMs,
+      durationMs: last ? getEnd(last) - startMs : 0,
+      text: formatMeasured(forecast),
     };
   });
   return <Waterfall actions={actions} planned={planned} onSelect={onSelect} />;
+}
+
+function formatMeasured({ measuredMs, isMeasured }: Forecast): string {
+  if (measuredMs === null) return '?';
+  return isMeasured ? formatSpan(measuredMs) : `${formatSpan(measuredMs)} + ?`;
 }
 
 export function Waterfall({ actions, planned, onSelect }: WaterfallProps): ReactNode {
@@ -56,15 +71,14 @@ export function Waterfall({ actions, planned, onSelect }: WaterfallProps): React
   const interruptions = new Map<string, Downtime>(
     (planned ?? listInterruptions(changing)).map(part => [part.resource, part]),
   );
-  const endMs = Math.max(0, ...changing.map(getEnd));
-  const step = chooseStep(endMs);
+  const step = chooseStep(Math.max(0, ...changing.map(getEnd)));
   return (
     <div className="waterfall">
       <div className="axis">
         <span />
         <span className="ticks">
           {TICKS.map(tick => (
-            <span key={tick}>{tick === 0 ? '0' : endMs > 0 && formatSpan(tick * step)}</span>
+            <span key={tick}>{tick === 0 ? '0' : hasMeasurement(changing) && formatSpan(tick * step)}</span>
           ))}
         </span>
         <span>away</span>
