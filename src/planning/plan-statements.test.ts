@@ -30,6 +30,7 @@ const WEB_NEEDS_DB = 'web must run with db (colocation constraint near), but db 
 for (const [verb, subject, stopped, reasons] of [
   ['restart', 'web', 'web', ['a restart of web was requested']],
   ['restart', 'unit', 'unit', ['a restart of unit was requested']],
+  ['restart', 'shop', 'unit', ['a restart of shop was requested']],
   ['restart', 'db', 'db', ['a restart of db was requested']],
   ['restart', 'db', 'web', [WEB_NEEDS_DB, 'a restart of db was requested']],
   ['stop', 'web', 'web', ['target-role of web is Stopped']],

@@ -73,6 +73,9 @@ function explainStoppedPrimitive(inquiry: Inquiry, resource: Resource): readonly
   const obstacles = listRelevantNodes(resource).flatMap(node =>
     explainObstacles(inquiry, { resource, node }),
   );
+  // The members of a restarted group stop for the same request, and not for each other.
+  const isRestarted = general.some(reason => reason.kind === 'target-role' && reason.request === 'restart');
+  if (isRestarted) return [...general, ...obstacles.filter(({ kind }) => kind !== 'colocation')];
   // An unmanaged resource could run beside its partner. That it cannot run on the other nodes is no reason.
   const isBesideThePoint = (reason: Reason): boolean =>
     !flags.managed &&

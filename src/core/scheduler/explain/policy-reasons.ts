@@ -69,18 +69,26 @@ function targetRoleReason(resource: Resource): Reason {
   let owner = resource;
   while (owner.parent !== undefined && !setsTargetRole(owner.status.xml)) owner = owner.parent;
   const setter = setsTargetRole(owner.status.xml) ? owner : resource;
-  const request = setter.status.xml.children
-    .filter(set => set.name === 'meta_attributes' && hasTargetRole(set))
-    .map(set => classifyId(idOf(set) ?? ''))
-    .find(kind => kind === 'restart' || kind === 'delete');
+  const request = findRequest(setter);
+  // The restart of a group also sets the role of each member.
+  let subject = setter;
+  while (request === 'restart' && subject.parent !== undefined && findRequest(subject.parent) === request)
+    subject = subject.parent;
   return {
     kind: 'target-role',
     resource: resource.id,
-    owner: getMetaOwnerId(setter),
+    owner: getMetaOwnerId(subject),
     ...(request && { request }),
     undo: [setMeta(setter, 'target-role', 'Started')],
   };
 }
+
+/** The command that has stopped the resource by a temporary set. */
+const findRequest = ({ status }: Resource): 'restart' | 'delete' | undefined =>
+  status.xml.children
+    .filter(set => set.name === 'meta_attributes' && hasTargetRole(set))
+    .map(set => classifyId(idOf(set) ?? ''))
+    .find(kind => kind === 'restart' || kind === 'delete');
 
 const hasTargetRole = (set: XmlElement): boolean =>
   set.children.some(child => child.name === 'nvpair' && attribute(child, 'name') === 'target-role');
