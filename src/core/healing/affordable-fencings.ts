@@ -3,16 +3,14 @@
 import { countVotesWithout } from '../health/quorum.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 
-/** The members that are absent, or must be fenced. */
+/** The members that are absent, are still joining, or must be fenced. */
 export const listLostMembers = ({ nodes }: ClusterStatus): readonly string[] =>
-  nodes.flatMap(({ kind, name, online, unclean, pending }) =>
-    kind !== 'cluster' || (online && !unclean && !pending) ? [] : name,
-  );
+  nodes
+    .filter(({ kind, online, unclean, pending }) => kind === 'cluster' && (!online || unclean || pending))
+    .map(({ name }) => name);
 
 export function continuesWithout(status: ClusterStatus, lost: readonly string[]): boolean {
-  const members = status.nodes.filter(({ kind }) => kind === 'cluster');
-  return (
-    members.some(({ name }) => !lost.includes(name)) &&
-    (status.options.noQuorumPolicy === 'ignore' || countVotesWithout(status, lost).isQuorate)
-  );
+  const hasSurvivor = status.nodes.some(({ kind, name }) => kind === 'cluster' && !lost.includes(name));
+  if (!hasSurvivor) return false;
+  return status.options.noQuorumPolicy === 'ignore' || countVotesWithout(status, lost).isQuorate;
 }

@@ -1,4 +1,8 @@
-/** Keeps the failures for which nodes are fenced. `status/fenced-failures.ts` has their effect. */
+/**
+ * The brake on fencing. Suppose a resource fails its start and its stop. The fencing deletes its failures, so the rebooted node would try
+ * again, and be fenced without end. So the DC notes each failure for which a node is fenced. After two such notes, or one for the stop of
+ * an attempt, the node is *braked*: the resource does not start there. `status/fenced-failures.ts` has that effect.
+ */
 
 import {
   type FencedFailure,
@@ -33,28 +37,46 @@ import { toInput } from './rehearse.ts';
 import { isFault, isWorking, listExecutedActions } from './services.ts';
 import { hasLostTicket } from './tickets.ts';
 
+/** The next notes: the earlier ones that are still in force, and one for each failure that this schedule answers with a fencing. */
 export function followFencedFailures(plan: Schedule): readonly FencedFailure[] {
   const { status } = plan;
-  let fenced = readHealingNotes(status.cib).fenced.filter(failure => isInForce(status, failure));
+  let fenced: readonly FencedFailure[] = readHealingNotes(status.cib).fenced.filter(failure =>
+    isInForce(status, failure),
+  );
+
   // A node of 0.4.0 does not delete such a note at a cleanup. So while one is present, no new note is written.
   if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return deferFencings(plan, fenced);
+
   for (const failed of [...status.failures, ...listStopsOnLostGuests(status)]) {
     // A guest is fenced by the restart of its machine or container.
     const isFenced = failed.node.unclean || (failed.node.kind === 'guest' && failed.node.remoteReset);
     const failure = isFenced ? describeFencedFailure(status, failed) : undefined;
-    if (failure === undefined) continue;
-    const earlier = fenced.filter(other => isSamePlace(other, failure));
-    const isKnown = listRecordsAt(status, failure).some(record =>
-      earlier.some(({ result }) => result === record.transitionKey),
-    );
-    if (isKnown || isBraked(earlier, failure.node)) continue;
-    // A fencing is noted when it is planned. A maintenance can then prevent it, and only one can end a boot.
-    const prevented = earlier.filter(other => isOfSameBoot(other, failure));
-    const done = earlier.filter(other => !prevented.includes(other));
-    fenced = fenced.filter(other => !prevented.includes(other));
-    fenced.push({ ...failure, isCounted: isBraked([...done, failure], failure.node) });
+    if (failure !== undefined) fenced = addFencedFailure(status, fenced, failure);
   }
   return deferFencings(plan, fenced);
+}
+
+type NewFailure = Omit<FencedFailure, 'isCounted'>;
+
+/** Adds the note for a planned fencing, so that each real fencing counts once. */
+function addFencedFailure(
+  status: ClusterStatus,
+  fenced: readonly FencedFailure[],
+  failure: NewFailure,
+): readonly FencedFailure[] {
+  const earlier = fenced.filter(other => isSamePlace(other, failure));
+
+  // A fencing deletes the operation history. So if the record of an earlier note is still there, this is the same fencing.
+  const isNoted = earlier.some(other => isRecorded(status, other));
+  if (isNoted || isBraked(earlier, failure.node)) return fenced;
+
+  // A fencing is noted when it is planned, and a maintenance can then prevent it. A note from the same boot proves that: it is replaced.
+  const prevented = earlier.filter(other => isOfSameBoot(other, failure));
+  const executed = earlier.filter(other => !prevented.includes(other));
+
+  // Only the fencing that engages the brake acts as a fail count. After a first one, the reboot may have cured the node.
+  const isCounted = isBraked([...executed, failure], failure.node);
+  return [...fenced.filter(other => !prevented.includes(other)), { ...failure, isCounted }];
 }
 
 /** The status lists no failure of a guest that has lost its connection between the failed stop and the fencing. */
@@ -79,61 +101,71 @@ const isOfSameBoot = (
 ): boolean => left.incarnation !== '' && isSameBoot(left.incarnation, right.incarnation);
 
 /**
+ * Sets `isDeferred` in each note. A deferred fencing does not take place yet, and its resource is blocked meanwhile.
+ *
  * A clone can have most members fenced at once. The others would lose the quorum and stop all services, or end themselves with the notes,
  * and all would begin again. So such a fencing waits for the return of a member that was fenced before it. That member may
  * never return, so neither a shutdown nor another site waits for it.
  */
 function deferFencings(plan: Schedule, fenced: readonly FencedFailure[]): readonly FencedFailure[] {
   if (fenced.length === 0) return fenced;
+
   const { status } = plan;
-  const members = status.nodes.filter(({ kind }) => kind === 'cluster');
-  const open = fenced.filter(
-    failure =>
-      members.some(({ name, online, shutdown }) => name === failure.node && online && !shutdown) &&
-      !holdsLostTicket(plan, failure.node) &&
-      isRecorded(status, failure),
-  );
-  const targets = new Set(open.map(({ node }) => node));
+  const deferrable = fenced.filter(failure => isDeferrable(plan, failure));
+  const targets = new Set(deferrable.map(({ node }) => node));
+
+  // Each target that is fenced now joins the lost members, and so counts against the quorum for the next target.
   const lost = listLostMembers(status).filter(name => !targets.has(name));
   for (const target of targets) {
     const isAffordable = continuesWithout(status, [...lost, target]);
-    const mayWait = !isAffordable && fenced.some(({ node }) => lost.includes(node));
-    if (
-      !mayWait ||
-      breaksOrder(
-        status,
-        fenced,
-        open.filter(({ node }) => node === target),
-      )
-    )
-      lost.push(target);
+    // A fenced member reboots. One that a person has stopped is no reason to wait.
+    const expectsReturn = fenced.some(({ node }) => lost.includes(node));
+    const ofTarget = deferrable.filter(({ node }) => node === target);
+    const waits = !isAffordable && expectsReturn && !breaksOrder(status, fenced, ofTarget);
+    if (!waits) lost.push(target);
   }
+
   return fenced.map(failure => {
-    const isDeferred = open.includes(failure) && !lost.includes(failure.node);
+    const isDeferred = deferrable.includes(failure) && !lost.includes(failure.node);
     return isDeferred === failure.isDeferred ? failure : { ...failure, isDeferred };
   });
 }
 
-/** The scheduler would unmount a file system under a blocked group, where it would have waited for the fencing. */
+/** Whether the fencing of a member is still to come, and neither its shutdown nor another site needs it. */
+function isDeferrable(plan: Schedule, failure: FencedFailure): boolean {
+  const { status } = plan;
+  const isStayingMember = status.nodes.some(
+    ({ kind, name, online, shutdown }) => kind === 'cluster' && name === failure.node && online && !shutdown,
+  );
+  return isStayingMember && !holdsLostTicket(plan, failure.node) && isRecorded(status, failure);
+}
+
+/**
+ * Whether the deferral of the fencings for `waiting` would stop a resource that their group is ordered after.
+ * The scheduler would unmount a file system under a blocked group, where it would have waited for the fencing.
+ */
 function breaksOrder(
   status: ClusterStatus,
   fenced: readonly FencedFailure[],
   waiting: readonly FencedFailure[],
 ): boolean {
-  const members = waiting
+  const groupMembers = waiting
     .flatMap(({ resource }) => findPlacedResource(status, resource) ?? [])
     .flatMap(resource =>
       resource.parent?.kind === 'group' ? listPrimitiveIds(status, getServiceId(resource)) : [],
     );
   const required = listTies(status)
-    .filter(({ kind, dependent }) => kind === 'order' && members.includes(getPrimitiveId(dependent)))
+    .filter(({ kind, dependent }) => kind === 'order' && groupMembers.includes(getPrimitiveId(dependent)))
     .map(tie => getPrimitiveId(tie.required))
-    .filter(id => !members.includes(id));
+    .filter(id => !groupMembers.includes(id));
+  // Without such an order, the further run of the scheduler is needless.
   if (required.length === 0) return false;
+
   const deferred = fenced.map(failure =>
     waiting.includes(failure) ? { ...failure, isDeferred: true } : failure,
   );
-  return listExecutedActions(schedule(toInput(status, withFencedFailures(status.cib, deferred)))).some(
+  const planWithDeferral = schedule(toInput(status, withFencedFailures(status.cib, deferred)));
+  return listExecutedActions(planWithDeferral).some(
     action =>
       ['stop', 'demote'].includes(action.operation) &&
       required.includes(stripInstanceNumber(toPlace(action).resource)),
@@ -143,16 +175,21 @@ function breaksOrder(
 const holdsLostTicket = (plan: Schedule, node: string): boolean =>
   plan.status.nodeByName.get(node)?.activeResources.some(resource => hasLostTicket(plan, resource)) === true;
 
+/** The note for a failure on a node that is to be fenced, unless the fencing has another cause or the resource lacks `self-heal`. */
 function describeFencedFailure(
   status: ClusterStatus,
   { resource: id, node, record }: FailedOperation,
-): Omit<FencedFailure, 'isCounted'> | undefined {
+): NewFailure | undefined {
   const resource = status.resourceById.get(id);
-  if (resource === undefined || !healsItself(resource) || !isFault(record) || isFailedProbe(record))
-    return undefined;
+  if (resource === undefined || !healsItself(resource)) return undefined;
+
+  // The node can have other failures, too. To count those would brake a resource that has caused no fencing.
+  if (!isFault(record) || isFailedProbe(record)) return undefined;
   const failure = { resource, node, record };
-  if (limitReaction(status, failure, findOnFail(status, resource, node, record)) !== 'fence')
-    return undefined;
+  const reaction = limitReaction(status, failure, findOnFail(status, resource, node, record));
+  if (reaction !== 'fence') return undefined;
+
+  // Two notes with one boot count as one fencing, so a note has the incarnation only if each fencing changes its boot.
   // The incarnation of a remote node is that of its connection. A node that needs unfencing can rejoin in the boot that was fenced.
   const hasBootId =
     node.kind === 'cluster' &&
@@ -173,21 +210,28 @@ function describeFencedFailure(
   };
 }
 
+/** Whether a note stays. */
 function isInForce(status: ClusterStatus, failure: FencedFailure): boolean {
   const instances = [...status.resourceById.values()].filter(
     resource => getPlaceId(resource) === failure.resource,
   );
   const failures = instances[0] === undefined ? [] : listFencedFailures(status, instances[0]);
+
   // The node was removed, or the resource has a new definition.
   if (!status.nodeByName.has(failure.node) || !failures.includes(failure)) return false;
+
   // The failure has expired while its fencing waited, so that fencing never takes place.
   if (failure.isDeferred && status.nodeByName.get(failure.node)?.online && !isRecorded(status, failure))
     return false;
+
+  // Good running on another node neither releases the brake, nor ends a fencing that waits.
   if (failure.isCounted || failure.isDeferred || isBraked(failures, failure.node)) return true;
-  // Two fencings a year apart are no loop.
-  const nodes = instances.filter(isWorking).flatMap(({ activeOn }) => activeOn);
-  return !nodes.some(({ name: node }) => {
+
+  // Two fencings a year apart are no loop, so a single one is dropped after an hour of good running.
+  const workingNodes = instances.filter(isWorking).flatMap(({ activeOn }) => activeOn);
+  const hasRunWell = workingNodes.some(({ name: node }) => {
     const startedAt = (findLastRecord(status, { resource: failure.resource, node })?.lastChange ?? 0) * 1000;
     return Math.max(startedAt, failure.time) + GOOD_RUNNING_MS <= status.now;
   });
+  return !hasRunWell;
 }

@@ -19,13 +19,18 @@ import {
 
 const UNASKED: Consent = { isRequested: false };
 
-const mayBeCleared = (plan: Schedule, failure: Failure, { isRequested }: Consent): boolean =>
-  !expiresByItself(failure) &&
-  !isBrakedAt(plan.status, failure) &&
-  (failure.isFatal || !failure.host.maintenance) &&
-  (isRequested || mayClearUnasked(plan, failure));
+function mayBeCleared(plan: Schedule, failure: Failure, { isRequested }: Consent): boolean {
+  // With a `failure-timeout`, a person has chosen the time of the next start.
+  if (expiresByItself(failure)) return false;
+  // Another start there could get the node fenced again.
+  if (isBrakedAt(plan.status, failure)) return false;
+  // A person works on that node. But a fatal failure bars the other nodes, too.
+  if (failure.host.maintenance && !failure.isFatal) return false;
 
-/** Those of the service itself. */
+  return isRequested || mayClearUnasked(plan, failure);
+}
+
+/** The clearings of the service's own failures, without those of its relatives. */
 function listClearings(
   plan: Schedule,
   service: Service,
@@ -34,12 +39,16 @@ function listClearings(
 ): readonly Clearing[] {
   return service.failures.flatMap((failure): readonly Clearing[] => {
     const place = { resource: failure.resource, node: failure.node };
-    if (!(failure.isBarring || failure.barsPromotion) || !mayBeCleared(plan, failure, request)) return [];
+    const isInTheWay = failure.isBarring || failure.barsPromotion;
+    if (!isInTheWay || !mayBeCleared(plan, failure, request)) return [];
     if (scope.kind !== 'node' || scope.node === failure.node) return [place];
+
+    // A fatal failure elsewhere bars the chosen node, too. Only its record is deleted, so its own node stays barred.
     return failure.isFatal ? [{ ...place, keepsCount: true }] : [];
   });
 }
 
+/** The old failures of the running services. They change the order of placement, so that a retry can displace such a service. */
 const listClearingsOfRunning = memoize((plan: Schedule): readonly Clearing[] =>
   listFailedServices(plan)
     .filter(service => listObstacles(service).length === 0 && service.primitives.some(isWorking))
@@ -47,7 +56,7 @@ const listClearingsOfRunning = memoize((plan: Schedule): readonly Clearing[] =>
     .flatMap(service => listClearings(plan, service, { kind: 'cluster' }, UNASKED)),
 );
 
-/** For the family, also the clearings of the relatives that are down. The scope `cluster` adds those of the running services. */
+/** The failures that an attempt clears. The scope `family` adds those of the relatives that are down, and `cluster` also those of the running services. */
 export function listAttemptClearings(
   plan: Schedule,
   service: Service,
@@ -56,16 +65,19 @@ export function listAttemptClearings(
 ): readonly Clearing[] {
   const { status } = plan;
   if (scope.kind === 'node' || scope.kind === 'service') return listClearings(plan, service, scope, request);
+
+  const isDownWithoutHold = (other: Service): boolean =>
+    listObstacles(other).length > 0 && findHold(status, other, listObstacles(other)) === undefined;
   const ofFamily = listFailedServices(plan)
     .filter(other => findFamily(status, other.id) === findFamily(status, service.id))
-    .filter(
-      other => listObstacles(other).length > 0 && findHold(status, other, listObstacles(other)) === undefined,
-    )
+    .filter(isDownWithoutHold)
     // A person may still be repairing a relative of the requested service.
     .flatMap(other => listClearings(plan, other, scope, other === service ? request : UNASKED));
   if (scope.kind === 'family') return ofFamily;
-  const further = listClearingsOfRunning(plan);
-  return ofFamily.length === 0 || further.length === 0 ? [] : [...ofFamily, ...further];
+
+  // Without the first list nothing would start. Without the second, this scope would repeat the rehearsal of `family`.
+  const ofRunning = listClearingsOfRunning(plan);
+  return ofFamily.length === 0 || ofRunning.length === 0 ? [] : [...ofFamily, ...ofRunning];
 }
 
 export const isLastChoice = (plan: Schedule, { kind }: Scope): boolean =>
@@ -75,33 +87,42 @@ const findFirstFailedNode = (obstacles: readonly Failure[]): string | undefined 
   obstacles.toSorted((left, right) => left.time - right.time)[0]?.node;
 
 /**
- * The nodes in turn: those after the node of the last attempt come first. A request follows a repair on an unknown node, and may be
- * the only attempt. So it leaves the choice to the scheduler, and takes a single node only if the rehearsal rules that out.
+ * The scopes of the next attempt, in the order in which they are rehearsed. The nodes take turns: those after the node of the last attempt
+ * come first. A request follows a repair on an unknown node, and may be the only attempt. So it leaves the choice to the scheduler, and takes
+ * a single node only if the rehearsal rules that out.
  */
 export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry): readonly Scope[] {
-  const { status } = plan;
-  const last = retry && formatScope(retry.scope);
-  const consent = retry ?? UNASKED;
-  const following = listFollowingAddresses(plan, service, consent);
-  // An address that runs elsewhere still keeps its group from the node where it has failed.
-  const ofAddresses = service.failures.filter(
-    ({ instances, isBarring }) => isBarring && following.includes(instances[0]),
-  );
-  const obstacles = [...listObstacles(service), ...ofAddresses].filter(failure =>
-    mayBeCleared(plan, failure, consent),
-  );
+  const { nodes } = plan.status;
+  const obstacles = listClearableObstacles(plan, service, retry ?? UNASKED);
+
+  const findIndex = (node: string | undefined): number => nodes.findIndex(({ name }) => name === node);
+  const lastTried = retry && formatScope(retry.scope);
+  const firstIndex = retry?.isRequested
+    ? findIndex(findFirstFailedNode(obstacles))
+    : findIndex(lastTried) + 1;
+  const nodesInTurn = [...nodes.slice(firstIndex), ...nodes.slice(0, firstIndex)];
+
+  // A fatal failure bars all nodes, so a node without a failure of its own is a choice, too.
   const isFatal = obstacles.some(failure => failure.isFatal);
-  const findIndex = (node: string | undefined): number => status.nodes.findIndex(({ name }) => name === node);
-  const next = retry?.isRequested ? findIndex(findFirstFailedNode(obstacles)) : findIndex(last) + 1;
-  const nodes = [...status.nodes.slice(next), ...status.nodes.slice(0, next)].filter(
+  const barredNodes = nodesInTurn.filter(
     node =>
       obstacles.some(({ host }) => host === node) ||
       (isFatal && node.online && !node.standby && node.kind !== 'guest'),
   );
+
   return [
     ...(retry?.isRequested ? [{ kind: 'service' } as const] : []),
-    ...nodes.map(({ name }): Scope => ({ kind: 'node', node: name })),
+    ...barredNodes.map(({ name }): Scope => ({ kind: 'node', node: name })),
     { kind: 'family' },
     { kind: 'cluster' },
   ];
+}
+
+function listClearableObstacles(plan: Schedule, service: Service, consent: Consent): readonly Failure[] {
+  // An address that runs elsewhere still keeps its group from the node where it has failed.
+  const following = listFollowingAddresses(plan, service, consent);
+  const ofAddresses = service.failures.filter(
+    ({ instances, isBarring }) => isBarring && following.includes(instances[0]),
+  );
+  return [...listObstacles(service), ...ofAddresses].filter(failure => mayBeCleared(plan, failure, consent));
 }

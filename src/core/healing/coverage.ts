@@ -21,28 +21,33 @@ import { needsTicket } from './tickets.ts';
 function isCovered(plan: Schedule, id: string): boolean {
   const resource = findPlacedResource(plan.status, id);
   if (resource?.agent === undefined) return false;
+
   // A person has decided for this resource.
   if (hasOwnSetting(plan.status, resource)) return true;
   // A start that hangs would delay the stop that the other site waits for.
   return isSafeToRetry(resource.agent) && !needsTicket(plan, resource);
 }
 
-/** Without `self-heal`, a failed promotion is repeated, too, and without a pause. */
+/** A failure that bars no node needs no setting. Without `self-heal`, a failed promotion is repeated, too, and without a pause. */
 export const mayClearUnasked = (plan: Schedule, failure: Failure): boolean =>
   !failure.isBarring || isCovered(plan, failure.resource);
 
-/** The hold for an attempt that would start resources at these places. */
+/** The hold for an attempt that would start resources at these places. It names the resources on which a person must set `self-heal`. */
 export function findMissingSetting(plan: Schedule, places: readonly Place[]): Objection | undefined {
-  const { status } = plan;
   const uncovered = places.map(place => place.resource).filter(id => !isCovered(plan, id));
-  const ids = uncovered.map(id => {
-    const resource = findPlacedResource(status, id);
-    if (resource === undefined) return id;
-    // A setting on the group would also cover its file system, and would not replace `self-heal=false` on a member.
-    const place = resource.parent?.kind === 'group' ? resource.id : getServiceId(resource);
-    return findSettingOwner(status, resource)?.id ?? place;
-  });
-  return ids.length === 0
-    ? undefined
-    : { kind: 'no-setting', resources: [...new Set(ids.map(stripInstanceNumber))] };
+  if (uncovered.length === 0) return undefined;
+
+  const ids = uncovered.map(id => stripInstanceNumber(chooseSettingOwner(plan, id)));
+  return { kind: 'no-setting', resources: [...new Set(ids)] };
+}
+
+function chooseSettingOwner({ status }: Schedule, id: string): string {
+  const resource = findPlacedResource(status, id);
+  if (resource === undefined) return id;
+
+  const owner = findSettingOwner(status, resource);
+  if (owner !== undefined) return owner.id;
+
+  // A setting on the group would also cover its file system.
+  return resource.parent?.kind === 'group' ? resource.id : getServiceId(resource);
 }

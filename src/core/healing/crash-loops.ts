@@ -11,6 +11,7 @@
  *    spare node may be worse.
  */
 
+import { withEntry } from '../base/map-edits.ts';
 import { type CrashLoop, readHealingNotes, withHealingNotes } from '../cib/healing-notes.ts';
 import type { Place } from '../cib/note-fields.ts';
 import { isTrue } from '../model/boolean.ts';
@@ -34,94 +35,106 @@ import { followSpares, listUntouchedNodes } from './spare-nodes.ts';
 /** A crash within this time after a start counts towards the move. */
 const EARLY_CRASH_MS = 60_000;
 const MAX_CRASHES = 3;
-/** Each can take an interval of the monitor. A single one may be chance. */
+/** The limit for a unit that ends at once. A single such end may be chance, but each further one can cost an interval of the monitor. */
 const MAX_SHORT_LIVES = 2;
 
+/** The next notes: they count the new crashes, and have the nodes that a service must avoid for its move. */
 export function followCrashLoops(plan: Schedule): readonly CrashLoop[] {
   const { status } = plan;
-  const known = readHealingNotes(status.cib).loops.flatMap(loop => dropClearedNodes(plan, loop) ?? []);
-  const loops = new Map(known.map(loop => [loop.resource, followSpares(plan, loop)]));
-  for (const { resource, node, call, isEarly, limit } of status.failures.flatMap(
-    failure => readCrash(status, failure) ?? [],
-  )) {
-    const old = loops.get(resource.id);
-    if (old?.node === node && old.call === call) continue;
-    const loop = {
-      resource: resource.id,
-      node,
-      call,
-      crashes: 0,
-      turns: [],
-      avoided: old?.avoided ?? [],
-      moved: old?.moved ?? [],
-      spares: [],
-      failedStarts: old?.failedStarts ?? [],
-    };
-    // A good run has ended the loop. The service does not return to the nodes that it has left, but each gets a new turn.
-    if (!isEarly) {
-      loops.set(resource.id, loop);
-      continue;
-    }
-    const turns = old?.turns ?? [];
-    if (limit === undefined) {
-      loops.set(resource.id, { ...loop, turns });
-      continue;
-    }
-    const counted = { ...loop, crashes: (old?.node === node ? old.crashes : 0) + 1, turns };
-    // A move that was ruled out is rehearsed again after as many failures.
-    const moved = counted.crashes % limit === 0 ? chooseMove(plan, resource, counted, loops) : undefined;
-    loops.set(resource.id, moved ?? counted);
-  }
+  const noted = readHealingNotes(status.cib).loops.flatMap(loop => dropClearedNodes(plan, loop) ?? []);
+  const loops = new Map(noted.map(loop => [loop.resource, followSpares(plan, loop)]));
+
+  const newCrashes = status.failures.flatMap(failure => readCrash(status, failure) ?? []);
+  for (const crash of newCrashes) loops.set(crash.resource.id, countCrash(plan, crash, loops));
+
   return [...loops.values()].filter(
     ({ crashes, turns, avoided, failedStarts }) =>
       crashes + turns.length + avoided.length + failedStarts.length > 0,
   );
 }
 
+/** The note of a resource after a crash. `loops` has the notes so far, by resource. */
+function countCrash(plan: Schedule, crash: Crash, loops: ReadonlyMap<string, CrashLoop>): CrashLoop {
+  const { resource, node, call, isEarly, limit } = crash;
+  const previous = loops.get(resource.id);
+
+  // Several scheduler runs can read one crash before its recovery begins.
+  if (previous?.node === node && previous.call === call) return previous;
+
+  const uncounted = {
+    resource: resource.id,
+    node,
+    call,
+    crashes: 0,
+    turns: [],
+    avoided: previous?.avoided ?? [],
+    moved: previous?.moved ?? [],
+    spares: [],
+    failedStarts: previous?.failedStarts ?? [],
+  };
+  // A good run has ended the loop. The service does not return to the nodes that it has left, but each gets a new turn.
+  if (!isEarly) return uncounted;
+
+  // An early crash that cannot move the service (invariant 5) ends the row of crashes, but gives no node a new turn.
+  const turns = previous?.turns ?? [];
+  if (limit === undefined) return { ...uncounted, turns };
+
+  const earlierCrashes = previous?.node === node ? previous.crashes : 0;
+  const counted = { ...uncounted, crashes: earlierCrashes + 1, turns };
+
+  // A move that was ruled out is rehearsed again after as many failures.
+  if (counted.crashes % limit !== 0) return counted;
+  return chooseMove(plan, resource, counted, loops) ?? counted;
+}
+
+/** A cleanup gives its nodes a new turn. The whole note ends with the resource, or with its `self-heal`. */
 function dropClearedNodes(plan: Schedule, loop: CrashLoop): CrashLoop | undefined {
   const { status } = plan;
   const resource = status.resourceById.get(loop.resource);
   if (resource === undefined || !healsItself(resource)) return undefined;
+
+  // The service may return to a node with a better connection (invariant 4).
+  const isBetterConnected = (node: string): boolean =>
+    resource.activeOn.some(({ name }) => isWorseConnected(plan, { resource: resource.id, node: name }, node));
   return {
     ...loop,
     crashes: hasFailureOn(status, resource, loop.node) ? loop.crashes : 0,
     turns: loop.turns.filter(node => hasFailureOn(status, resource, node)),
-    avoided: listAvoidedNodes(status, resource).filter(
-      node =>
-        !resource.activeOn.some(({ name }) =>
-          isWorseConnected(plan, { resource: resource.id, node: name }, node),
-        ),
-    ),
+    avoided: listAvoidedNodes(status, resource).filter(node => !isBetterConnected(node)),
   };
 }
 
 interface Crash {
   readonly resource: ResourceStatus;
   readonly node: string;
-  /** Of the start. */
+  /** The call id of the start. It identifies the run that has crashed. */
   readonly call: number;
   readonly isEarly: boolean;
   /** So many early crashes in a row move the service. Absent if this one does not count. */
   readonly limit: number | undefined;
 }
 
-/** A failed monitor whose recovery has not begun. */
+/** Reads a failure as a crash, if it is a failed recurring monitor of a movable resource whose recovery has not begun. */
 function readCrash(
   status: ClusterStatus,
   { resource: id, node, record }: FailedOperation,
 ): Crash | undefined {
   const resource = status.resourceById.get(id);
-  if (resource === undefined || !resource.flags.failed || record.interval === 0 || !isMovable(resource))
-    return undefined;
-  if (isInitScript(resource, record)) return undefined;
+  if (resource === undefined || !resource.flags.failed || record.interval === 0) return undefined;
+  if (!isMovable(resource) || isInitScript(resource, record)) return undefined;
+
+  // A later stop or start belongs to the recovery. And without a good start, the length of the run is unknown.
   const start = findLastRecord(status, { resource: id, node: node.name });
-  if (start?.operation !== 'start' || isPending(start) || isFailure(start) || start.call > record.call)
-    return undefined;
+  const isGoodStart = start?.operation === 'start' && !isPending(start) && !isFailure(start);
+  if (!isGoodStart || start.call > record.call) return undefined;
+
+  // The node has measured that the unit ended at once, however late the monitor was.
   const run = { resource, node: node.name, call: start.call };
-  // The node has measured that life, however late the monitor was.
   if (record.unitTrait === 'short-lived') return { ...run, isEarly: true, limit: MAX_SHORT_LIVES };
+
   // Both times are from the clock of that node.
   const lifeMs = ((record.lastChange ?? 0) - (start.lastChange ?? 0)) * 1000 - (start.executionTime ?? 0);
+  // Any other service moves only with its own setting (invariant 5).
   const limit = hasOwnSetting(status, resource) ? MAX_CRASHES : undefined;
   return { ...run, isEarly: lifeMs <= EARLY_CRASH_MS, limit };
 }
@@ -147,11 +160,15 @@ function chooseMove(
 ): CrashLoop | undefined {
   const { status } = plan;
   if (findClusterHold(status, resource.id) !== undefined) return undefined;
-  // A rehearsal shows no interruption of such a resource, although it loses its file system or its address.
+
+  // A rehearsal shows no interruption of an unmanaged resource, although it loses its file system or its address.
   if (hasRelative(status, resource.id, ({ flags }) => !flags.managed)) return undefined;
+
+  // The service moves on to a node that has not had its turn (invariant 2).
   const turns = [...new Set([...loop.turns, loop.node])];
   const onward = rehearseMove(plan, resource, { ...loop, turns, avoided: turns }, all);
   if (onward !== undefined || loop.node === turns[0]) return onward;
+
   // The fault of the first node may pass, while the spare nodes have never been able to run the service.
   return rehearseMove(plan, resource, { ...loop, turns, avoided: turns.slice(1) }, all);
 }
@@ -165,6 +182,7 @@ const hasRelative = (
     .flatMap(listPrimitives)
     .some(other => matches(other) && findFamily(status, other.id) === findFamily(status, id));
 
+/** Rehearses the schedule with the note `next`. Returns that note with the moved resources, or `undefined` if the move is useless or harmful. */
 function rehearseMove(
   plan: Schedule,
   resource: ResourceStatus,
@@ -172,48 +190,51 @@ function rehearseMove(
   all: ReadonlyMap<string, CrashLoop>,
 ): CrashLoop | undefined {
   const { status } = plan;
-  const cib = withHealingNotes(status.cib, { loops: [...new Map(all).set(resource.id, next).values()] });
-  const { interrupted, started, end } = rehearse(
-    plan,
-    cib,
-    other => other.flags.fenceDevice || isAccessory(status, other, resource),
-  );
-  const hasArrived =
-    end.resourceById
-      .get(resource.id)
-      ?.activeOn.some(
-        ({ name }) =>
-          !next.avoided.includes(name) &&
-          !isWorseConnected(plan, { resource: resource.id, node: name }, next.node),
-      ) === true;
-  // A later member of the group is stopped for each recovery, but may be unable to follow.
-  const isComplete = status.resources.every(
-    ({ id }) => countCopies(end, id) >= countCopies(status, id) + (id === getServiceId(resource) ? 1 : 0),
-  );
-  if (interrupted.length > 0 || !hasArrived || !isComplete) return undefined;
+  const cib = withHealingNotes(status.cib, { loops: [...withEntry(all, resource.id, next).values()] });
+
+  // Only fence devices, and the addresses and storage of the service, may be interrupted (invariant 1).
+  const mayMove = (other: ResourceStatus): boolean =>
+    other.flags.fenceDevice || isAccessory(status, other, resource);
+  const { interrupted, started, end } = rehearse(plan, cib, mayMove);
+  if (interrupted.length > 0) return undefined;
+
+  // The scheduler takes an avoided node if no other is left. A node with a worse connection is no gain either (invariants 3 and 4).
+  const isGoodTarget = (node: string): boolean =>
+    !next.avoided.includes(node) && !isWorseConnected(plan, { resource: resource.id, node }, next.node);
+  const targets = end.resourceById.get(resource.id)?.activeOn ?? [];
+  if (!targets.some(({ name }) => isGoodTarget(name))) return undefined;
+
+  // A later member of the group is stopped for each recovery, but may be unable to follow. So all that works now must work
+  // after the move, and the crashed resource, too.
+  const countExpected = (id: string): number =>
+    countCopies(status, id) + (id === getServiceId(resource) ? 1 : 0);
+  const isComplete = status.resources.every(({ id }) => countCopies(end, id) >= countExpected(id));
+  if (!isComplete) return undefined;
+
   if (!started.every(place => leavesAfterFailedStart(status, place))) return undefined;
   const moved = [...new Set(started.map(place => place.resource))];
   return { ...next, moved, spares: listUntouchedNodes(status, moved) };
 }
 
-/** Otherwise a broken target would keep the service down, although the node that it has left may be well again. */
+/** Whether a failed start moves the resource on. Otherwise a broken target would keep the service down, although the node that it has left may be well again. */
 function leavesAfterFailedStart(status: ClusterStatus, place: Place): boolean {
   const resource = findPlacedResource(status, place.resource);
   if (resource === undefined || !status.options.startFailureIsFatal || resource.migrationThreshold === 0)
     return false;
-  return (
-    readOnFail(status, resource, status.nodeByName.get(place.node), { name: 'start', interval: 0 }) ===
-    'restart'
-  );
+
+  const node = status.nodeByName.get(place.node);
+  return readOnFail(status, resource, node, { name: 'start', interval: 0 }) === 'restart';
 }
 
 /** An address or a storage in the group of the resource, or one that constraints tie to it, such as DRBD. */
 function isAccessory(status: ClusterStatus, other: ResourceStatus, resource: ResourceStatus): boolean {
   const kind = other.agent && classifyAgent(other.agent);
   if (kind !== 'address' && kind !== 'route' && kind !== 'storage') return false;
-  // Any backup or shell in such a file system fails its stop, and the node would be fenced.
+
+  // Without `force_unmount`, any backup or shell in the file system fails its stop, and the node would be fenced.
   const force = readParameters(status, other, other.activeOn[0]).get('force_unmount');
   if (force !== undefined && force !== 'safe' && !isTrue(force)) return false;
+
   if (other.parent?.kind === 'group') return getServiceId(other) === getServiceId(resource);
   return findFamily(status, other.id) === findFamily(status, resource.id);
 }

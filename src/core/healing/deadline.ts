@@ -34,6 +34,8 @@ function listTimes(retry: Retry, now: number): readonly number[] {
   // The result of a probe does not run the scheduler while a start of another service hangs. So the DC looks again, after twice the time.
   if (retry.state === 'probing')
     return [retry.at + Math.max(WAVE_MS, 2 * (now - retry.at)), retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS];
+
+  // `waves.ts` lets a further attempt begin at the first two times.
   if (retry.state === 'trying') return [retry.at + WAVE_MS, retry.at + MAX_PAUSE_MS, retry.due];
   if (getHoldKind(retry) === 'procedure') return [now + PROCEDURE_CHECK_MS];
   return awaitsAttempt(retry) || retry.state === 'recovered' ? [retry.due] : [];

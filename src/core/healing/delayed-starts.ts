@@ -19,7 +19,7 @@ import { listExecutedActions } from './services.ts';
 const runsOn = (node: NodeStatus | undefined, id: string): boolean =>
   node !== undefined && !node.unclean && node.activeResources.some(part => getPlaceId(part) === id);
 
-/** With an instance for each node, no further start can exceed `clone-max`. So only the first one counts then. */
+/** The number of copies up to which a start needs current probes. With an instance for each node, no further start can exceed `clone-max`, so only the first one counts. */
 function countGuardedCopies({ nodes }: ClusterStatus, resource: ResourceStatus): number {
   const { clone } = getTopResource(resource);
   return clone !== undefined && !resource.flags.unique && clone.max < nodes.length ? clone.max : 1;
@@ -33,17 +33,24 @@ const listUnstarted = ({ status }: Schedule, { places }: Trying): readonly strin
     return status.nodes.filter(node => runsOn(node, id)).length < countGuardedCopies(status, resource);
   });
 
+/** Whether a start of the attempt waits for a fencing, the quorum or a join. */
 function isDelayed(plan: Schedule, retry: Trying): boolean {
   const { nodes, quorate } = plan.status;
   const isFencing = listUnfencedNodes(plan.status).length > 0;
-  if (!isFencing && quorate && !nodes.some(({ pending }) => pending)) return false;
+  const isJoining = nodes.some(({ pending }) => pending);
+  if (!isFencing && quorate && !isJoining) return false;
+
   const unstarted = listUnstarted(plan, retry);
+  if (unstarted.length === 0) return false;
+
+  // A start that waits for a fencing is in the graph. One that waits for the quorum or a join is not.
   const hasStart = listExecutedActions(plan).some(
     ({ operation, resource }) => operation === 'start' && unstarted.includes(resource?.id ?? ''),
   );
-  return unstarted.length > 0 && (isFencing || !hasStart);
+  return isFencing || !hasStart;
 }
 
+/** Updates `probes` in the note: `outdated` during the delay, `repeated` until the new probes have ended, and then absent. */
 export function followDelay(plan: Schedule, retry: Trying): Trying {
   if (isDelayed(plan, retry)) return { ...retry, probes: 'outdated' };
   if (retry.probes === 'repeated' && listOutstanding(plan.status.cib, retry).length > 0)
@@ -56,6 +63,7 @@ export function repeatOutdatedProbes(cib: XmlElement, plan: Schedule): XmlElemen
   const { retries } = readHealingNotes(cib);
   const isDue = (retry: Retry): retry is Trying => hasDelayedStart(retry) && !isDelayed(plan, retry);
   if (!retries.some(isDue)) return cib;
+
   const repeat = (retry: Trying): Trying => {
     const unstarted = listUnstarted(plan, retry);
     const places = retry.places.map(place =>

@@ -27,16 +27,19 @@ import { blocksOnFailure } from '../status/history/fail-counts.ts';
 import { FIRST_PAUSE_MS, findPause } from './retry-states.ts';
 import { awaitsCleanStops, isStopNeeded } from './stop-needs.ts';
 
+/** The next notes on the failures that fence no node by themselves: those in an attempt, and those on a node that the brake bars. */
 export function followConfinedFailures(plan: Schedule): readonly ConfinedFailure[] {
   const { status } = plan;
   const entries = listEntries(status);
   const notes = entries.map(({ note }) => note);
+
   return entries.map(({ failure, note }) => {
+    // A repetition or a fencing that was decided stays so until its result.
     const { stop } = note;
     if (stop?.phase !== 'blocked') return note;
-    const phase = choosePhase(plan, failure, stop, {
-      isNeeded: isStopNeeded(plan, failure, { note, notes }),
-    });
+
+    const isNeeded = isStopNeeded(plan, failure, { note, notes });
+    const phase = choosePhase(plan, failure, stop, { isNeeded });
     return { ...note, stop: { ...stop, phase } };
   });
 }
@@ -49,7 +52,7 @@ const getPlace = ({ resource, node }: RecordedFailure): Place => ({
   node: node.name,
 });
 
-/** The newest one of each place. */
+/** The newest confined failure of each place. */
 function listConfinedFailures(status: ClusterStatus): readonly RecordedFailure[] {
   const failures = status.failures.flatMap(({ resource: id, node, record }) => {
     const resource = status.resourceById.get(id);
@@ -64,23 +67,25 @@ function describeFailure(status: ClusterStatus, failure: RecordedFailure): Confi
   const place = getPlace(failure);
   const result = failure.record.transitionMagic;
   if (!needsRepetition(status, failure)) return { ...place, result, stop: undefined };
-  const old = findConfinedFailure(cib, place);
-  // The clock may have been set back.
-  if (old?.stop !== undefined && old.result === result)
-    return { ...old, stop: { ...old.stop, at: Math.min(old.stop.at, now) } };
-  const attempted =
-    (old?.stop ?? findLateProbe(cib, place))?.attempted ??
-    listResources(findAttempt(cib, place)?.places ?? [place]);
-  return {
-    ...place,
-    result,
-    stop: { phase: 'blocked', failures: (old?.stop?.failures ?? 0) + 1, at: now, attempted },
-  };
+
+  // A failure that is already noted keeps its note. Its time is limited, because the clock may have been set back.
+  const previous = findConfinedFailure(cib, place);
+  if (previous?.stop !== undefined && previous.result === result)
+    return { ...previous, stop: { ...previous.stop, at: Math.min(previous.stop.at, now) } };
+
+  // The attempt ends before its stop does, so each note passes the resources of the attempt on to the next.
+  const inherited = (previous?.stop ?? findLateProbe(cib, place))?.attempted;
+  const attempted = inherited ?? listResources(findAttempt(cib, place)?.places ?? [place]);
+
+  // Each new failure blocks the resource, which so counts as active (invariant 1).
+  const failures = (previous?.stop?.failures ?? 0) + 1;
+  return { ...place, result, stop: { phase: 'blocked', failures, at: now, attempted } };
 }
 
 function needsRepetition(status: ClusterStatus, failure: RecordedFailure): boolean {
   const { resource, node, record } = failure;
   if (record.operation !== 'stop' || isStoppedAt(status, getPlace(failure))) return false;
+
   const onFail = findOnFail(status, resource, node, record);
   // `block` is the default without fencing. If a person has chosen it, no further operation runs.
   return (
@@ -89,6 +94,7 @@ function needsRepetition(status: ClusterStatus, failure: RecordedFailure): boole
   );
 }
 
+/** Decides on a blocked stop: it stays blocked, it is repeated now, or its node is fenced. */
 function choosePhase(
   plan: Schedule,
   failure: RecordedFailure,
@@ -98,16 +104,17 @@ function choosePhase(
   const { resource, node, record } = failure;
   const { status } = plan;
   assert(record.operation === 'stop', 'only a stop is repeated');
-  if (
-    isNeeded &&
-    findOnFail(status, resource, node, record) === 'fence' &&
-    !awaitsCleanStops(plan, failure)
-  ) {
-    // The cause of an older failure may be gone, such as the missing device of a route.
+
+  // Invariants 3 and 4.
+  const mayFence =
+    isNeeded && findOnFail(status, resource, node, record) === 'fence' && !awaitsCleanStops(plan, failure);
+  if (mayFence) {
+    // The cause of an older failure may be gone, such as the missing device of a route. So only a new failure gets the node fenced.
     const isOld = findConfinedFailure(status.cib, getPlace(failure))?.result === record.transitionMagic;
     return isOld ? 'repeating' : 'fencing';
   }
-  // Until a fencing is possible, the repetitions are all that the waiting work has.
+
+  // Until a fencing is possible, only a repetition can help the work that waits. So its pause does not grow (invariant 2).
   const pause = isNeeded ? FIRST_PAUSE_MS : findPause(stop.failures - 1);
   return stop.at + pause <= status.now ? 'repeating' : 'blocked';
 }
@@ -119,9 +126,8 @@ export function listNeededStops(plan: Schedule): readonly Place[] {
   const notes = entries.map(({ note }) => note);
   return entries.flatMap(({ failure, note }) => {
     if (note.stop === undefined || !status.options.fencingEnabled) return [];
-    return isStopNeeded(plan, failure, { note: { ...note, stop: { ...note.stop, phase: 'blocked' } }, notes })
-      ? note
-      : [];
+    const blocked: ConfinedFailure = { ...note, stop: { ...note.stop, phase: 'blocked' } };
+    return isStopNeeded(plan, failure, { note: blocked, notes }) ? note : [];
   });
 }
 

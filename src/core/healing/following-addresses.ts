@@ -19,13 +19,16 @@ export function listFollowingAddresses(
   { isRequested }: Consent,
 ): readonly ResourceStatus[] {
   if (service.top.kind !== 'group') return [];
+
+  // The default of `self-heal` moves no running address. That takes a setting for the failed member, or a request.
   const isDeclared = listObstacles(service).some(({ instances }) => hasOwnSetting(status, instances[0]));
   if (!isDeclared && !isRequested) return [];
+
   const addresses = service.primitives.filter(part => mayFollowAttempt(status, part) && isWorking(part));
   return isInUse(status, addresses) ? [] : addresses;
 }
 
-/** A rehearsal shows no interruption of an unmanaged resource, although it loses its address. */
+/** Whether another resource still needs these addresses. An unmanaged one counts, too: a rehearsal shows no interruption of it, although it loses its address. */
 function isInUse(status: ClusterStatus, addresses: readonly ResourceStatus[]): boolean {
   const dependents = traceDependents(listTies(status))(addresses.map(({ id }) => id));
   return [...dependents]
@@ -42,7 +45,7 @@ export const listLeftPlaces = (
     .filter(({ id }) => started.some(({ resource }) => resource === id))
     .flatMap(({ id, activeOn }) => activeOn.map(({ name }) => ({ resource: id, node: name })));
 
-/** The clients could not reach the address there. */
+/** Whether an address would move to a node that has lost a connection. The clients could not reach it there. */
 export const movesOutOfReach = (
   plan: Schedule,
   addresses: readonly ResourceStatus[],

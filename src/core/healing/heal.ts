@@ -1,5 +1,9 @@
 /**
- * `self-heal`, as a pure function of the CIB and the time. docs/internals/healing.md has the protocol, and the file of each rule. Invariants:
+ * `self-heal`, as a pure function of the CIB and the time. docs/internals/healing.md has the protocol, and the file of each rule.
+ *
+ * A *retry* is the note on the outage of a service. An *attempt* probes the nodes, and then clears failures, so that the scheduler starts the
+ * service again. A *rehearsal* executes the transitions of a changed CIB on paper. A *stand-in* is a copy that a person has started where
+ * the cluster cannot keep it. Invariants:
  *
  * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, delays a shutdown, hides a stand-in, and writes notes that the status reads.
  * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing but a following address, and has started only
@@ -58,55 +62,78 @@ interface Draft {
   readonly plan: Schedule;
 }
 
-/** The first half edits the scheduler's input. The second half decides on the next notes, and on the failures to clear. */
-export function heal(input: ScheduleInput): Healing {
-  const probing = { ...input, cib: requestProbes(input.cib) };
-  let draft: Draft = { input: probing, plan: schedule(probing) };
-  const followed = { confined: followConfinedFailures(draft.plan), loops: followCrashLoops(draft.plan) };
-  draft = applyStopsAndLoops(draft, followed);
-  draft = applyBrake(draft);
-  draft = holdShutdowns(draft);
-  draft = edit(draft, repeatOutdatedProbes(draft.input.cib, draft.plan));
-  const found = keepFoundCopies(draft.plan);
-  draft = edit(draft, clearOnPaper(draft.input.cib, found));
-  draft = spareStandIns(draft);
+type StopsAndLoops = Pick<HealingNotes, 'confined' | 'loops'>;
 
+/** Computes the schedule to execute, the next healing notes, and the failures that the DC must clear. */
+export function heal(input: ScheduleInput): Healing {
+  const { draft, stopsAndLoops, adoptions } = prepareSchedule(input);
   const { plan } = draft;
   const { cib } = draft.input;
-  const notes = { ...readHealingNotes(cib), ...followed };
-  // The retries stay until the CIB of the cluster has these clearings.
-  if (found.length > 0) return { plan, cib, notes, clearings: found, deadline: undefined };
+  const notes = { ...readHealingNotes(cib), ...stopsAndLoops };
+
+  // The schedule already assumes these clearings. The retries stay as they are until the CIB of the cluster has them, too.
+  if (adoptions.length > 0) return { plan, cib, notes, clearings: adoptions, deadline: undefined };
+
+  // Attempts and recoveries come first: the rehearsal for an old failure would delay them.
   const attempts = stepAttempts(plan, notes);
-  const old = clearOldFailures(plan, notes, { mayRehearse: !attempts.isDue && isIdle(plan) });
-  const spares = notes.loops.flatMap(loop => clearNeededSpares(plan, loop));
-  const next: HealingNotes = {
+  const oldFailures = clearOldFailures(plan, notes, { mayRehearse: !attempts.isDue && isIdle(plan) });
+  const spareClearings = notes.loops.flatMap(loop => clearNeededSpares(plan, loop));
+  const clearings = [...attempts.clearings, ...oldFailures.clearings, ...spareClearings];
+
+  const nextNotes: HealingNotes = {
     ...notes,
     retries: attempts.retries,
     deferredAt: attempts.deferredAt,
     lateProbes: followLateProbes(input.cib, attempts.retries),
-    kept: old.kept,
+    kept: oldFailures.kept,
     // An hour of good running also ends the count of the fencings.
     fenced: clearFencedCounts(notes.fenced, attempts.clearings).filter(
-      failure => !old.clearings.some(place => isSamePlace(place, failure)),
+      failure => !oldFailures.clearings.some(place => isSamePlace(place, failure)),
     ),
   };
-  const clearings = [...attempts.clearings, ...old.clearings, ...spares];
-  return { plan, cib, notes: next, clearings, deadline: findDeadline(plan, next, old.due) };
+  return { plan, cib, notes: nextNotes, clearings, deadline: findDeadline(plan, nextNotes, oldFailures.due) };
 }
 
-function edit(draft: Draft, cib: XmlElement): Draft {
+interface Preparation {
+  readonly draft: Draft;
+  /** The current notes of these two kinds. The input of the draft has them only if they change the schedule. */
+  readonly stopsAndLoops: StopsAndLoops;
+  /** The clearings that let a copy stay where a probe has found it. */
+  readonly adoptions: readonly Clearing[];
+}
+
+/** Edits the scheduler's input step by step (invariant 1). Each step reads the schedule that the previous one has left. */
+function prepareSchedule(input: ScheduleInput): Preparation {
+  const withProbes = { ...input, cib: requestProbes(input.cib) };
+  let draft: Draft = { input: withProbes, plan: schedule(withProbes) };
+
+  // These notes change the reaction to a failure: which stop is repeated, which service moves, and which node is fenced.
+  const stopsAndLoops = { confined: followConfinedFailures(draft.plan), loops: followCrashLoops(draft.plan) };
+  draft = applyStopsAndLoops(draft, stopsAndLoops);
+  draft = applyBrake(draft);
+  draft = holdShutdowns(draft);
+
+  // A person may have started a service by hand. These steps find that copy, and keep the scheduler from stopping it.
+  draft = reschedule(draft, repeatOutdatedProbes(draft.input.cib, draft.plan));
+  const adoptions = keepFoundCopies(draft.plan);
+  draft = reschedule(draft, clearOnPaper(draft.input.cib, adoptions));
+  draft = protectStandIns(draft);
+
+  return { draft, stopsAndLoops, adoptions };
+}
+
+/** Runs the scheduler on an edited CIB. A step without an edit returns the same object, and costs no run (invariant 5). */
+function reschedule(draft: Draft, cib: XmlElement): Draft {
   if (cib === draft.input.cib) return draft;
   const input = { ...draft.input, cib, previousHistories: draft.plan.status.nodeHistories };
   return { input, plan: schedule(input) };
 }
 
-type StopsAndLoops = Pick<HealingNotes, 'confined' | 'loops'>;
-
-/** A mere count must not cost a recovery a second run of the scheduler. */
-function applyStopsAndLoops(draft: Draft, followed: StopsAndLoops): Draft {
+/** A note in which only a count has changed must not cost a recovery a second run of the scheduler. */
+function applyStopsAndLoops(draft: Draft, notes: StopsAndLoops): Draft {
   const { cib } = draft.input;
-  const hasEffect = digestEffects(followed) !== digestEffects(readHealingNotes(cib));
-  return hasEffect ? edit(draft, withHealingNotes(cib, followed)) : draft;
+  const hasEffect = digestEffects(notes) !== digestEffects(readHealingNotes(cib));
+  return hasEffect ? reschedule(draft, withHealingNotes(cib, notes)) : draft;
 }
 
 /** The parts of these notes that change the schedule. */
@@ -117,15 +144,18 @@ const digestEffects = ({ confined, loops }: StopsAndLoops): string =>
   ].join();
 
 const applyBrake = (draft: Draft): Draft =>
-  edit(draft, withFencedFailures(draft.input.cib, followFencedFailures(draft.plan)));
+  reschedule(draft, withFencedFailures(draft.input.cib, followFencedFailures(draft.plan)));
 
 function holdShutdowns(draft: Draft): Draft {
   const { status } = draft.plan;
-  return findShutdownHold(status) === undefined ? draft : edit(draft, hideShutdowns(draft.input.cib, status));
+  if (findShutdownHold(status) === undefined) return draft;
+  return reschedule(draft, hideShutdowns(draft.input.cib, status));
 }
 
-function spareStandIns(draft: Draft): Draft {
-  const hidden = edit(draft, hideStandIns(draft.input.cib, draft.plan));
+function protectStandIns(draft: Draft): Draft {
+  const hidden = reschedule(draft, hideStandIns(draft.input.cib, draft.plan));
+
+  // A hidden copy counts as stopped, so a start elsewhere would run the resource twice (invariant 4).
   return startsBesideStandIn(hidden.plan, listStandIns(draft.plan)) ? draft : hidden;
 }
 
@@ -135,13 +165,18 @@ interface AttemptStep extends Pick<HealingNotes, 'retries' | 'deferredAt'> {
   readonly isDue: boolean;
 }
 
+/** Advances each retry by one step, and returns the failures that the attempts clear now. */
 function stepAttempts(plan: Schedule, notes: HealingNotes): AttemptStep {
   const reviewed = new Map(notes.retries.map(retry => [retry.id, reviewRequest(plan, retry)]));
   const outages = followOutages(plan, [...reviewed.values()]);
+
+  // A rehearsal would delay the actions of this schedule, so the due attempts wait a few seconds for them.
   const candidates = listCandidates(plan, outages);
   const isDue = candidates.length > 0;
   const deferredAt = isDue ? findDeferral(plan, outages, notes.deferredAt) : 0;
-  const { changed, clearings } = advanceAttempts(plan, deferredAt === 0 ? candidates : []);
+  const isDeferred = deferredAt !== 0;
+  const { changed, clearings } = advanceAttempts(plan, isDeferred ? [] : candidates);
+
   const retries = outages
     .map(retry => changed.find(({ id }) => id === retry.id) ?? retry)
     .map(retry => noteUnmetRequest(plan, reviewed.get(retry.id), retry));

@@ -8,9 +8,10 @@ import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import type { XmlElement } from '../xml/element.ts';
 
-/** The fenced host may not start its cluster at the boot. */
+/** The limit of that wait: the fenced host may not start its cluster at the boot. */
 const REBOOT_MS = 300_000;
 
+/** Whether all other members are shutting down, and a fencing would reboot this one. */
 export function isLastToStay({ nodes, options }: ClusterStatus, node: NodeStatus): boolean {
   if (node.kind !== 'cluster' || node.shutdown || options.fencingAction !== 'reboot') return false;
   const others = nodes.filter(other => other !== node && other.kind === 'cluster' && other.online);
@@ -26,6 +27,7 @@ export function findShutdownHold({ cib, nodeByName, now }: ClusterStatus): numbe
   return awaited && awaited.time + REBOOT_MS;
 }
 
+/** The scheduler's input without the shutdown requests of the members. */
 export const hideShutdowns = (cib: XmlElement, { nodes }: ClusterStatus): XmlElement =>
   nodes
     .filter(({ kind, online, shutdown }) => kind === 'cluster' && online && shutdown)

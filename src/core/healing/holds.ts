@@ -14,7 +14,7 @@ import { attribute } from '../xml/element.ts';
 import { findMissingSetting, mayClearUnasked } from './coverage.ts';
 import { type Failure, findFamily, isActiveAt, listObstacles, type Service } from './services.ts';
 
-/** The lasting reasons come first, because they need a command. The step would clear `failures`. */
+/** Why `failures` must not be cleared now, if there is a reason. The lasting reasons come first, because they need a command. */
 export const findHold = (
   status: ClusterStatus,
   service: Service,
@@ -30,7 +30,7 @@ export interface Consent {
   readonly isRequested: boolean;
 }
 
-/** The rehearsal also checks the settings of the resources that would start after the failed ones. */
+/** `findHold` for an attempt, which also needs the setting for a failed resource. Its rehearsal checks the resources that would start after that one. */
 export function findAttemptHold(
   plan: Schedule,
   service: Service,
@@ -38,9 +38,10 @@ export function findAttemptHold(
 ): Hold | undefined {
   const obstacles = listObstacles(service);
   const hold = findHold(plan.status, service, obstacles);
-  if (hold !== undefined || isRequested || obstacles.some(failure => mayClearUnasked(plan, failure)))
-    return hold;
-  return findMissingSetting(plan, obstacles);
+  if (hold !== undefined) return hold;
+
+  const isAllowed = isRequested || obstacles.some(failure => mayClearUnasked(plan, failure));
+  return isAllowed ? undefined : findMissingSetting(plan, obstacles);
 }
 
 export const isBrakedAt = (status: ClusterStatus, { instances, node }: Failure): boolean =>
@@ -59,23 +60,29 @@ function findBrake(
 
 const FINAL_REACTIONS: readonly OnFail[] = ['block', 'stop', 'standby', 'fence'];
 
+/** The hold for a failed stop, or for a failure whose `on-fail` asks for no restart. */
 function judgeFailure(status: ClusterStatus, failure: Failure): Hold | undefined {
   const { instances, host, record } = failure;
   if (record === undefined || isFailedProbe(record)) return undefined;
+
   if (record.operation === 'stop') {
-    const note = findConfinedFailure(status.cib, failure);
     // A repetition has succeeded.
+    const note = findConfinedFailure(status.cib, failure);
     if (note !== undefined && !isActiveAt(failure)) return undefined;
-    // No stop is repeated meanwhile.
-    if (note?.stop !== undefined && instances.some(({ flags }) => flags.maintenance))
-      return { kind: 'maintenance' };
-    return { kind: 'failed-stop', node: host.name, isRepeated: note?.stop !== undefined };
+
+    // No stop is repeated during a maintenance, so the status must not promise that.
+    const isRepeated = note?.stop !== undefined;
+    if (isRepeated && instances.some(({ flags }) => flags.maintenance)) return { kind: 'maintenance' };
+
+    // The resource may still run there.
+    return { kind: 'failed-stop', node: host.name, isRepeated };
   }
+
   const onFail = findOnFail(status, instances[0], host, record);
   return FINAL_REACTIONS.includes(onFail) ? { kind: 'on-fail', reaction: onFail } : undefined;
 }
 
-/** `reconnect_interval` is such a timeout, too. */
+/** Whether the resource has a `failure-timeout`. The `reconnect_interval` of a remote node is such a timeout, too. */
 export const expiresByItself = ({ instances }: Failure): boolean => instances[0].failureTimeout > 0;
 
 function judgeSettings({ primitives }: Service, failures: readonly Failure[]): Hold | undefined {
@@ -90,13 +97,17 @@ function judgeSettings({ primitives }: Service, failures: readonly Failure[]): H
 export const listUnfencedNodes = ({ nodes, options }: ClusterStatus): readonly NodeStatus[] =>
   nodes.filter(node => node.unclean && node.kind !== 'guest' && options.fencingEnabled);
 
+/** Why healing must leave the family of `id` alone, apart from its failures and settings. */
 export function findClusterHold(status: ClusterStatus, id: string): Hold | undefined {
   const { cib, quorate, now } = status;
   if (!quorate) return { kind: 'no-quorum' };
+
   const unclean = listUnfencedNodes(status);
   if (unclean.length > 0) return { kind: 'fencing', nodeList: formatList(unclean.map(({ name }) => name)) };
+
   const outdated = attribute(cib, OUTDATED_PEERS);
   if (outdated !== undefined) return { kind: 'outdated-peer', nodeList: outdated };
+
   const procedure = listProcedures(cib, now).find(
     record =>
       record.state === 'running' &&

@@ -14,7 +14,7 @@ interface LostConnection {
   readonly value: number;
 }
 
-/** By node, and then by family. */
+/** The lost connections by node, and then by family. */
 const indexLostConnections = memoize(
   ({ status, cluster }: Schedule) =>
     new Map(
@@ -32,6 +32,7 @@ const indexLostConnections = memoize(
 export const listLostConnections = (plan: Schedule, { resource, node }: Place): readonly LostConnection[] =>
   indexLostConnections(plan).get(node)?.get(findFamily(plan.status, resource)) ?? [];
 
+/** Whether `otherNode` has a better value for a connection that this place has lost. */
 export const isWorseConnected = (plan: Schedule, place: Place, otherNode: string): boolean =>
   listLostConnections(plan, place).some(
     ({ name, value }) => value < Number(plan.status.nodeByName.get(otherNode)?.attributes.get(name)),

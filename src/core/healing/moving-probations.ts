@@ -21,24 +21,31 @@ const listPlaces = (plan: Schedule, operations: readonly string[]): readonly Pla
       return resource === undefined ? [] : { resource: getDisplayId(resource), node };
     });
 
-/** The move is noted with its plan: the next crash can come before the next transition. */
+/** Gives the probation of a moving instance its new node. The move is noted with its plan: the next crash can come before the next transition. */
 export function moveProbations(plan: Schedule, probations: readonly Probation[]): readonly Probation[] {
+  // Only the probation of an unpromoted instance has a node. Any other one follows its resource anyway.
   if (probations.every(({ node }) => node === '')) return probations;
+
   const starts = listPlaces(plan, ['start', 'migrate_from']);
   const started = new Set(starts.map(formatPlace));
   const stopped = new Set(listPlaces(plan, ['stop']).map(formatPlace));
-  const newPlaces = new Set(
+
+  // A restart is no arrival, and a place has at most one probation.
+  const arrivals = new Set(
     starts.filter(
       place => !stopped.has(formatPlace(place)) && !probations.some(other => isSamePlace(other, place)),
     ),
   );
+
   return probations.map(probation => {
     const place = formatPlace(probation);
     if (probation.node === '' || started.has(place)) return probation;
+
     const isLeaving = stopped.has(place) || listCopiesOn(plan.status, probation).length === 0;
-    const target = [...newPlaces].find(({ resource }) => resource === probation.resource);
+    const target = [...arrivals].find(({ resource }) => resource === probation.resource);
     if (!isLeaving || target === undefined) return probation;
-    newPlaces.delete(target);
+
+    arrivals.delete(target);
     return { ...probation, node: target.node };
   });
 }

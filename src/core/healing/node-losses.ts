@@ -30,7 +30,7 @@ import type { ClusterStatus } from '../status/cluster-status.ts';
 import { getServiceId } from '../status/healing-settings.ts';
 import { hasFailures } from '../status/history/fail-counts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
-import { withAttribute } from '../xml/element.ts';
+import { withAttribute, type XmlElement } from '../xml/element.ts';
 import { rehearseOutage } from './attempts.ts';
 import { followOutages } from './pauses.ts';
 import { toInput } from './rehearse.ts';
@@ -46,7 +46,7 @@ function omitAcceptedRetries(status: ClusterStatus, { retried = [], ...loss }: N
   return open.length === 0 ? loss : { ...loss, retried: open };
 }
 
-/** Also for the instances whose start is due. */
+/** The status after the first monitors of the clones that report an attribute, also of the instances whose start is due. `null` if they would change nothing. */
 const findWarmStatus = memoize((status: ClusterStatus): ClusterStatus | null => {
   if (listReportingClones(status).length === 0) return null;
   return assumeFirstMonitors(settle(toInput(status, status.cib)).status) ?? null;
@@ -55,10 +55,11 @@ const findWarmStatus = memoize((status: ClusterStatus): ClusterStatus | null => 
 function judgeLoss(status: ClusterStatus, nodes: readonly string[]): NodeLoss {
   const { loss, exposed } = rehearseLoss(status, nodes);
   if (exposed.length === 0) return loss;
-  const warm = findWarmStatus(status);
-  return warm !== null && rehearseLoss(warm, nodes).exposed.length === 0
-    ? { ...loss, isTemporary: true }
-    : loss;
+
+  // A replica that has just started gets its promotion score only with its first monitor.
+  const warmStatus = findWarmStatus(status);
+  const isTemporary = warmStatus !== null && rehearseLoss(warmStatus, nodes).exposed.length === 0;
+  return isTemporary ? { ...loss, isTemporary } : loss;
 }
 
 /** Simulates the failure of each online cluster node and remote node, or of each pair of them at the same time. */
@@ -80,49 +81,48 @@ export function simulateNodeLosses(
 }
 
 interface RehearsedLoss {
-  /** For the page and the API. */
+  /** The summary for the page and the API. */
   readonly loss: NodeLoss;
+  /** The resources that would stay down. */
   readonly casualties: readonly Casualty[];
   /** The casualties that are meant to end with these nodes. */
   readonly pinned: readonly Casualty[];
-  /** The other ones that work now, unless their loss is accepted. */
+  /** The other casualties that work now, unless a person has accepted their loss. */
   readonly exposed: readonly Casualty[];
 }
 
-/** The simulation ends as soon as all resources run. */
+/** Simulates the failure of these nodes: first the ordinary recovery, and then the attempts of `self-heal`. */
 export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): RehearsedLoss {
   const findCasualties = memoize((status: ClusterStatus) => listCasualties(present, status, nodes));
-  const failed = assumeAgentAttributes(
-    present,
-    assumeFailingStarts(present, applyAssumptions(present, { lostNodes: nodes })),
-  );
-  // As the DC does once it has had quorum. Otherwise `no-quorum-policy=fence` acts like `stop`.
-  const cib = present.quorate ? withAttribute(failed, 'no-quorum-panic', '1') : failed;
-  const settled = settle(toInput(present, assumeRepeatedStops(cib)), {
+
+  // The simulation ends as soon as all resources run.
+  const settled = settle(toInput(present, assumeLoss(present, nodes)), {
     isSufficient: status => findCasualties(status).length === 0,
   });
-  const [first] = settled.transitions;
-  const obstacles = listObstacles(first);
-  const { status, retried: attempted } = tryLastResorts(present, settled, findCasualties);
-  const retried = [...new Set([...attempted, ...listReturnsToAvoidedNodes(present, status)])];
-  const casualties = findCasualties(status);
+  const [firstPlan] = settled.transitions;
+  const obstacles = listRecoveryObstacles(firstPlan);
+
+  const { status: future, retried: attempted } = tryLastResorts(present, settled, findCasualties);
+  const retried = [...new Set([...attempted, ...listReturnsToAvoidedNodes(present, future)])];
+
+  // A service that the configuration pins to the lost nodes is no problem, and neither is one that is already down.
+  const casualties = findCasualties(future);
   const services = casualties.filter(({ parts }) => parts.length > 0);
-  const pins = services.length === 0 ? new Set() : findPinnedParts(first.cluster, nodes);
-  const pinned = services.filter(({ parts }) => parts.every(part => pins.has(part)));
-  const { exposed, accepted } = separateAccepted(
-    present,
-    services.filter(({ workingParts }) => workingParts.some(part => !pins.has(part))),
-  );
+  const pinnedParts = services.length === 0 ? new Set() : findPinnedParts(firstPlan.cluster, nodes);
+  const pinned = services.filter(({ parts }) => parts.every(part => pinnedParts.has(part)));
+  const unpinned = services.filter(({ workingParts }) => workingParts.some(part => !pinnedParts.has(part)));
+  const { exposed, accepted } = separateAccepted(present, unpinned);
+
+  // A lost quorum or an impossible fencing keeps each service down, so it replaces the causes of the single services.
+  const explain = (): Pick<NodeLoss, 'causes' | 'unready'> =>
+    obstacles.length > 0
+      ? { causes: [...obstacles, ...describeVotes(present, nodes)] }
+      : explainExposed(present, settled, exposed, nodes);
   const primaries = exposed.flatMap(({ id, isPrimary }) => (isPrimary ? id : []));
   const loss = {
     nodes,
     inactive: casualties.flatMap(({ id, isPrimary }) => (isPrimary ? [] : id)),
-    ...(exposed.length > 0 && {
-      exposed: exposed.map(nameCasualty),
-      ...(obstacles.length > 0
-        ? { causes: [...obstacles, ...describeVotes(present, nodes)] }
-        : explainExposed(present, settled, exposed, nodes)),
-    }),
+    ...(exposed.length > 0 && { exposed: exposed.map(nameCasualty), ...explain() }),
     ...(primaries.length > 0 && { primaries }),
     ...(accepted.length > 0 && { accepted }),
     ...(obstacles.length > 0 && { obstacles }),
@@ -131,6 +131,18 @@ export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): 
   return { loss, casualties, pinned, exposed };
 }
 
+/** The CIB right after the failure of these nodes, with what the agents and the DC would add to it. */
+function assumeLoss(present: ClusterStatus, nodes: readonly string[]): XmlElement {
+  let cib = applyAssumptions(present, { lostNodes: nodes });
+  cib = assumeFailingStarts(present, cib);
+  cib = assumeAgentAttributes(present, cib);
+
+  // The DC sets this once it has had quorum. Otherwise `no-quorum-policy=fence` acts like `stop`.
+  if (present.quorate) cib = withAttribute(cib, 'no-quorum-panic', '1');
+  return assumeRepeatedStops(cib);
+}
+
+/** `unready` has the services whose spare nodes are not ready to run them. `causes` explains one service. */
 function explainExposed(
   present: ClusterStatus,
   settled: SettledCluster,
@@ -144,14 +156,14 @@ function explainExposed(
   const unready = explained.flatMap(({ casualty, reason }) =>
     reason === '' ? [] : { name: nameCasualty(casualty), reason },
   );
-  const other = explained.find(({ reason }) => reason === '')?.casualty;
-  return {
-    causes:
-      other === undefined
-        ? unready.slice(0, 1).map(({ reason }) => reason)
-        : explainCasualty(settled.scheduleEnd(), other, nodes),
-    ...(unready.length > 0 && { unready }),
-  };
+
+  // The schedule explains the first service that has no such reason. If all have one, the first reason is the cause.
+  const unexplained = explained.find(({ reason }) => reason === '')?.casualty;
+  const causes =
+    unexplained === undefined
+      ? unready.slice(0, 1).map(({ reason }) => reason)
+      : explainCasualty(settled.scheduleEnd(), unexplained, nodes);
+  return { causes, ...(unready.length > 0 && { unready }) };
 }
 
 function separateAccepted(status: ClusterStatus, casualties: readonly Casualty[]) {
@@ -172,43 +184,56 @@ const listReturnsToAvoidedNodes = (present: ClusterStatus, future: ClusterStatus
     return part?.activeOn.some(({ name }) => avoided.includes(name)) ? getServiceId(part) : [];
   });
 
-/** The attempts are taken to succeed, but only those for services that work now. */
+/**
+ * Rehearses the attempts of `self-heal` after the recovery, and takes them to succeed. Returns the status after them, and the services
+ * that have needed one.
+ */
 function tryLastResorts(
   present: ClusterStatus,
   settled: SettledCluster,
   findCasualties: (status: ClusterStatus) => readonly Casualty[],
 ): { readonly status: ClusterStatus; readonly retried: readonly string[] } {
-  const retried: string[] = [];
+  // Without a failure no attempt has anything to clear, so no further schedule is computed.
   if (present.failures.length === 0 && !present.nodes.some(hasFailures))
-    return { status: settled.status, retried };
+    return { status: settled.status, retried: [] };
+
+  // The attempts for a service that is down now have not succeeded so far. A clone that lacks an instance has an outage, too, but it works.
+  const isClone = (id: string): boolean => present.resourceById.get(id)?.kind === 'clone';
+  const isWorkingClone = (id: string): boolean => isClone(id) && countCopies(present, id) > 0;
+  const alreadyDown = listOutages(present).flatMap(({ id }) => (isWorkingClone(id) ? [] : id));
+
   let plan = settled.scheduleEnd();
-  // A clone that lacks an instance has an outage, too, but it works.
-  const isWorkingClone = (id: string): boolean =>
-    present.resourceById.get(id)?.kind === 'clone' && countCopies(present, id) > 0;
-  const down = listOutages(present).flatMap(({ id }) => (isWorkingClone(id) ? [] : id));
-  // The return of one service can make that of another possible.
   const tried: string[] = [];
-  for (let count = -1; count < tried.length; ) {
-    count = tried.length;
+  const retried: string[] = [];
+
+  // The return of one service can make that of another possible. So the passes continue until one has no attempt.
+  let hasProgress = true;
+  while (hasProgress) {
+    hasProgress = false;
     for (const retry of followOutages(plan, [])) {
       const { id } = retry;
-      if (retry.state !== 'waiting' || down.includes(id) || tried.includes(id)) continue;
+      if (retry.state !== 'waiting' || alreadyDown.includes(id) || tried.includes(id)) continue;
       const end = rehearseOutage(plan, retry);
       if (end === undefined) continue;
-      tried.push(id);
+
       // A clone that survives the loss does not need the instance that the attempt adds.
+      const casualties = findCasualties(plan.status);
       const isNeeded =
-        findCasualties(plan.status).some(casualty => casualty.id === id) ||
-        findCasualties(end).length < findCasualties(plan.status).length;
-      if (isNeeded || present.resourceById.get(id)?.kind !== 'clone') retried.push(id);
+        casualties.some(casualty => casualty.id === id) || findCasualties(end).length < casualties.length;
+      if (isNeeded || !isClone(id)) retried.push(id);
+
+      tried.push(id);
+      hasProgress = true;
       plan = schedule(toInput(end, end.cib));
     }
   }
   return { status: plan.status, retried };
 }
 
-function listObstacles({ status, cluster }: Schedule): readonly string[] {
+/** Why the remaining nodes can recover nothing: they lack the quorum, or cannot fence a lost node. */
+function listRecoveryObstacles({ status, cluster }: Schedule): readonly string[] {
   if (!status.nodes.some(({ kind, online }) => kind === 'cluster' && online)) return [];
+
   const { noQuorumPolicy } = status.options;
   if (!status.quorate && noQuorumPolicy !== 'ignore')
     return [`the other nodes have no quorum (no-quorum-policy=${noQuorumPolicy})`];

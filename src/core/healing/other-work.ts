@@ -1,3 +1,5 @@
+/** A recovery comes first: a rehearsal occupies the scheduler's thread, so a due attempt waits briefly while the schedule has other work. */
+
 import { isAttempting, type Retry } from '../cib/retry-note.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { GraphAction } from '../transition/graph.ts';
@@ -9,17 +11,17 @@ export const MAX_DEFERRAL_MS = 5000;
 const isIdleAction = ({ kind, operation }: GraphAction): boolean =>
   kind === 'pseudo_event' || operation === 'monitor';
 
-/** A rehearsal would delay these actions. Those of a family with a running action wait anyway. */
+/** Whether the schedule has an action that a rehearsal would delay. The actions of a family with an attempt or a running action wait anyway. */
 function hasOtherWork(plan: Schedule, retries: readonly Retry[]): boolean {
   const { status } = plan;
   const running = [...status.resourceById.values()].filter(
     ({ pendingAction, pendingNode }) => pendingAction !== undefined && pendingNode?.online,
   );
-  const patient = new Set(
+  const waitingFamilies = new Set(
     [...retries.filter(isAttempting), ...running].map(({ id }) => findFamily(status, id)),
   );
   return listExecutedActions(plan).some(
-    action => !isIdleAction(action) && !patient.has(findFamily(status, action.resource?.id ?? '')),
+    action => !isIdleAction(action) && !waitingFamilies.has(findFamily(status, action.resource?.id ?? '')),
   );
 }
 

@@ -40,30 +40,35 @@ import {
 } from './services.ts';
 import { listYieldingNodes } from './yielding.ts';
 
+/** The next retries: the earlier ones in their current state, and a new one for each service that failures keep down. */
 export function followOutages(plan: Schedule, retries: readonly Retry[]): readonly Retry[] {
   const { now, options } = plan.status;
+
+  // With `stop-all-resources`, no service is meant to run.
   const down = options.stopAll
     ? []
     : listFailedServices(plan).filter(service => listObstacles(service).length > 0);
-  const services = new Map(down.map(service => [service.id, service]));
+  const downById = new Map(down.map(service => [service.id, service]));
+
+  // The note of a recovered service ends with its probation.
   const current = retries
     .map(retry => correctClock(retry, now))
     .map(retry => (retry.state === 'trying' ? followDelay(plan, retry) : retry))
     .filter(retry => isOpenRetry(retry) || retry.due > now);
-  const known = new Map(current.map(retry => [retry.id, retry]));
-  return [...new Set([...known.keys(), ...services.keys()])].flatMap(
-    id => followOutage(plan, id, services.get(id), known.get(id)) ?? [],
-  );
+  const retryById = new Map(current.map(retry => [retry.id, retry]));
+
+  const ids = new Set([...retryById.keys(), ...downById.keys()]);
+  return [...ids].flatMap(id => followOutage(plan, id, downById.get(id), retryById.get(id)) ?? []);
 }
 
-/** The clock was set back, or that of the previous DC was ahead. */
+/** Moves a retry from the future to the present: the clock was set back, or that of the previous DC was ahead. */
 function correctClock(retry: Retry, now: number): Retry {
   if (retry.at <= now) return retry;
   if (retry.state === 'probing') return { ...retry, at: now };
   return { ...retry, at: now, due: now + Math.min(retry.due - retry.at, MAX_PAUSE_MS) };
 }
 
-/** `service` is absent if no failure keeps it down. */
+/** The next retry of one service, or `undefined` if it needs none. `service` is absent if no failure keeps it down. */
 function followOutage(
   plan: Schedule,
   id: string,
@@ -71,34 +76,45 @@ function followOutage(
   retry: Retry | undefined,
 ): Retry | undefined {
   const { status } = plan;
+
+  // A hold ends the probes at once, and replaces the time of the next attempt.
   if (retry?.state === 'probing' || retry?.state === 'waiting') {
-    // A hold ends the probes at once, and replaces the time of the next attempt.
     const hold = service && findAttemptHold(plan, service, retry);
     if (hold !== undefined) return holdAttempts(retry, hold);
   }
+
+  // The attempt waits for its probes, but not for one that can never run.
   if (retry?.state === 'probing' && listOutstanding(status.cib, retry).length > 0)
     return dropImpossibleProbes(plan, retry);
-  // The ordinary recovery, or the attempt, has not ended.
+
+  // The ordinary recovery, or the attempt, has not ended, so its outcome is open. Other work may need the cancellation of a start.
   if (isBusy(plan, id))
     return retry?.state === 'trying' ? { ...retry, yieldsOn: listYieldingNodes(plan, retry) } : retry;
+
   if (retry !== undefined && isStillToStart(service, retry)) return retry;
   if (service === undefined) return retry && endOutage(status, retry);
+
+  // The service is down, and its family has no action left.
   const next =
     retry !== undefined && isOpenRetry(retry)
       ? continueOutage(status, service, retry)
       : describeOutage(status, service, retry);
   const hold = findAttemptHold(plan, service, next);
   if (hold !== undefined) return holdAttempts(next, hold);
-  return next.state === 'held' && (!isRefused(next) || next.isRequested) ? resumeAttempts(next) : next;
+
+  // The reason of an earlier hold is gone. But a refusal by rehearsals stays until the next rehearsal, or a request.
+  const isReleased = next.state === 'held' && (!isRefused(next) || next.isRequested);
+  return isReleased ? resumeAttempts(next) : next;
 }
 
-/** The old failures on the other nodes do not end the attempt. */
+/** Whether the start of an attempt waits for a fencing, the quorum or a join. The old failures on the other nodes do not end that attempt. */
 const isStillToStart = (service: Service | undefined, retry: Retry): boolean =>
   hasDelayedStart(retry) && (service === undefined || findLastFailure(service) <= retry.failedAt);
 
 function endOutage(status: ClusterStatus, retry: Retry): Recovered | undefined {
   if (retry.state === 'recovered') return retry;
-  // Otherwise a person has ended the outage, or stopped the service.
+
+  // Without a further copy from an attempt, a person has ended the outage, or stopped the service.
   const hasHealed = retry.state === 'trying' && countCopies(status, retry.id) > retry.copies;
   return hasHealed ? beginProbation(retry, status.now) : undefined;
 }
@@ -109,39 +125,53 @@ const isOfOtherInstance = (service: Service, { scope }: Recovered): boolean =>
   scope.kind === 'node' &&
   listObstacles(service).every(({ node }) => node !== scope.node);
 
-/** `earlier` has had a successful attempt. Without a failure since, the service has lost its node, or lacks further instances. */
+/** Begins an outage, or its next pause. `earlier` has had a successful attempt. */
 function describeOutage(
   { now }: ClusterStatus,
   service: Service,
   earlier: Recovered | Trying | undefined,
 ): Waiting {
-  const hasSucceeded = earlier !== undefined && findLastFailure(service) <= earlier.failedAt;
-  const isNew =
+  // Without a failure since that attempt, the service has lost its node, or lacks further instances.
+  const hasNoNewFailure = earlier !== undefined && findLastFailure(service) <= earlier.failedAt;
+
+  // A service that fails again during its probation continues the earlier outage, with its longer pauses.
+  const isNewOutage =
     earlier === undefined ||
-    (earlier.state === 'recovered' && (hasSucceeded || isOfOtherInstance(service, earlier)));
-  const attempts = isNew ? 0 : earlier.attempts;
+    (earlier.state === 'recovered' && (hasNoNewFailure || isOfOtherInstance(service, earlier)));
+  const attempts = isNewOutage ? 0 : earlier.attempts;
+
+  // A node whose failures are all older than the pause is a spare: it is tried at once.
   const obstacles = listObstacles(service).toSorted((left, right) => left.time - right.time);
-  const recent = hasSucceeded ? [] : obstacles.filter(({ time }) => time + findPause(attempts) > now);
-  const nodes = [...new Set(obstacles.map(({ node }) => node))];
+  const recent = hasNoNewFailure ? [] : obstacles.filter(({ time }) => time + findPause(attempts) > now);
+  const barredNodes = [...new Set(obstacles.map(({ node }) => node))];
+  const spares = barredNodes.filter(node => !recent.some(failure => failure.node === node));
+
   return beginOutage(earlier, {
     id: service.id,
-    since: isNew ? now : earlier.since,
+    since: isNewOutage ? now : earlier.since,
     attempts,
     at: now,
+    // The turns begin after the node of the last failure.
     scope: { kind: 'node', node: obstacles.at(-1)?.node ?? '' },
-    spares: nodes.filter(node => !recent.some(failure => failure.node === node)),
+    spares,
     // A request is for all instances of a clone.
     isRequested: earlier?.state === 'trying' && earlier.isRequested,
   });
 }
 
+/** The next state of an open retry whose service is still down, and has no action left. */
 function continueOutage(status: ClusterStatus, service: Service, retry: OpenRetry): OpenRetry {
+  // After a change, the refused rehearsals can have another result. So they do not wait for the longest pause.
   if (retry.state === 'held' && isRefused(retry) && retry.situation !== digestSituation(status))
     return { ...retry, due: Math.min(retry.due, retry.at + FIRST_PAUSE_MS) };
   if (retry.state !== 'trying') return retry;
+
   if (findLastFailure(service) > retry.failedAt) return failAttempt(retry, status.now);
+
+  // The attempt has started a part of the service, such as one instance of a clone.
   if (countCopies(status, retry.id) > retry.copies) return describeOutage(status, service, retry);
-  // The old failure is still in the CIB for a moment.
+
+  // The old failure is still in the CIB for a moment. If it outlasts a pause, the DC was lost before the clearing.
   return retry.due > status.now ? retry : resumeAttempts(retry);
 }
 
@@ -154,11 +184,6 @@ export const digestSituation = memoize(({ cib, nodes, tickets }: ClusterStatus):
       .map(part => `${getPlaceId(part)} ${part.role}`)
       .sort(),
   ]);
-  return md5Of(
-    JSON.stringify([
-      attribute(cib, 'epoch'),
-      placement,
-      tickets.map(({ granted, standby }) => granted && !standby),
-    ]),
-  );
+  const activeTickets = tickets.map(({ granted, standby }) => granted && !standby);
+  return md5Of(JSON.stringify([attribute(cib, 'epoch'), placement, activeTickets]));
 });

@@ -1,6 +1,9 @@
 /**
  * The probes before a retry: somebody may have started the service by hand. The failures stay meanwhile, so nothing starts, and the
  * status keeps the cause.
+ *
+ * A *place* is a resource on a node. An attempt notes the call id of the last operation at each of its places. The probe there is
+ * *outstanding* until that id changes.
  */
 
 import { type Clearing, type LateProbe, listResources, readHealingNotes } from '../cib/healing-notes.ts';
@@ -41,29 +44,36 @@ import {
   isWorking,
   listExecutedActions,
   listFailedServices,
+  type Service,
 } from './services.ts';
 import { listStandIns } from './yielding.ts';
 
+/** The call id of a place that needs no probe. No record has it. */
 const NO_CALL = -2;
 
-/** Each resource that the attempt would start or promote is probed on all nodes on which it does not run. */
+/** The places of an attempt. Each resource that it would start or promote is probed on all nodes on which it does not run. */
 export function listPlaces(status: ClusterStatus, started: readonly Place[]): readonly AttemptPlace[] {
-  return [...Map.groupBy(started, ({ resource }) => resource)].flatMap(([resource, targets]) =>
+  const targetsByResource = Map.groupBy(started, ({ resource }) => resource);
+  return [...targetsByResource].flatMap(([resource, targets]) =>
     status.nodes.flatMap(({ name: node, activeResources }) => {
-      if (
-        activeResources.some(part => getPlaceId(part) === resource) ||
-        isProbeHarmful(status, { resource, node })
-      )
-        return targets.some(target => target.node === node) ? { resource, node, call: NO_CALL } : [];
-      return { resource, node, call: findLastRecord(status, { resource, node })?.call ?? NO_CALL };
+      const place = { resource, node };
+      const isActive = activeResources.some(part => getPlaceId(part) === resource);
+      if (!isActive && !isProbeHarmful(status, place))
+        return { ...place, call: findLastRecord(status, place)?.call ?? NO_CALL };
+
+      // A target without a probe is listed, too, so that a failure there belongs to the attempt.
+      return targets.some(target => target.node === node) ? { ...place, call: NO_CALL } : [];
     }),
   );
 }
 
-/** No probe runs there. */
+/** The place that a following address leaves. No probe runs there. */
 export const toLeftPlace = (place: Place): AttemptPlace => ({ ...place, call: NO_CALL, isLeft: true });
 
-/** Each node may run a replica, so none can run twice. But only another probe can replace one that has failed. */
+/**
+ * The probe of an agent such as `redis` can record a copy as the primary. It is also needless: each node may run a replica, so none
+ * can run twice. But only another probe can replace one that has failed.
+ */
 function isProbeHarmful(status: ClusterStatus, place: Place): boolean {
   const resource = findPlacedResource(status, place.resource);
   if (resource?.agent === undefined || !probeElectsPrimary(resource.agent)) return false;
@@ -100,18 +110,26 @@ export const listOutstanding = (cib: XmlElement, { places }: Attempt): readonly 
  */
 export function requestProbes(cib: XmlElement): XmlElement {
   let input = cib;
-  const edit = ({ resource, node }: Place, change: (history: XmlElement) => XmlElement | undefined): void => {
+  const editHistory = (
+    { resource, node }: Place,
+    change: (history: XmlElement) => XmlElement | undefined,
+  ): void => {
     input = editNodeElements(input, node, {
       history: history => (idOf(history) === resource ? change(history) : history),
     });
   };
+  const dropHistory = (): undefined => undefined;
+
   for (const retry of listProbingAttempts(cib)) {
+    // After the last probe, the scheduler gets all results, also the found copies.
     const outstanding = listOutstanding(cib, retry);
-    for (const place of outstanding.length === 0 ? [] : retry.places) {
+    if (outstanding.length === 0) continue;
+
+    for (const place of retry.places) {
       const last = readLastRecord(cib, place);
-      if (outstanding.includes(place)) edit(place, markForProbe);
-      else if (place.call !== NO_CALL && last !== undefined && isDiscovery(last))
-        edit(place, () => undefined);
+      const hasFoundCopy = place.call !== NO_CALL && last !== undefined && isDiscovery(last);
+      if (outstanding.includes(place)) editHistory(place, markForProbe);
+      else if (hasFoundCopy) editHistory(place, dropHistory);
     }
   }
   return input;
@@ -126,12 +144,12 @@ export function deferRepeatedProbes({ graph, status: { cib } }: Schedule): Trans
   for (const retry of listProbingAttempts(cib)) {
     const outstanding = listOutstanding(cib, retry);
     const probed = retry.places.filter(place => place.call !== NO_CALL && !outstanding.includes(place));
-    const first = synapses.flatMap(({ inputs, actions }) =>
+    const readyProbes = synapses.flatMap(({ inputs, actions }) =>
       inputs.length > 0 ? [] : actions.filter(action => isProbeAt(outstanding, action)),
     );
     synapses = synapses.map(synapse =>
       synapse.actions.some(action => isProbeAt(probed, action))
-        ? { ...synapse, inputs: [...synapse.inputs, ...first.map(toInput)] }
+        ? { ...synapse, inputs: [...synapse.inputs, ...readyProbes.map(toInput)] }
         : synapse,
     );
   }
@@ -144,7 +162,10 @@ const isProbeAt = (places: readonly Place[], action: GraphAction): boolean =>
   isProbe(action) &&
   places.some(({ resource, node }) => resource === action.resource?.id && node === action.node?.name);
 
-/** There is none on a node that is offline or has `resource-discovery=never`, or of the connection to a stopped container. */
+/**
+ * Ends the wait for each probe that the schedule lacks, unless its node is joining. There is no probe on a node that is offline or
+ * has `resource-discovery=never`, or of the connection to a stopped container.
+ */
 export function dropImpossibleProbes<Own extends Attempt>(plan: Schedule, retry: Own): Own {
   const { cib, nodeByName } = plan.status;
   const planned = new Set(listExecutedActions(plan).filter(isProbe).map(toPlace).map(formatPlace));
@@ -158,57 +179,69 @@ export function dropImpossibleProbes<Own extends Attempt>(plan: Schedule, retry:
   };
 }
 
-/** `retries` are the next notes. The first failed stop ends an attempt, and must not turn that of another node into a reason for a fencing. */
+/**
+ * The probes that outlast their attempt. The first failed stop ends an attempt, and must not turn that of another node into a reason
+ * for a fencing. So such a probe, and the stop after it, still count as part of the attempt. `retries` are the next notes.
+ */
 export function followLateProbes(cib: XmlElement, retries: readonly Retry[]): readonly LateProbe[] {
-  const known = readHealingNotes(cib);
-  const running = new Set(retries.filter(isAttempting).map(({ id }) => id));
-  const ended = listProbingAttempts(cib)
-    .filter(({ id }) => !running.has(id))
+  const continuing = new Set(retries.filter(isAttempting).map(({ id }) => id));
+  const ofEndedAttempts = listProbingAttempts(cib)
+    .filter(({ id }) => !continuing.has(id))
     .flatMap(({ places }) => {
       const attempted = listResources(places);
       return places.map(place => ({ ...place, attempted }));
     });
-  const probes = new Map([...known.lateProbes, ...ended].map(probe => [formatPlace(probe), probe]));
-  return [...probes.values()].filter(probe => {
-    const last = readLastRecord(cib, probe);
-    if (last === undefined || probe.call === NO_CALL) return false;
-    if (isPending(last)) return last.operation === 'stop';
-    return last.call === probe.call || (followsLateProbe(probe, last) && isFault(last));
-  });
+
+  // A new note replaces an earlier one of the same place.
+  const { lateProbes } = readHealingNotes(cib);
+  const probes = new Map([...lateProbes, ...ofEndedAttempts].map(probe => [formatPlace(probe), probe]));
+  return [...probes.values()].filter(probe => isUnsettled(cib, probe));
 }
 
-/** A host has the address on another link, or runs the program outside of its unit. So the cluster cannot take that copy over. */
+/** Whether the probe is outstanding or has failed, or its stop is running or has failed. */
+function isUnsettled(cib: XmlElement, probe: LateProbe): boolean {
+  const last = readLastRecord(cib, probe);
+  if (last === undefined || probe.call === NO_CALL) return false;
+  if (isPending(last)) return last.operation === 'stop';
+  return last.call === probe.call || (followsLateProbe(probe, last) && isFault(last));
+}
+
+/** Whether a probe has reported a copy that the cluster cannot take over, such as the address on another link of its host. */
 export const hasMissedCopy = (status: ClusterStatus, { places }: Probing): boolean =>
   places.some(place => place.call !== NO_CALL && findLastRecord(status, place)?.unitTrait === 'run-by-hand');
 
-/** In the scheduler's input, a stand-in is such a copy, too. When its resource could start anywhere, it is visible again, or probed. */
+/**
+ * The scheduler's input, in which each stand-in is stopped. A *stand-in* is a copy that a person has started where the cluster cannot keep it,
+ * so the scheduler would stop it. When its resource could start anywhere, it is visible again, or probed.
+ */
 export function hideStandIns(input: XmlElement, plan: Schedule): XmlElement {
-  const hide = (history: XmlElement): XmlElement => {
-    const last = history.children.filter(record => idOf(record) === lastRecordId(idOf(history) ?? ''));
-    return withChildren(
-      history,
-      last.map(record =>
-        withAttributes(record, {
-          'op-status': EXECUTION.done,
-          'rc-code': OCF.notRunning,
-          'unit-trait': 'run-by-hand',
-        }),
-      ),
-    );
-  };
   return listStandIns(plan).reduce(
     (cib, { resource, node, needsProbe }) =>
       editNodeElements(cib, node, {
         history: history => {
           if (idOf(history) !== resource) return history;
-          return needsProbe ? markForProbe(hide(history)) : hide(history);
+          const hidden = hideCopy(history);
+          return needsProbe ? markForProbe(hidden) : hidden;
         },
       }),
     input,
   );
 }
 
-/** `plan` has these copies as stopped. The schedule that had them can lack a start just because of them. */
+/** Leaves only the last record, as "not running". Its trait keeps the attempts from starting a second copy: see `hasMissedCopy`. */
+function hideCopy(history: XmlElement): XmlElement {
+  const lastRecords = history.children.filter(record => idOf(record) === lastRecordId(idOf(history) ?? ''));
+  const result = { 'op-status': EXECUTION.done, 'rc-code': OCF.notRunning, 'unit-trait': 'run-by-hand' };
+  return withChildren(
+    history,
+    lastRecords.map(record => withAttributes(record, result)),
+  );
+}
+
+/**
+ * Whether `plan`, which has these copies as stopped, starts one of their resources without a new probe of the copy. The schedule with the
+ * visible copies can lack that start just because of them.
+ */
 export function startsBesideStandIn(plan: Schedule, standIns: readonly Place[]): boolean {
   if (standIns.length === 0) return false;
   const actions = listActions(plan.graph.synapses);
@@ -219,27 +252,37 @@ export function startsBesideStandIn(plan: Schedule, standIns: readonly Place[]):
   );
 }
 
-/** A copy that a probe has found stays, so the failures that bar its node are cleared. That must not interrupt another one. */
+/** The clearings that adopt the copies which probes have found. The scheduler would stop a copy on a barred node, so the failures that bar it are cleared. */
 export function keepFoundCopies(plan: Schedule): readonly Clearing[] {
-  const { status } = plan;
-  const { retries } = readHealingNotes(status.cib);
-  const isFound = (part: ResourceStatus, { name: node }: NodeStatus): boolean =>
-    isWorking(part) && endsWithDiscovery(status, { resource: getPlaceId(part), node });
+  const { retries } = readHealingNotes(plan.status.cib);
   const clearings = listFailedServices(plan).flatMap(service => {
+    // Without an outage, a probe clears no failure.
     const retry = retries.find(({ id }) => id === service.id);
-    if (retry === undefined) return [];
-    const isRequested = isOpenRetry(retry) && retry.isRequested;
-    const found = service.failures.flatMap(({ instances, host, isBarring, isFatal }) =>
-      instances.flatMap(part =>
-        part.activeOn.filter(node => (isFatal || (isBarring && node === host)) && isFound(part, node)),
-      ),
-    );
-    const own = [...new Set(found)].flatMap(({ name }) =>
-      listAttemptClearings(plan, service, { kind: 'node', node: name }, { isRequested }),
-    );
-    if (own.length === 0 || (isRequested && getHoldKind(retry) !== 'no-setting')) return own;
-    // The services after the copy would start, too.
-    return findMissingSetting(plan, rehearseAdoption(plan, own).started) === undefined ? own : [];
+    return retry === undefined ? [] : listAdoptionClearings(plan, service, retry);
   });
-  return clearings.length > 0 && rehearseAdoption(plan, clearings).interrupted.length === 0 ? clearings : [];
+  if (clearings.length === 0) return [];
+
+  // The copy does not stay at the cost of another service.
+  return rehearseAdoption(plan, clearings).interrupted.length === 0 ? clearings : [];
+}
+
+function listAdoptionClearings(plan: Schedule, service: Service, retry: Retry): readonly Clearing[] {
+  const isFound = (part: ResourceStatus, { name: node }: NodeStatus): boolean =>
+    isWorking(part) && endsWithDiscovery(plan.status, { resource: getPlaceId(part), node });
+  const barredNodesWithCopy = service.failures.flatMap(({ instances, host, isBarring, isFatal }) =>
+    instances.flatMap(part =>
+      part.activeOn.filter(node => (isFatal || (isBarring && node === host)) && isFound(part, node)),
+    ),
+  );
+
+  const isRequested = isOpenRetry(retry) && retry.isRequested;
+  const clearings = [...new Set(barredNodesWithCopy)].flatMap(({ name }) =>
+    listAttemptClearings(plan, service, { kind: 'node', node: name }, { isRequested }),
+  );
+  if (clearings.length === 0) return [];
+
+  // The services after the copy would start, too, and a person may be repairing their data. So they need a request or their setting.
+  if (isRequested && getHoldKind(retry) !== 'no-setting') return clearings;
+  const { started } = rehearseAdoption(plan, clearings);
+  return findMissingSetting(plan, started) === undefined ? clearings : [];
 }

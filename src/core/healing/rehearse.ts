@@ -31,7 +31,7 @@ export interface Rehearsal {
   readonly interrupted: readonly string[];
   /** The starts and promotions that would follow. */
   readonly started: readonly Place[];
-  /** If all actions succeed. */
+  /** The status at the end, if all actions succeed. */
   readonly end: ClusterStatus;
 }
 
@@ -42,7 +42,7 @@ export const toInput = ({ now, timeZone, nodeHistories }: ClusterStatus, cib: Xm
   previousHistories: nodeHistories,
 });
 
-/** Release 0.5.0 has noted a first fencing as a fail count. The brake still counts such a fencing. */
+/** A clearing ends the fail count that a note on a fencing stands for. Release 0.5.0 has noted a first fencing in that way. The brake still counts such a fencing. */
 export const clearFencedCounts = (
   fenced: readonly FencedFailure[],
   clearings: readonly Clearing[],
@@ -53,44 +53,57 @@ export const clearFencedCounts = (
       : failure,
   );
 
-export const clearOnPaper = (cib: XmlElement, clearings: readonly Clearing[]): XmlElement =>
-  clearings.reduce(
-    (edited, { resource, node, keepsCount }) =>
-      editNodeElements(edited, node, {
-        keepsAttribute: name =>
-          keepsCount || !['fail-count', 'last-failure'].some(kind => name.startsWith(`${kind}-${resource}#`)),
-        history: history => (idOf(history) === resource ? dropFailedRecords(history) : history),
-      }),
-    withFencedFailures(cib, clearFencedCounts(readHealingNotes(cib).fenced, clearings)),
-  );
+const isFailureAttribute = (name: string, resource: string): boolean =>
+  name.startsWith(`fail-count-${resource}#`) || name.startsWith(`last-failure-${resource}#`);
 
-/** An agent sets the promotion score of a replica only after its start. It is taken to get that of its peers. */
+/** The CIB as it would be after these clearings. */
+export function clearOnPaper(cib: XmlElement, clearings: readonly Clearing[]): XmlElement {
+  let edited = withFencedFailures(cib, clearFencedCounts(readHealingNotes(cib).fenced, clearings));
+  for (const { resource, node, keepsCount } of clearings) {
+    edited = editNodeElements(edited, node, {
+      keepsAttribute: name => keepsCount || !isFailureAttribute(name, resource),
+      history: history => (idOf(history) === resource ? dropFailedRecords(history) : history),
+    });
+  }
+  return edited;
+}
+
+/**
+ * Gives each replica that these clearings let start the promotion score of its peers. Its agent sets the score only after the start,
+ * so the rehearsal would otherwise miss a promotion, or a move of the primary.
+ */
 function assumePromotionScores(
   status: ClusterStatus,
   cib: XmlElement,
   clearings: readonly Clearing[],
 ): XmlElement {
   const draft = new CibDraft(cib);
-  for (const top of status.resources.filter(
+  const promotables = status.resources.filter(
     ({ clone, bundle }) => ((clone ?? bundle)?.promotedMax ?? 0) > 0,
-  )) {
-    const parts = Map.groupBy(listPrimitives(top), getPlaceId);
-    const nodes = clearings.flatMap(({ resource, node }) => (parts.has(resource) ? node : []));
-    if (nodes.length === 0) continue;
-    const containers = top.bundle?.replicas.flatMap(({ node }) => node?.name ?? []) ?? [];
-    for (const [id, instances] of parts) {
+  );
+
+  for (const top of promotables) {
+    const instancesById = Map.groupBy(listPrimitives(top), getPlaceId);
+    const clearedNodes = clearings.flatMap(({ resource, node }) => (instancesById.has(resource) ? node : []));
+    if (clearedNodes.length === 0) continue;
+
+    // In a bundle, the score can be an attribute of the container's node, too.
+    const containerNodes = top.bundle?.replicas.flatMap(({ node }) => node?.name ?? []) ?? [];
+    for (const [id, instances] of instancesById) {
       if (!instances.some(instance => getTopResource(instance).flags.promotable)) continue;
+
       const name = `${PROMOTION_SCORE_PREFIX}${id}`;
       const score = guessScore(instances, name);
-      for (const node of [...nodes, ...containers])
-        if (score > 0 && !status.nodeByName.get(node)?.attributes.has(name))
-          draft.setTransientAttribute(node, name, String(score));
+      for (const node of [...clearedNodes, ...containerNodes]) {
+        const hasScore = status.nodeByName.get(node)?.attributes.has(name);
+        if (score > 0 && !hasScore) draft.setTransientAttribute(node, name, String(score));
+      }
     }
   }
   return draft.toCib();
 }
 
-/** 0 for an agent that sets none. */
+/** The highest score of the unpromoted instances, or else that of the primaries, or else 1. It is 0 if the primaries run without a score: their agent sets none. */
 function guessScore(instances: readonly ResourceStatus[], name: string): number {
   const findHighest = (parts: readonly ResourceStatus[]): number => {
     const nodes = parts
@@ -129,7 +142,7 @@ function listInterrupted(
   return [...new Set(names)];
 }
 
-/** The effects of a changed CIB, beyond the actions that are due anyway. */
+/** The effects of a changed CIB, beyond the actions that are due anyway. The stop of a resource for which `mayMove` holds is no interruption. */
 export function rehearse(
   plan: Schedule,
   cib: XmlElement,
@@ -154,11 +167,11 @@ export const rehearseClearing = (plan: Schedule, clearings: readonly Clearing[])
 /** A fence device works wherever its resource runs, so its move is no reason to leave a service down. */
 const isDevice = ({ flags }: ResourceStatus): boolean => flags.fenceDevice;
 
-/** For a copy that was started by hand. */
+/** Rehearses the clearings that keep a copy which was started by hand. */
 export const rehearseAdoption = (plan: Schedule, clearings: readonly Clearing[]): Rehearsal =>
   rehearse(plan, clearOnPaper(plan.status.cib, clearings), isDevice);
 
-/** Both outcomes count: the starts succeed, or they fail again. */
+/** Rehearses an attempt with both outcomes: its starts succeed, or they fail again. `following` are the addresses that may move with it. */
 export function rehearseRetry(
   plan: Schedule,
   clearings: readonly Clearing[],
@@ -166,23 +179,27 @@ export function rehearseRetry(
 ): Rehearsal {
   const { status } = plan;
   const mayMove = (resource: ResourceStatus): boolean => isDevice(resource) || following.includes(resource);
-  const success = rehearse(
-    plan,
-    assumePromotionScores(status, clearOnPaper(status.cib, clearings), clearings),
-    mayMove,
-  );
-  const isRetried = (action: GraphAction): boolean =>
+  const isRetriedStart = (action: GraphAction): boolean =>
     action.kind === 'rsc_op' &&
     action.operation === 'start' &&
     clearings.some(({ resource }) => resource === action.resource?.id);
+
+  const cleared = assumePromotionScores(status, clearOnPaper(status.cib, clearings), clearings);
+  const success = rehearse(plan, cleared, mayMove);
+
+  // A failed start can do harm, too, such as a fencing or a standby by its `on-fail`. After it, the scheduler takes the next node, or the
+  // next instance of a unique clone, whose failures were cleared. So each round lets the next starts fail, until the first harm.
   let outcome = success;
   const started = [...success.started];
-  // After a failed start, the scheduler takes the next node, or the next instance of a unique clone, whose failures were cleared.
-  const rounds = Math.max(status.nodes.length, clearings.length);
-  for (let i = 0; i < rounds && outcome.interrupted.length === 0; i += 1) {
-    const starting = outcome.transitions.find(transition => listExecutedActions(transition).some(isRetried));
+  const maxRounds = Math.max(status.nodes.length, clearings.length);
+  for (let i = 0; i < maxRounds && outcome.interrupted.length === 0; i += 1) {
+    const starting = outcome.transitions.find(transition =>
+      listExecutedActions(transition).some(isRetriedStart),
+    );
     if (starting === undefined) break;
-    outcome = rehearse(plan, executeWithFailures(starting, isRetried), mayMove);
+
+    outcome = rehearse(plan, executeWithFailures(starting, isRetriedStart), mayMove);
+    // The starts after a failure need their probes and their settings, too.
     started.push(...outcome.started);
   }
   return { ...success, started, interrupted: outcome.interrupted };
@@ -190,13 +207,15 @@ export function rehearseRetry(
 
 /** A blocked resource counts as active, so a dependent can start beside it. The next repetition of the stop would end that dependent. */
 export function isUndoneByRepeatedStop({ started, end }: Rehearsal): boolean {
-  const blocked = readHealingNotes(end.cib).confined.flatMap(({ resource, stop }) =>
+  const blockedFamilies = readHealingNotes(end.cib).confined.flatMap(({ resource, stop }) =>
     stop?.phase === 'blocked' ? findFamily(end, resource) : [],
   );
-  const relatives = started.filter(({ resource }) => blocked.includes(findFamily(end, resource)));
+  const relatives = started.filter(({ resource }) => blockedFamilies.includes(findFamily(end, resource)));
   if (relatives.length === 0) return false;
-  return settle(toInput(end, assumeRepeatedStops(end.cib)))
-    .transitions.flatMap(listExecutedActions)
+
+  const { transitions } = settle(toInput(end, assumeRepeatedStops(end.cib)));
+  return transitions
+    .flatMap(listExecutedActions)
     .filter(({ operation }) => INTERRUPTIONS.includes(operation))
     .some(action => relatives.some(place => isSamePlace(place, toPlace(action))));
 }

@@ -39,7 +39,7 @@ function findHoldingObstacle(plan: Schedule, service: Service): Obstacle | undef
   return hold && { reason: formatHold(hold), isKept: PASSING_HOLDS.includes(hold.kind) };
 }
 
-/** A start waits for the probe of such a node. */
+/** The nodes that are joining, as an obstacle: a start waits for their probes. */
 function findJoin({ status }: Schedule): Obstacle | undefined {
   const names = status.nodes.flatMap(({ name, pending }) => (pending ? name : []));
   if (names.length === 0) return undefined;
@@ -50,29 +50,34 @@ function findJoin({ status }: Schedule): Obstacle | undefined {
 const isInTime = ({ until }: UnmetRequest, now: number): boolean =>
   now < until && until - now <= 2 * MAX_WAIT_MS;
 
+/** Records the reason (invariant 1). The request ends unless the obstacle will pass and time is left (invariants 2 and 3). */
 const withObstacle = (unmet: UnmetRequest, { reason, isKept }: Obstacle, now: number): UnmetRequest =>
   isKept && isInTime(unmet, now)
     ? { ...unmet, reason }
     : { ...unmet, reason, isKept: false, until: Math.min(unmet.until, now) };
 
-/** Before a step of healing: a kept request counts again when its obstacle is gone. */
+/** Runs before a step of healing: a kept request counts again when its obstacle is gone. */
 export function reviewRequest(plan: Schedule, retry: Retry): Retry {
   if (!isOpenRetry(retry) || retry.unmet === undefined) return retry;
   const { now } = plan.status;
   const { unmet } = retry;
+
+  // A start or a new failure uses the request up.
   const service = findDownService(plan, retry);
   if (service === undefined || findLastFailure(service) > unmet.failedAt)
     return { ...retry, unmet: undefined };
-  if (!unmet.isKept) return retry;
-  if (retry.isRequested) return retry;
-  const isUnchanged = !isInTime(unmet, now) || findJoin(plan)?.reason === unmet.reason;
-  const obstacle = findHoldingObstacle(plan, service) ?? (isUnchanged ? unmet : undefined);
-  return obstacle === undefined
-    ? renewRequest(retry, now)
-    : { ...retry, unmet: withObstacle(unmet, obstacle, now) };
+
+  // The request has ended, or it already counts again.
+  if (!unmet.isKept || retry.isRequested) return retry;
+
+  // Without a hold, the last obstacle stays while the same nodes are joining. It also stays when the time is up, and so ends the request.
+  const keepsObstacle = !isInTime(unmet, now) || findJoin(plan)?.reason === unmet.reason;
+  const obstacle = findHoldingObstacle(plan, service) ?? (keepsObstacle ? unmet : undefined);
+  if (obstacle === undefined) return renewRequest(retry, now);
+  return { ...retry, unmet: withObstacle(unmet, obstacle, now) };
 }
 
-/** A host can run only Corosync for hours. */
+/** Whether a probe waits for a joining node. That can take hours, if its host runs only Corosync. */
 const awaitsJoin = ({ status }: Schedule, retry: OpenRetry): boolean =>
   retry.state === 'probing' &&
   listOutstanding(status.cib, retry).some(({ node }) => status.nodeByName.get(node)?.pending);
@@ -83,22 +88,29 @@ function findObstacle(plan: Schedule, service: Service, retry: OpenRetry): Obsta
   return findHoldingObstacle(plan, service) ?? join ?? { reason, isKept: false };
 }
 
-/** After a step of healing, which has led from `before` to `after`. */
+/** Runs after a step of healing, which has led from `before` to `after`. If that step has ended a request without a start, the note gets the reason. */
 export function noteUnmetRequest(plan: Schedule, before: Retry | undefined, after: Retry): Retry {
-  if (before === undefined || !isOpenRetry(before) || !isOpenRetry(after) || !before.isRequested)
-    return after;
+  const wasRequested = before !== undefined && isOpenRetry(before) && before.isRequested;
+  if (!wasRequested || !isOpenRetry(after)) return after;
   const service = findDownService(plan, after);
   if (service === undefined) return after;
+
+  // The probes have no time limit. As an unmet request, the wait for a join gets one (invariant 2).
   const { now } = plan.status;
   const retry = awaitsJoin(plan, after) ? endRequest(after, now) : after;
+
+  // A request that still counts, or that has had its start, is not unmet.
   const failedAt = findLastFailure(service);
   const hasFailedStart = before.state === 'trying' && failedAt > before.failedAt;
   if (retry.isRequested || hasFailedStart) return retry;
-  const unmet = { reason: '', isKept: true, until: before.unmet?.until ?? now + MAX_WAIT_MS, failedAt };
+
+  // A further obstacle gives the request no more time.
+  const until = before.unmet?.until ?? now + MAX_WAIT_MS;
+  const unmet = { reason: '', isKept: true, until, failedAt };
   return { ...retry, unmet: withObstacle(unmet, findObstacle(plan, service, retry), now) };
 }
 
-/** Between a person's request, its probes and the clearing of the failures, the CIB alone gives no action. */
+/** The services whose requested attempt is due or running. `--wait` needs them: between a request, its probes and the clearing, the CIB alone gives no action. */
 export const listOpenRequests = (plan: Schedule): readonly string[] =>
   readHealingNotes(plan.status.cib)
     .retries.map(retry => reviewRequest(plan, retry))

@@ -69,7 +69,7 @@ const MIN_PROBATION_MS = 60_000;
 
 export const findPause = (attempts: number): number => Math.min(FIRST_PAUSE_MS * 2 ** attempts, MAX_PAUSE_MS);
 
-/** Only another rehearsal ends such a hold. */
+/** Whether rehearsals have ruled out all scopes. Only another rehearsal ends such a hold. */
 export const isRefused = (retry: Retry): boolean => retry.state === 'held' && retry.situation !== undefined;
 
 type Core = Pick<
@@ -105,7 +105,7 @@ export const dropSpare = <Open extends OpenRetry>(retry: Open, scope: Scope): Op
 
 interface Refusal {
   readonly scope: Scope;
-  /** Absent if the attempt would start nothing. */
+  /** The harm that the rehearsal has found; absent if the attempt would start nothing. */
   readonly objection: Objection | undefined;
   readonly situation: string;
 }
@@ -147,7 +147,7 @@ export function beginProbes(
   });
 }
 
-/** Against a scope of the coming attempt. */
+/** The objection against a scope of the coming attempt. Without a refused scope, the one in the note belongs to an earlier attempt. */
 export const findObjection = ({ refused, objection }: Waiting | Held): Objection | undefined =>
   refused.length > 0 ? objection : undefined;
 
@@ -173,7 +173,7 @@ export const failAttempt = (retry: Attempt, now: number): Waiting =>
   );
 
 export function holdAttempts(retry: OpenRetry, hold: Hold): Held {
-  // The time 0 would still read as a request.
+  // A request is written as `due=0`, so that time must not stay (invariant 3).
   const due = retry.state === 'probing' ? retry.at : Math.max(retry.due, retry.at);
   return checkTransition('hold', retry, {
     ...copyCore(retry),

@@ -36,12 +36,12 @@ export interface Service {
   readonly id: string;
   readonly top: ResourceStatus;
   readonly primitives: readonly ResourceStatus[];
-  /** On the nodes that are online. */
+  /** Its failures on the nodes that are online. */
   readonly failures: readonly Failure[];
 }
 
 export interface Failure extends Place {
-  /** Of an anonymous clone, all instances. */
+  /** The failed resource, or all instances of an anonymous clone. */
   readonly instances: readonly [ResourceStatus, ...ResourceStatus[]];
   readonly host: NodeStatus;
   /** Absent if only the fail count is left. */
@@ -55,7 +55,7 @@ export interface Failure extends Place {
   readonly isFatal: boolean;
 }
 
-/** With the connection of a guest, whose failures count for its machine. */
+/** The primitives of a resource. They include the connection of a guest, whose failures count for its machine. */
 export function listPrimitives(resource: ResourceStatus): readonly ResourceStatus[] {
   if (resource.kind !== 'primitive') return [...new Set(getParts(resource).flatMap(listPrimitives))];
   return [resource, ...resource.launched.filter(isImplicitConnection)];
@@ -64,7 +64,7 @@ export function listPrimitives(resource: ResourceStatus): readonly ResourceStatu
 export const isWorking = ({ activeOn, flags, pendingAction = 'monitor' }: ResourceStatus): boolean =>
   activeOn.some(({ online, unclean }) => online && !unclean) && !flags.failed && pendingAction === 'monitor';
 
-/** Grows with each start and each promotion. */
+/** Counts the working primitives of a service, and each primary twice. So the number grows with each start and each promotion. */
 export function countCopies({ resourceById }: ClusterStatus, id: string): number {
   const top = resourceById.get(id);
   const working = (top === undefined ? [] : listPrimitives(top)).filter(isWorking);
@@ -79,7 +79,7 @@ export const findActiveAt = (
 
 export const isFault = (record: OperationRecord): boolean => isFailure(record) && !isDiscovery(record);
 
-/** As a probe does where the software is missing. To clear that failure would change nothing. */
+/** Whether the last operation has failed, as a probe does where the software is missing. To clear that failure would change nothing. */
 export function endsWithFault(status: ClusterStatus, place: Place): boolean {
   const last = findLastRecord(status, place);
   return last !== undefined && isFault(last);
@@ -90,25 +90,32 @@ export function endsWithDiscovery(status: ClusterStatus, place: Place): boolean 
   return last !== undefined && isDiscovery(last);
 }
 
+/** The services that have a failure of a part with `self-heal`, whether they run or not. */
 export const listFailedServices = memoize((plan: Schedule): readonly Service[] => {
   const { status } = plan;
-  // Most nodes have no failure. The list of the status omits some in an asymmetric cluster.
+
+  // Most nodes have no failure, and are skipped. But in an asymmetric cluster, `status.failures` omits some failures.
   const failedOn = new Set(status.failures.map(({ node }) => node));
   const hosts = status.nodes.filter(
     node => node.online && (hasFailures(node) || failedOn.has(node) || !status.options.symmetric),
   );
   if (hosts.length === 0) return [];
+
   return status.resources.flatMap(top => {
+    // The connection of a guest is a part of its machine's service.
     if (isImplicitConnection(top)) return [];
+
+    // The instances of an anonymous clone share their failures.
     const primitives = listPrimitives(top);
-    const failures = [...Map.groupBy(primitives.filter(healsItself), getPlaceId).values()].flatMap(
-      ([first, ...others]) =>
-        hosts.flatMap(host => (first && readFailure(plan, [first, ...others], host)) ?? []),
+    const instancesById = Map.groupBy(primitives.filter(healsItself), getPlaceId);
+    const failures = [...instancesById.values()].flatMap(([first, ...others]) =>
+      hosts.flatMap(host => (first && readFailure(plan, [first, ...others], host)) ?? []),
     );
     return failures.length === 0 ? [] : { id: top.id, top, primitives, failures };
   });
 });
 
+/** The failure of a resource on a node with its effects, if the node has a failed record or a fail count. */
 function readFailure(
   { status, cluster }: Schedule,
   instances: Failure['instances'],
@@ -119,34 +126,32 @@ function readFailure(
   const record = listRecordsAt(status, place).find(other => isLastFailure(other) && isFault(other));
   const { count, lastFailure } = getFailCount(first, host, { now: cluster.now, effective: true });
   if (record === undefined && count === 0) return undefined;
+
   const hasReachedThreshold = (part: ResourceStatus | undefined): boolean => {
     const resource = part && cluster.resourceByStatus.get(part);
     const node = cluster.nodeByName.get(host.name);
     return resource !== undefined && node !== undefined && thresholdReached(resource, node);
   };
+  // A hard error, such as "not installed", bans the node whatever the fail count is.
   const isBanned = instances.every(({ allowedNodes }) => allowedNodes.get(host.id)?.score === MINUS_INFINITY);
-  return {
-    ...place,
-    instances,
-    host,
-    record,
-    time: Math.max(lastFailure, record?.lastChange ?? 0) * 1000,
-    // With `on-fail=ignore`, only the instance with the failure ignores the threshold. The others bar the node for the clone.
-    isBarring:
-      isBanned ||
-      host.failStandby ||
-      instances.some(hasReachedThreshold) ||
-      hasReachedThreshold(first.launcher),
-    barsPromotion: isBarredFromPromotion(
-      status,
-      instances.find(({ activeOn }) => activeOn.includes(host)) ?? first,
-      host,
-    ),
-    isFatal:
-      isBanned &&
-      record?.exitStatus === OCF.notConfigured &&
-      barsAllNodes(status, { resource: first, node: host, record }),
-  };
+  // With `on-fail=ignore`, only the instance with the failure ignores the threshold. The others bar the node for the clone.
+  // The failures of a guest's connection count for its machine, which is the launcher.
+  const isBarring =
+    isBanned ||
+    host.failStandby ||
+    instances.some(hasReachedThreshold) ||
+    hasReachedThreshold(first.launcher);
+
+  const localInstance = instances.find(({ activeOn }) => activeOn.includes(host)) ?? first;
+  const barsPromotion = isBarredFromPromotion(status, localInstance, host);
+
+  const isFatal =
+    isBanned &&
+    record?.exitStatus === OCF.notConfigured &&
+    barsAllNodes(status, { resource: first, node: host, record });
+
+  const time = Math.max(lastFailure, record?.lastChange ?? 0) * 1000;
+  return { ...place, instances, host, record, time, isBarring, barsPromotion, isFatal };
 }
 
 export const isActiveAt = ({ instances, host }: Failure): boolean =>
@@ -163,11 +168,17 @@ export const listObstacles = memoize(({ top, failures }: Service): readonly Fail
   failures.filter(failure => {
     const { instances, host, isBarring, isFatal } = failure;
     const wanted = instances.filter(instance => !isStoppedOnPurpose(instance));
-    if (failure.barsPromotion && isActiveAt(failure) && needsPromotion(top)) return true;
-    if (isActiveAt(failure))
+
+    // On a node that runs the resource, a failure matters only if it prevents a needed promotion, or has blocked the resource.
+    if (isActiveAt(failure)) {
+      if (failure.barsPromotion && needsPromotion(top)) return true;
       return wanted.some(({ activeOn, flags }) => flags.blocked && flags.failed && activeOn.includes(host));
+    }
+
+    // A node that a person has emptied could not run the resource anyway. A standby that comes from a failure or a join ends again.
     const isUsable = !host.shutdown && (!host.standby || host.failStandby || host.pending);
-    return (isFatal || (isBarring && isUsable)) && wanted.some(({ activeOn }) => activeOn.length === 0);
+    const costsNode = isFatal || (isBarring && isUsable);
+    return costsNode && wanted.some(({ activeOn }) => activeOn.length === 0);
   }),
 );
 
@@ -187,11 +198,13 @@ const listBusyFamilies = memoize((plan: Schedule): ReadonlySet<string> => {
       action => action.operation !== 'monitor' || !Number(getActionAttribute(action, 'CRM_meta_start_delay')),
     )
     .flatMap(({ resource }) => resource?.id ?? []);
+
   // After a broken migration, its target deletes a pending record of the stopped resource. No transition follows that.
   const running = [...plan.status.resourceById.values()].flatMap(
     ({ id, activeOn, pendingAction = 'monitor' }) =>
       pendingAction === 'monitor' || activeOn.length === 0 ? [] : id,
   );
+
   return new Set([...planned, ...running].map(id => findFamily(plan.status, id)));
 });
 

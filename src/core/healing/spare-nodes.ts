@@ -11,6 +11,7 @@ import { findActiveAt, isBusy } from './services.ts';
 
 const identifyFailure = ({ node, record }: FailedOperation): string => `${node.id}/${record.transitionMagic}`;
 
+/** The nodes on which none of the moved resources has failed. */
 export const listUntouchedNodes = (
   { nodes, failures }: ClusterStatus,
   moved: readonly string[],
@@ -44,6 +45,7 @@ export const clearNeededSpares = (plan: Schedule, loop: CrashLoop): readonly Cle
     return [loop.resource, resource].some(id => needsNode(plan, id, node)) ? place : [];
   });
 
+/** Whether the resource has no node without this spare, or only one with a worse connection. */
 function needsNode(plan: Schedule, id: string, spare: NodeStatus): boolean {
   const resource = plan.status.resourceById.get(id);
   if (!resource?.flags.managed) return false;

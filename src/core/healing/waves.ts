@@ -1,3 +1,8 @@
+/**
+ * Chooses the attempts that take their next step in this scheduler run. They form a *wave*, and share one rehearsal.
+ * An attempt has two steps: the begin of its probes, and the clearing of its failures after them.
+ */
+
 import {
   formatScope,
   type Held,
@@ -43,62 +48,84 @@ const isPlacementCoupled = ({ options, resources }: ClusterStatus): boolean =>
 
 export const awaitsAttempt = (retry: Retry): boolean => retry.state === 'waiting' || isRefused(retry);
 
+/** The failures that the next attempt would clear, or `undefined` while its pause lasts. */
 function chooseScope(plan: Schedule, service: Service, retry: Waiting | Held): Scope | undefined {
   const refused = retry.refused.map(formatScope);
   const choices = listChoices(plan, service, retry).filter(scope => !refused.includes(formatScope(scope)));
+
+  // A spare is a node with only old failures. It needs no pause.
   const [spare] = retry.spares.flatMap(node => choices.filter(scope => formatScope(scope) === node));
   if (spare !== undefined && !retry.isRequested) return spare;
+
   return retry.due <= plan.status.now ? choices[0] : undefined;
 }
 
+/** The next wave: either the attempts whose probes have ended, or attempts that can begin. */
 export function listCandidates(plan: Schedule, retries: readonly Retry[]): readonly Candidate[] {
   const { status } = plan;
+
+  // A planned or running action of the family can still change what the attempt would do.
   const services = new Map(listFailedServices(plan).map(service => [service.id, service]));
   const idle = retries.flatMap(retry => {
     const service = services.get(retry.id);
     return service === undefined || isBusy(plan, retry.id) ? [] : { retry, service };
   });
+
+  // A wave has one kind of step, and the attempts that have begun come first.
   const probed = idle.flatMap(({ retry, service }) =>
     retry.state === 'probing' && listOutstanding(status.cib, retry).length === 0
       ? { retry, service, scope: retry.scope }
       : [],
   );
   if (probed.length > 0) return probed;
-  const due = idle
-    .flatMap(({ retry, service }) => {
-      if (retry.state !== 'waiting' && retry.state !== 'held') return [];
-      const scope = awaitsAttempt(retry) ? chooseScope(plan, service, retry) : undefined;
-      return scope === undefined ? [] : { retry, service, scope };
-    })
-    .sort(
-      (left, right) =>
-        findPause(left.retry.attempts) - findPause(right.retry.attempts) || left.retry.due - right.retry.due,
-    );
-  return due.length === 0 ? [] : selectWave(status, retries, due);
+
+  const due = idle.flatMap(({ retry, service }) => {
+    if (retry.state !== 'waiting' && retry.state !== 'held') return [];
+    const scope = awaitsAttempt(retry) ? chooseScope(plan, service, retry) : undefined;
+    return scope === undefined ? [] : { retry, service, scope };
+  });
+  if (due.length === 0) return [];
+
+  // The services with the shortest pauses, which have failed least, come first. Among equals, the one that has waited longest does.
+  due.sort(
+    (left, right) =>
+      findPause(left.retry.attempts) - findPause(right.retry.attempts) || left.retry.due - right.retry.due,
+  );
+  return selectWave(status, retries, due);
 }
 
+/** Takes as many of the due attempts as may run beside the running ones, in their order. */
 function selectWave(
   status: ClusterStatus,
   retries: readonly Retry[],
   due: readonly Candidate[],
 ): readonly Candidate[] {
   const running = retries.filter(isAttempting);
-  // A start of hours must not end all healing.
-  const recent = running.filter(({ at }) => at + MAX_PAUSE_MS > status.now);
-  const room = (isPlacementCoupled(status) ? 1 : MAX_ATTEMPTS_AT_ONCE) - recent.length;
   const isWaveRunning = running.some(({ at }) => at + WAVE_MS > status.now);
-  const families = new Set(running.map(({ id }) => findFamily(status, id)));
+
+  // Only recent attempts count against the limit: a start of hours must not end all healing.
+  const recent = running.filter(({ at }) => at + MAX_PAUSE_MS > status.now);
+  const limit = isPlacementCoupled(status) ? 1 : MAX_ATTEMPTS_AT_ONCE;
+  const room = limit - recent.length;
+
+  const familiesInAttempt = new Set(running.map(({ id }) => findFamily(status, id)));
   const wave: Candidate[] = [];
   for (const candidate of due) {
     const { id, attempts, spares } = candidate.retry;
+
     // A service that has just lost its last good node does not wait for services that fail again and again.
     const isFailover =
       attempts === 0 &&
       spares.includes(formatScope(candidate.scope)) &&
       recent.every(other => other.attempts > 1);
     const hasRoom = isFailover ? wave.length < Math.max(room, 1) : !isWaveRunning && wave.length < room;
-    if (!hasRoom || families.has(findFamily(status, id))) continue;
-    families.add(findFamily(status, id));
+    if (!hasRoom) continue;
+
+    // The outcome of an attempt changes what that of a relative would do, so a family has one attempt at a time.
+    const family = findFamily(status, id);
+    if (familiesInAttempt.has(family)) continue;
+
+    familiesInAttempt.add(family);
     wave.push(candidate);
   }
   return wave;

@@ -52,12 +52,15 @@ const listActionsByFamily = memoize((plan: Schedule) =>
 function hasForeignWork(plan: Schedule, id: string, places: readonly Omit<AttemptPlace, 'call'>[]): boolean {
   const { status } = plan;
   if (places.some(place => isUnwanted(plan, place))) return true;
-  return (listActionsByFamily(plan).get(findFamily(status, id)) ?? []).some(action => {
-    const place = toPlace(action);
+
+  const actions = listActionsByFamily(plan).get(findFamily(status, id)) ?? [];
+  return actions.some(action => {
     if (HARMLESS.includes(action.operation)) return false;
-    const own = places.find(other => isSamePlace(other, place));
-    if (own === undefined) return true;
-    if (own.isLeft || ['start', 'promote'].includes(action.operation)) return false;
+
+    const place = toPlace(action);
+    const attemptPlace = places.find(other => isSamePlace(other, place));
+    if (attemptPlace === undefined) return true;
+    if (attemptPlace.isLeft || ['start', 'promote'].includes(action.operation)) return false;
     return findActiveAt(status, place)?.flags.failed !== true;
   });
 }
@@ -65,13 +68,14 @@ function hasForeignWork(plan: Schedule, id: string, places: readonly Omit<Attemp
 const isStarting = ({ status }: Schedule, place: Place): boolean =>
   findActiveAt(status, place)?.flags.startPending === true;
 
-/** The first failure of a service that only follows the retried one would itself cause a move. */
+/** Whether a resource with barred nodes is starting at this place. The first failure of a service that only follows the retried one would itself cause a move. */
 const mayPin = (plan: Schedule, place: Place): boolean =>
   isStarting(plan, place) &&
   listFailedServices(plan).some(({ failures }) =>
     failures.some(({ resource, isBarring }) => isBarring && resource === place.resource),
   );
 
+/** The schedule that would follow if the starts of the attempts failed now. */
 const scheduleAfterFailures = memoize((plan: Schedule): Schedule => {
   const isTried = (action: GraphAction): boolean =>
     action.operation === 'start' &&
@@ -83,12 +87,14 @@ const scheduleAfterFailures = memoize((plan: Schedule): Schedule => {
 /** A starting member that is barred on all other nodes keeps its group on its node. So the schedule lacks a move that a person has requested. */
 function pinsFamily(plan: Schedule, { id, places }: Attempt): boolean {
   if (!places.some(place => mayPin(plan, place))) return false;
+
   const family = findFamily(plan.status, id);
   const isOther = (resource: string): boolean => !places.some(place => place.resource === resource);
   // Without a running relative, this second run of the scheduler is needless.
   const running = plan.status.nodes.flatMap(({ activeResources }) => activeResources.map(getPlaceId));
   if (!running.some(resource => isOther(resource) && findFamily(plan.status, resource) === family))
     return false;
+
   const actions = listActionsByFamily(scheduleAfterFailures(plan)).get(family) ?? [];
   return actions.some(action => !HARMLESS.includes(action.operation) && isOther(toPlace(action).resource));
 }
@@ -99,29 +105,31 @@ const mustYield = (plan: Schedule, attempt: Attempt): boolean =>
   hasForeignWork(plan, attempt.id, attempt.places) ||
   pinsFamily(plan, attempt);
 
-/** No node is added later: the start on the node to which the group moves is an ordinary one. */
+/** The nodes that must cancel the starts of the attempt. No node is added later: the start on the node to which the group moves is an ordinary one. */
 export function listYieldingNodes(plan: Schedule, attempt: Trying): readonly string[] {
   const { yieldsOn, places, scope } = attempt;
   if (yieldsOn.length > 0 || !mustYield(plan, attempt)) return yieldsOn;
-  const isTried = (place: Place): boolean =>
-    isStarting(plan, place) || (scope.kind === 'node' ? scope.node === place.node : scope.kind !== 'service');
+
+  const isInScope = (node: string): boolean =>
+    scope.kind === 'node' ? scope.node === node : scope.kind !== 'service';
+  const isTried = (place: Place): boolean => isStarting(plan, place) || isInScope(place.node);
   return [...new Set(places.filter(isTried).map(({ node }) => node))];
 }
 
-/** The timeout of its probe is older than the probe of a node that has joined. The start by hand may have ended since. */
+/** Whether the probe of a copy has timed out, and another node has a later one, as after its join. The start by hand may have ended since. */
 function hasOutdatedProbe(plan: Schedule, copy: FoundCopy): boolean {
   const { status } = plan;
-  const own = findLastRecord(status, copy);
-  if (!copy.isUncertain || own === undefined) return false;
-  const endedAt = (own.lastChange ?? 0) + (own.executionTime ?? 0) / 1000;
-  const probed = listExecutedActions(plan).filter(isProbe).map(toPlace);
+  const probe = findLastRecord(status, copy);
+  if (!copy.isUncertain || probe === undefined) return false;
+
+  const endedAt = (probe.lastChange ?? 0) + (probe.executionTime ?? 0) / 1000;
+  const plannedProbes = listExecutedActions(plan).filter(isProbe).map(toPlace);
   return status.nodes.some(({ name: node, online }) => {
-    const place = { resource: copy.resource, node };
     if (!online || node === copy.node) return false;
-    return (
-      probed.some(other => isSamePlace(other, place)) ||
-      (findLastRecord(status, place)?.lastChange ?? 0) > endedAt
-    );
+
+    const place = { resource: copy.resource, node };
+    const isProbePlanned = plannedProbes.some(other => isSamePlace(other, place));
+    return isProbePlanned || (findLastRecord(status, place)?.lastChange ?? 0) > endedAt;
   });
 }
 
@@ -148,7 +156,11 @@ export const listStandIns = memoize((plan: Schedule): readonly StandIn[] =>
       .filter(action => action.resource?.id === resource)
       .map(({ operation }) => operation);
     if (!operations.includes('stop')) return [];
+
+    // A hidden copy counts as stopped. So the cluster could move its storage, or give up its ticket, while it still runs.
     if (isUnwanted(plan, copy) || needsTicket(plan, part) || mayUseStorage(plan.status, resource)) return [];
+
+    // If the resource can start elsewhere, the copy is stopped first, as in any move.
     const needsProbe = operations.includes('start') || operations.includes('migrate_from');
     return needsProbe && !hasOutdatedProbe(plan, copy) ? [] : { resource, node, needsProbe };
   }),
