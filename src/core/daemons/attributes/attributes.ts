@@ -13,6 +13,8 @@
  *    node that rejoins reports its history again.
  * 6. A client gets its reply after the update was applied on this node, so that its next query returns the new value.
  * 7. Attributes that a client writes into the CIB become updates of the table (`client-writes.ts`).
+ *
+ * A *member* is a node that is up. A *peer* is a member with a running `pacemakerd`, this node included.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -84,7 +86,7 @@ export const initial: State = INITIAL_STATE;
 /** Time after a failed write until the next attempt. */
 const RETRY_DELAY = seconds(2);
 const WRITE_TIMEOUT = seconds(60);
-/** Collects the changes for other nodes of this time. */
+/** Changes of other nodes' values wait this long, so that one save has several of them. */
 const SAVE_DELAY = milliseconds(100);
 const MAX_LOGGED_LENGTH = 200;
 
@@ -123,6 +125,7 @@ function handleEvent(turn: Turn, event: Event): void {
       handleRequest(turn, event);
       return;
     case 'attribute-write':
+      // The table changes only when this message comes back, as do those of the next cases (invariant 1).
       multicast(turn, createMessage(event.body, turn));
       return;
     case 'check-value':
@@ -161,23 +164,25 @@ function handleEvent(turn: Turn, event: Event): void {
 /** Deletes the values of nodes that left, and requests a merge if the tables of the peers can differ. */
 function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: EventOf<'membership'>): void {
   const { node, now } = turn.env;
+  const previous = turn.state;
   const peers = unsorted.toSorted();
-  // A node can have left while this `pacemakerd` was not running.
-  const isFirst = turn.state.members.length === 0;
-  const previousNames = isFirst ? listNodes(turn.state.table) : turn.state.members.map(({ name }) => name);
-  const hasLostPeer = turn.state.peers.some(peer => !peers.includes(peer));
   turn.state = { ...turn.state, members, peers };
-  for (const name of previousNames) {
-    if (isFirst && isRemoteNode(turn.state.cib, name)) continue;
-    if (!members.some(member => member.name === name)) applyToTable(turn, { kind: 'purge', node: name });
-  }
-  const remaining = turn.state.syncedPeers.filter(peer => peers.includes(peer));
+  purgeDepartedNodes(turn, previous.members);
+
+  // A peer that has left misses updates, so its table no longer counts as identical. At the start, only the own one does.
+  const remaining = previous.syncedPeers.filter(peer => peers.includes(peer));
   const syncedPeers = remaining.includes(node.name) ? remaining : [node.name];
   turn.state = { ...turn.state, syncedPeers };
+
+  // With the quorum and the tables of all members, no merge is left that could bring newer values.
   const isSynced = peers.every(peer => syncedPeers.includes(peer));
   if (isSynced && quorate && hasAllTables(turn.state)) turn.state = { ...turn.state, isOutdated: false };
+
   // Cancels the running merge if a peer left: its response must not be taken for that of its next incarnation.
+  const hasLostPeer = previous.peers.some(peer => !peers.includes(peer));
   if (hasLostPeer || isSynced) turn.state = { ...turn.state, merge: undefined };
+
+  // The first peer of each group with identical tables requests a merge (invariant 2). The last request in the total order counts.
   if (!isSynced && syncedPeers[0] === node.name) {
     const id = turn.state.nextId;
     turn.state = { ...turn.state, nextId: id + 1 };
@@ -185,43 +190,56 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   }
 }
 
-/** Of peers with identical tables, the first by name sends the response. */
+/** Deletes the values of the nodes that are no longer members (invariant 3). */
+function purgeDepartedNodes(turn: Turn, previousMembers: State['members']): void {
+  const { members, table, cib } = turn.state;
+
+  // A node can have left while this `pacemakerd` was not running. So the first membership is compared with the saved table.
+  const isFirstMembership = previousMembers.length === 0;
+  const previousNames = isFirstMembership ? listNodes(table) : previousMembers.map(({ name }) => name);
+
+  for (const name of previousNames) {
+    // That table has the remote nodes, too, which are never members.
+    if (isFirstMembership && isRemoteNode(cib, name)) continue;
+    if (!members.some(member => member.name === name)) applyToTable(turn, { kind: 'purge', node: name });
+  }
+}
+
 function startMerge(turn: Turn, syncId: string): void {
   const { table, syncedPeers, isOutdated } = turn.state;
   const merge = merging.createMerge(syncId, table);
   turn.state = { ...turn.state, merge };
-  if (syncedPeers[0] === turn.env.node.name) {
-    const response = {
-      kind: 'sync-response',
-      syncId,
-      syncedPeers,
-      attributes: merge.localAttributes,
-    } as const;
-    multicast(turn, isOutdated ? { ...response, isOutdated } : response);
-  }
+
+  // The first peer by name responds for all peers with an identical table.
+  if (syncedPeers[0] !== turn.env.node.name) return;
+  const response = { kind: 'sync-response', syncId, syncedPeers, attributes: merge.localAttributes } as const;
+  multicast(turn, isOutdated ? { ...response, isOutdated } : response);
 }
 
+/** Replaces the table by the merged one, if the responses cover all peers. */
 function finishCompleteMerge(turn: Turn): void {
   const { state } = turn;
   const { merge } = state;
   if (merge === undefined || !merging.isComplete(merge, state.peers)) return;
-  const table = merging.computeTable(
-    merge,
-    turn.env.now,
-    state.members.map(({ name }) => name),
-  );
+
+  const memberNames = state.members.map(({ name }) => name);
+  const table = merging.computeTable(merge, turn.env.now, memberNames);
   publishChanges(turn, compareTables(state.table, table));
+
+  // A merge of outdated tables stays outdated while a member is missing. So it cannot replace the table which that member has saved.
   const isOutdated = !hasAllTables(state) && merge.responses.every(response => response.isOutdated);
   turn.state = { ...state, merge: undefined, table, syncedPeers: state.peers, isOutdated };
 }
 
-/** A member whose `pacemakerd` restarts may have the only copy of its values. */
+/** Whether each member is a peer. A member whose `pacemakerd` restarts may have the only copy of its values. */
 const hasAllTables = ({ members, peers }: State): boolean => peers.length === members.length;
 
+/** Handles a multicast at its place in the total order. All peers do so at the same place, also the sender (invariant 1). */
 function handleMessage(turn: Turn, from: NodeName, message: AttributeMessage): void {
   switch (message.kind) {
     case 'update': {
       const { problem } = applyToTable(turn, message);
+      // Only now does a query return the new value (invariant 6). A token means nothing on another node.
       if (from === turn.env.node.name) replyToRequest(turn, message.token, problem);
       return;
     }
@@ -230,6 +248,7 @@ function handleMessage(turn: Turn, from: NodeName, message: AttributeMessage): v
       applyToTable(turn, message);
       return;
     case 'refresh':
+      // Without a dampening and a delay, `writeToCib` writes all waiting values at the end of this step.
       turn.state = { ...turn.state, table: clearDampening(turn.state.table), retryAt: undefined };
       if (from === turn.env.node.name) replyToRequest(turn, message.token, undefined);
       return;
@@ -251,7 +270,6 @@ function handleSyncResponse(turn: Turn, response: AttributeSyncResponse): void {
   finishCompleteMerge(turn);
 }
 
-/** During a merge the message is also recorded, to be applied again to the merged table. */
 function applyToTable(
   turn: Turn,
   message: AttributeUpdate | AttributeFailure | AttributeNodePurge,
@@ -259,21 +277,29 @@ function applyToTable(
   const { table, merge } = turn.state;
   const applied = applyMessage(table, message, turn.env.now);
   turn.state = { ...turn.state, table: applied.table };
+
+  // The responses of a running merge lack this message, so it is applied again to the merged table.
   if (merge !== undefined)
     turn.state = { ...turn.state, merge: { ...merge, laterMessages: [...merge.laterMessages, message] } };
-  // After a restart of all `pacemakerd`, the values of a node come from its own saved table.
+
+  // After a restart of all `pacemakerd`, the values of a node come from its own saved table. So those are saved at once (invariant 3).
   if (applied.changes.some(({ node }) => node === turn.env.node.name))
     turn.state = { ...turn.state, saveAt: turn.env.now };
+
   publishChanges(turn, applied.changes);
   if (message.kind !== 'purge') logChanges(turn, table, applied);
   return applied;
 }
 
-/** In the form of Pacemaker's log. Private attributes are not logged. */
+/** The cluster's own attributes. The record of events has their changes in plain words, so the log needs only the level `info`. */
+const CLUSTER_ATTRIBUTE = /^(?:#|fail-count-|last-failure-|master-|(?:shutdown|standby|maintenance)$)/;
+
+/** Logs each change in the form of Pacemaker's log, except those of private attributes. */
 function logChanges({ effects }: Turn, before: Table, { table, changes }: UpdateResult): void {
   for (const { name, node, value = '(unset)' } of changes) {
     const attribute = table.get(name);
     if (attribute === undefined || attribute.private) continue;
+
     const setName = attribute.utilization ? 'utilization' : 'instance_attributes';
     const previous = before.get(name)?.values.get(node) ?? '(unset)';
     const delay = attribute.dampening > 0 ? ` with ${attribute.dampening / 1000}s write delay` : '';
@@ -282,10 +308,7 @@ function logChanges({ effects }: Turn, before: Table, { table, changes }: Update
       .join(' -> ');
     effects.push({
       kind: 'log',
-      // The record of events has the cluster's own attributes in plain words.
-      level: /^(?:#|fail-count-|last-failure-|master-|(?:shutdown|standby|maintenance)$)/.test(name)
-        ? 'info'
-        : 'notice',
+      level: CLUSTER_ATTRIBUTE.test(name) ? 'info' : 'notice',
       text: `Setting ${name}[${node}] in ${setName}: ${change}${delay}`,
     });
   }
@@ -317,21 +340,27 @@ function compareTables(before: Table, after: Table): Change[] {
 function handleTimeouts(turn: Turn): void {
   const { now } = turn.env;
   refuseExpiredRequests(turn);
+
   const { retryAt, writesStartedAt, table } = turn.state;
   turn.state = { ...turn.state, table: endExpiredDampening(table, now) };
   if (retryAt !== undefined && retryAt <= now) turn.state = { ...turn.state, retryAt: undefined };
+
+  // Writes without a result in time count as lost, and `writeToCib` repeats them.
   const isPending = writesStartedAt !== undefined && addDuration(writesStartedAt, WRITE_TIMEOUT) > now;
   if (!isPending) turn.state = { ...turn.state, pendingWrites: [], writesStartedAt: undefined };
 }
 
 function handleWriteResult(turn: Turn, { request, outcome }: CibWriteResult): void {
   const { state } = turn;
+  // The write has timed out before.
   if (!state.pendingWrites.includes(request)) return;
   const pendingWrites = state.pendingWrites.filter(id => id !== request);
   const writesStartedAt = pendingWrites.length > 0 ? state.writesStartedAt : undefined;
   turn.state = { ...state, pendingWrites, writesStartedAt };
+
   // A deletion fails like this if the attribute is already deleted.
   if (outcome.ok || outcome.refusal === 'no-such-object') return;
+
   turn.state = { ...turn.state, retryAt: addDuration(turn.env.now, RETRY_DELAY) };
   const text = `cannot write attributes to the CIB: ${outcome.message}`;
   turn.effects.push({ kind: 'log', level: 'warning', text });
@@ -342,6 +371,7 @@ function saveTable(turn: Turn): void {
   const { state } = turn;
   const { saveAt } = state;
   if (state.table === state.savedTable) return;
+
   if (saveAt === undefined) {
     turn.state = { ...state, saveAt: addDuration(turn.env.now, SAVE_DELAY) };
   } else if (saveAt <= turn.env.now) {
@@ -350,29 +380,40 @@ function saveTable(turn: Turn): void {
   }
 }
 
-/** Does nothing on other nodes than the first, and while a write is pending. */
+/** Ends each step: sends the writes that bring the CIB in line with the table, if this node may do so now (invariant 4). */
 function writeToCib(turn: Turn): void {
   const { state, env } = turn;
-  if (state.cib === undefined || !state.cibAgreed) return;
-  if (state.pendingWrites.length > 0 || state.retryAt !== undefined || state.peers[0] !== env.node.name)
-    return;
-  if (!state.peers.every(peer => state.syncedPeers.includes(peer))) return;
   const { table, members, cib, writtenState } = state;
+
+  // The peers may still replace a CIB on which they have not agreed.
+  if (cib === undefined || !state.cibAgreed) return;
+
+  // Until the last writes have a result, the CIB lacks them, and the same differences would be sent again.
+  if (state.pendingWrites.length > 0 || state.retryAt !== undefined) return;
+
+  // All peers have the same table, so one writer is enough.
+  if (state.peers[0] !== env.node.name) return;
+
+  // Before the merge, the table lacks the values of the other peers, and the writes would delete those (invariant 2).
+  if (!state.peers.every(peer => state.syncedPeers.includes(peer))) return;
+
+  // The comparison reads the whole table, so it is repeated only after a change.
   if (writtenState?.table === table && writtenState.members === members && writtenState.cib === cib) return;
   const writes = createCibWrites(table, cib, members, env.now);
   if (writes.length === 0) {
     turn.state = { ...state, writtenState: { table, members, cib } };
     return;
   }
-  const first = state.nextId;
+
+  const firstId = state.nextId;
   for (const [index, body] of writes.entries()) {
-    const request = { kind: 'cib-write', from: 'attributes', request: first + index, body } as const;
+    const request = { kind: 'cib-write', from: 'attributes', request: firstId + index, body } as const;
     turn.effects.push({ kind: 'send-to-cib', body: request });
   }
   turn.state = {
     ...state,
-    nextId: first + writes.length,
-    pendingWrites: writes.map((_, index) => first + index),
+    nextId: firstId + writes.length,
+    pendingWrites: writes.map((_, index) => firstId + index),
     writesStartedAt: env.now,
   };
 }

@@ -24,7 +24,8 @@ function needsOwnDampening(
 ): boolean {
   const id = findNodeIds(cib, members).get(node);
   const valueInCib = cib && id && readTransientAttributes(cib, id).get(name)?.value;
-  if ((valueInCib === '1') !== (value === '1')) return true;
+  const changesCib = (valueInCib === '1') !== (value === '1');
+  if (changesCib) return true;
 
   // The value only confirms the CIB, as when node1 takes its 0 back after a short fault of all nodes. That 0 must not be written beside
   // the 1 of node2. But if all nodes have a 0, they are equal, and the others need the longer dampening for their return.

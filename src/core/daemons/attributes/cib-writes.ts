@@ -20,31 +20,30 @@ interface CibAttribute {
   readonly value: string;
 }
 
-/** Leaves out attributes that are damped, and nodes without a known id. */
+/** One write for all new and changed values, and one for each deletion. Leaves out attributes that are damped, and nodes without a known id. */
 export function createCibWrites(
   table: Table,
   cib: XmlElement,
   members: readonly Member[],
   now: Instant,
 ): readonly CibRequest[] {
-  const ids = findNodeIds(cib, members);
-  const updates: XmlElement[] = [];
+  const nodeStates: XmlElement[] = [];
   const deletions: CibRequest[] = [];
-  for (const [node, id] of ids) {
+  for (const [node, id] of findNodeIds(cib, members)) {
     const cibAttributes = readTransientAttributes(cib, id);
-    const sets = createSetUpdates(table, node, id, cibAttributes, now);
-    if (sets.length > 0) {
-      const remote_node = id === (node as string) && isRemoteNode(cib, node) ? 'true' : undefined;
-      updates.push(
-        element('node_state', { id, uname: node, remote_node }, [
-          element('transient_attributes', { id }, sets),
-        ]),
-      );
-    }
     deletions.push(...createDeletions(table, node, id, cibAttributes, now));
+
+    const sets = createSetUpdates(table, node, id, cibAttributes, now);
+    if (sets.length === 0) continue;
+
+    // The write can create the `node_state`, so that has its name and its kind. The id of a remote node is its name.
+    const isRemote = id === (node as string) && isRemoteNode(cib, node);
+    const identity = { id, uname: node, remote_node: isRemote ? 'true' : undefined };
+    nodeStates.push(element('node_state', identity, [element('transient_attributes', { id }, sets)]));
   }
-  if (updates.length === 0) return deletions;
-  const input = element('status', {}, updates);
+  if (nodeStates.length === 0) return deletions;
+
+  const input = element('status', {}, nodeStates);
   const update: CibRequest = {
     kind: 'cib',
     operation: 'modify',
@@ -55,35 +54,39 @@ export function createCibWrites(
   return [update, ...deletions];
 }
 
-/** The calls that write one attribute of these nodes to the CIB, or without a value delete it. */
+/** A change of one attribute on several nodes; without a value, its deletion. */
+interface AttributeChange {
+  readonly name: string;
+  readonly nodes: readonly NodeName[];
+  readonly value?: string | undefined;
+}
+
+/** The CIB calls that have the effect of this change. They are not sent: they serve the check of a client's permissions. */
 export function describeAttributeChanges(
   { cib, members }: { readonly cib: XmlElement | undefined; readonly members: readonly Member[] },
-  {
-    name,
-    nodes,
-    value,
-  }: { readonly name: string; readonly nodes: readonly NodeName[]; readonly value?: string | undefined },
+  { name, nodes, value }: AttributeChange,
 ): readonly CibCall[] {
   if (cib === undefined) return [];
+
   const ids = findNodeIds(cib, members);
   return nodes.flatMap((node): CibCall[] => {
+    // The values of a node without an id are not written to the CIB.
     const id = ids.get(node);
     if (id === undefined) return [];
+
+    // An existing attribute keeps its place in the CIB.
     const present = readTransientAttributes(cib, id).get(name);
-    const {
-      setName,
-      set,
-      id: pairId,
-    } = present ?? {
-      setName: 'instance_attributes',
-      set: `status-${id}`,
-      id: createNvpairId(`status-${id}`, name, new Set()),
-    };
-    const transient = `/cib/status/node_state[@id=${quoteXPath(id)}]/transient_attributes`;
-    if (value === undefined)
+    const setName = present?.setName ?? 'instance_attributes';
+    const setId = present?.set ?? `status-${id}`;
+    const pairId = present?.id ?? createNvpairId(setId, name, new Set());
+
+    if (value === undefined) {
+      const transient = `/cib/status/node_state[@id=${quoteXPath(id)}]/transient_attributes`;
       return [{ operation: 'delete', xpath: `${transient}//nvpair[@id=${quoteXPath(pairId)}]` }];
+    }
+
     const pair = element('nvpair', { id: pairId, name, value });
-    const sets = element('transient_attributes', { id }, [element(setName, { id: set }, [pair])]);
+    const sets = element('transient_attributes', { id }, [element(setName, { id: setId }, [pair])]);
     const input = element('status', {}, [element('node_state', { id, uname: node }, [sets])]);
     return [{ operation: 'modify', section: 'status', input, allowCreate: true }];
   });
@@ -122,6 +125,10 @@ const readSets = memoize((transient: XmlElement): CibAttributes => {
   return attributes;
 });
 
+const isDamped = ({ dampedUntil }: Attribute, now: Instant): boolean =>
+  dampedUntil !== undefined && dampedUntil > now;
+
+/** The attribute sets of one node with the values that the CIB lacks. */
 function createSetUpdates(
   table: Table,
   node: NodeName,
@@ -131,20 +138,20 @@ function createSetUpdates(
 ): readonly XmlElement[] {
   const sets = new Map<string, Pick<CibAttribute, 'set' | 'setName'> & { readonly pairs: XmlElement[] }>();
   const usedIds = new Set([...cibAttributes.values()].map(({ id }) => id));
+
   for (const [name, attribute] of table) {
     const value = attribute.values.get(node);
-    if (attribute.private || value === undefined || (attribute.dampedUntil ?? now) > now) continue;
+    if (attribute.private || value === undefined || isDamped(attribute, now)) continue;
     const cibAttribute = cibAttributes.get(name);
     if (cibAttribute?.value === value) continue;
+
+    // An existing `nvpair` keeps its set and its id. Otherwise the write would add a second one with that name.
     const { setName, set } = cibAttribute ?? getDefaultSet(attribute, id);
-    const pair = element('nvpair', {
-      id: cibAttribute?.id ?? createNvpairId(set, name, usedIds),
-      name,
-      value,
-    });
+    const pairId = cibAttribute?.id ?? createNvpairId(set, name, usedIds);
+
     const key = `${setName} ${set}`;
     if (!sets.has(key)) sets.set(key, { set, setName, pairs: [] });
-    sets.get(key)?.pairs.push(pair);
+    sets.get(key)?.pairs.push(element('nvpair', { id: pairId, name, value }));
   }
   return [...sets.values()].map(({ set, setName, pairs }) => element(setName, { id: set }, pairs));
 }
@@ -154,6 +161,7 @@ const getDefaultSet = ({ utilization, set }: Attribute, id: NodeId): Pick<CibAtt
     ? { setName: 'utilization', set: set ?? `status-${id}-utilization` }
     : { setName: 'instance_attributes', set: set ?? `status-${id}` };
 
+/** The writes that delete the attributes of one node which the CIB must no longer have. */
 function createDeletions(
   table: Table,
   node: NodeName,
@@ -163,22 +171,20 @@ function createDeletions(
 ): readonly CibRequest[] {
   const obsolete = [...cibAttributes].filter(([name]) => {
     const attribute = table.get(name);
-    return (
-      attribute === undefined ||
-      attribute.private ||
-      (!attribute.values.has(node) && (attribute.dampedUntil ?? now) <= now)
-    );
+    if (attribute === undefined || attribute.private) return true;
+    // A deletion waits for the dampening, like any other change.
+    return !attribute.values.has(node) && !isDamped(attribute, now);
   });
   if (obsolete.length === 0) return [];
+
+  // If no attribute stays, as after the loss of the node, one write deletes them all.
   const transient = `/cib/status/node_state[@id=${quoteXPath(id)}]/transient_attributes`;
-  const paths =
-    obsolete.length === cibAttributes.size
-      ? [transient]
-      : obsolete.map(
-          ([, { set, setName, id: pair }]) =>
-            `${transient}/${setName}[@id=${quoteXPath(set)}]/nvpair[@id=${quoteXPath(pair)}]`,
-        );
-  return paths.map(xpath => ({ kind: 'cib', operation: 'delete', xpath }));
+  if (obsolete.length === cibAttributes.size) return [{ kind: 'cib', operation: 'delete', xpath: transient }];
+
+  return obsolete.map(([, { set, setName, id: pairId }]) => {
+    const xpath = `${transient}/${setName}[@id=${quoteXPath(set)}]/nvpair[@id=${quoteXPath(pairId)}]`;
+    return { kind: 'cib', operation: 'delete', xpath };
+  });
 }
 
 /**
@@ -200,12 +206,15 @@ export function findNodeIds(
 ): ReadonlyMap<NodeName, NodeId> {
   const ids = new Map(members.map(({ name, id }) => [name, id]));
   if (cib === undefined) return ids;
+
   // Until the DC has corrected it, the CIB can have a member's id with another name.
   const add = (node: XmlElement) => {
     const [name, id] = [attribute(node, 'uname'), idOf(node)];
     if (name === undefined || id === undefined || members.some(member => member.id === id)) return;
     if (!ids.has(nodeName(name))) ids.set(nodeName(name), nodeId(id));
   };
+
+  // The first id of a name counts.
   for (const node of sectionOf(cib, 'nodes')?.children ?? []) add(node);
   for (const name of listConfiguredRemoteNodes(cib)) {
     if (!ids.has(name)) ids.set(name, nodeId(name));

@@ -18,44 +18,53 @@ const MAX_UPDATE_DELAY = seconds(2);
 export function adoptClientWrite(turn: Turn, write: ClientStatusWrite): void {
   const updates = isCopyOfStatus(write) ? [] : listUpdates(turn, write);
   if (updates.length === 0) return;
+
   turn.state = { ...turn.state, retryAt: addDuration(turn.env.now, MAX_UPDATE_DELAY) };
+
+  // Each node gets this event, and only that of the client sends the updates. The refresh after them ends the delay on all nodes.
   if (write.origin !== turn.env.node.name) return;
   for (const update of updates) multicast(turn, update);
   multicast(turn, { kind: 'refresh' });
 }
 
-/** A whole CIB with the present version is an edit of the present status. */
+/** Whether the write brings the copy of an earlier status, or erases the CIB. */
 function isCopyOfStatus({ request: { operation, input }, before }: ClientStatusWrite): boolean {
   if (operation === 'erase') return true;
   if (input === undefined) return false;
-  if (
-    input.name === 'cib' &&
-    child(input, 'status') !== undefined &&
-    formatVersion(input) === formatVersion(before)
-  )
-    return false;
+
+  // A whole CIB with the present version is an edit of the present status.
+  const hasStatus = input.name === 'cib' && child(input, 'status') !== undefined;
+  if (hasStatus && formatVersion(input) === formatVersion(before)) return false;
   if (operation === 'replace' && (input.name === 'cib' || input.name === 'status')) return true;
+
+  // A client that only sets an attribute sends no operation history.
   return [...walk(input)].some(({ name }) => name === 'lrm');
 }
 
 /** The daemons need these, so a client that deletes all attributes of a node does not delete them. */
 const isOfDaemon = (name: string): boolean => name === 'shutdown' || name.startsWith('#');
 
+/** The updates of the table that equal the client's change of the CIB. */
 function listUpdates({ state }: Turn, { before, after }: ClientStatusWrite): readonly AttributeUpdate[] {
   const status = sectionOf(after, 'status');
   return [...findNodeIds(after, state.members)].flatMap(([node, id]) => {
-    const [previous, next] = [readTransientAttributes(before, id), readTransientAttributes(after, id)];
-    if (previous === next || status === undefined || child(status, 'node_state', id) === undefined) return [];
+    const previous = readTransientAttributes(before, id);
+    const next = readTransientAttributes(after, id);
+    if (previous === next) return [];
+
+    // The deletion of a whole `node_state` changes no attribute.
+    if (status === undefined || child(status, 'node_state', id) === undefined) return [];
+
     const changes = [...next]
       .filter(([name, { value }]) => previous.get(name)?.value !== value)
-      .map(
-        ([name, { value, setName }]): AttributeUpdate => ({
-          ...{ kind: 'update', operation: 'update', names: { name }, node, value },
-          ...(setName === 'utilization' ? { utilization: true } : {}),
-        }),
-      );
+      .map(([name, { value, setName }]): AttributeUpdate => {
+        const update = { kind: 'update', operation: 'update', names: { name }, node, value } as const;
+        return setName === 'utilization' ? { ...update, utilization: true } : update;
+      });
+
+    const deletesAll = next.size === 0;
     const deletions = [...previous.keys()]
-      .filter(name => !next.has(name) && !(next.size === 0 && isOfDaemon(name)))
+      .filter(name => !next.has(name) && !(deletesAll && isOfDaemon(name)))
       .map((name): AttributeUpdate => ({ kind: 'update', operation: 'delete', names: { name }, node }));
     return [...changes, ...deletions];
   });

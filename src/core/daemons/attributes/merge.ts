@@ -62,19 +62,18 @@ function mergeResponses(responses: readonly AttributeSyncResponse[], members: re
       right.syncedPeers.length - left.syncedPeers.length ||
       compareText(left.syncedPeers[0] ?? '', right.syncedPeers[0] ?? ''),
   );
+
   const sources = findSources(ranked, members);
-  const table = new Map<string, Attribute>();
-  for (const name of new Set(
-    ranked.flatMap(({ attributes }) => attributes.map(attribute => attribute.name)),
-  )) {
-    table.set(name, mergeAttribute(name, ranked, sources));
-  }
-  return table;
+  const names = new Set(ranked.flatMap(({ attributes }) => attributes.map(({ name }) => name)));
+  return new Map([...names].map(name => [name, mergeAttribute(name, ranked, sources)]));
 }
 
 type Sources = ReadonlyMap<NodeName, AttributeSyncResponse>;
 
-/** All values of a remote node come from one table, so that a smaller group does not bring back a deleted one. */
+/**
+ * The response that counts for each node which is no member, such as a remote node: the first in `ranked` that has that node. All its values
+ * come from this one table, so that a smaller group does not bring back a deleted one.
+ */
 function findSources(ranked: readonly AttributeSyncResponse[], members: readonly NodeName[]): Sources {
   const sources = new Map<NodeName, AttributeSyncResponse>();
   for (const response of ranked.toReversed()) {
@@ -85,25 +84,36 @@ function findSources(ranked: readonly AttributeSyncResponse[], members: readonly
   return sources;
 }
 
+/** Merges one attribute. `ranked` has the response of the largest group first. */
 function mergeAttribute(name: string, ranked: readonly AttributeSyncResponse[], sources: Sources): Attribute {
   const values = new Map<NodeName, string>();
   const failures = new Map<NodeName, readonly string[]>();
-  let base: Omit<Attribute, 'values' | 'failures'> | undefined;
+  let settings: Omit<Attribute, 'values' | 'failures'> | undefined;
   const peers = new Set(ranked.flatMap(({ syncedPeers }) => syncedPeers));
+
   for (const response of ranked) {
-    const { syncedPeers, attributes } = response;
-    const state = attributes.find(attribute => attribute.name === name);
+    const state = response.attributes.find(attribute => attribute.name === name);
     if (state === undefined) continue;
-    const { name: _, values: stateValues, failures: stateFailures, ...rest } = state;
-    base ??= rest;
-    for (const [node, value] of stateValues) {
-      if ((sources.get(node) ?? response) !== response) continue;
-      if (peers.has(node) ? syncedPeers.includes(node) : !values.has(node)) values.set(node, value);
+
+    // The first group with the attribute gives its settings, such as the dampening.
+    const { name: _, values: groupValues, failures: groupFailures, ...groupSettings } = state;
+    settings ??= groupSettings;
+
+    for (const [node, value] of groupValues) {
+      const source = sources.get(node);
+      if (source !== undefined && source !== response) continue;
+
+      // Only the own group of a peer has its current values and deletions. For any other node, the first value counts.
+      const isValid = peers.has(node) ? response.syncedPeers.includes(node) : !values.has(node);
+      if (isValid) values.set(node, value);
     }
-    for (const [node, failureIds] of stateFailures) {
+
+    // A failure that any group has counted must not count again.
+    for (const [node, failureIds] of groupFailures) {
       failures.set(node, keepRecentFailures([...(failures.get(node) ?? []), ...failureIds]));
     }
   }
+
   const defaults = { private: false, utilization: false, dampening: milliseconds(0) };
-  return { ...defaults, ...base, values, failures };
+  return { ...defaults, ...settings, values, failures };
 }

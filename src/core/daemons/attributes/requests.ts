@@ -4,7 +4,7 @@ import { parsePattern } from '../../base/pattern.ts';
 import { addDuration, seconds } from '../../base/time.ts';
 import type { CibCall } from '../../cib/call.ts';
 import type { AttributeUpdate } from '../../messages/attributes.ts';
-import type { AttributeRequest, ClientReply } from '../../messages/client.ts';
+import type { AttributeRequest, ClientIdentity, ClientReply } from '../../messages/client.ts';
 import { isSameNodeName, type NodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
@@ -17,32 +17,45 @@ import { evaluateSignedAmount, findLengthProblem, listNodes, type Table } from '
 /** Time for an update to come back through the cluster. */
 const CLIENT_TIMEOUT = seconds(30);
 
+/** Answers a query or a refused request at once. Any other request is sent to the cluster, and `replyToRequest` answers it. */
 export function handleRequest(
   turn: Turn,
   { client, request, body: givenBody, identity }: ClientEvent<AttributeRequest>,
 ): void {
   const body = resolveNode(turn, givenBody);
-  const refusal =
-    body.operation === 'refresh'
-      ? undefined
-      : (validateRequest(body, turn.state.table) ??
-        (isPermitted(turn.state.cib, identity, hostNow(turn.env), () => describeChanges(turn, body))
-          ? undefined
-          : DENIED));
-  if (body.operation === 'query') {
-    const reply = refusal ?? queryValues(turn.state.table, body, turn.env.node.name);
-    turn.effects.push({ kind: 'reply', client, request, reply });
-    return;
-  }
+  const refusal = findRefusal(turn, body, identity);
   if (refusal !== undefined) {
     turn.effects.push({ kind: 'reply', client, request, reply: refusal });
     return;
   }
+
+  // Each node has the whole table.
+  if (body.operation === 'query') {
+    const reply = queryValues(turn.state.table, body, turn.env.node.name);
+    turn.effects.push({ kind: 'reply', client, request, reply });
+    return;
+  }
+
+  // The token finds the client again when the message comes back.
   const token = turn.state.nextId;
   const until = addDuration(turn.env.now, CLIENT_TIMEOUT);
   const pendingRequests = new Map(turn.state.pendingRequests).set(token, { client, request, until });
   turn.state = { ...turn.state, nextId: token + 1, pendingRequests };
   multicast(turn, { ...createMessage(body, turn), token });
+}
+
+function findRefusal(turn: Turn, body: AttributeRequest, identity: ClientIdentity): ClientReply | undefined {
+  // A refresh names no attribute, and changes no value.
+  if (body.operation === 'refresh') return undefined;
+
+  const invalid = validateRequest(body, turn.state.table);
+  if (invalid !== undefined) return invalid;
+
+  // This daemon writes to the CIB without ACLs, so the client's own permissions are checked here.
+  const isAllowed = isPermitted(turn.state.cib, identity, hostNow(turn.env), () =>
+    describeChanges(turn, body),
+  );
+  return isAllowed ? undefined : DENIED;
 }
 
 /** A node has one spelling in the table: that of the cluster, else that of its first value. */
@@ -57,9 +70,11 @@ function resolveNode({ state, env }: Turn, body: AttributeRequest): AttributeReq
 function describeChanges({ state, env }: Turn, body: AttributeRequest): readonly CibCall[] {
   const { operation, name, pattern, node = env.node.name, value } = body;
   if (operation === 'query' || state.cib === undefined) return [];
+
   const expression = parsePattern(pattern ?? '');
   const names = name === undefined ? [...state.table.keys()].filter(key => expression?.test(key)) : [name];
   return names.flatMap(attribute => {
+    // A private attribute never reaches the CIB. An update does not make an existing attribute private.
     const present = state.table.get(attribute);
     if (present?.private ?? body.private) return [];
     const nodes = node === 'all' ? [...(present?.values.keys() ?? [])] : [node];
@@ -71,6 +86,7 @@ function describeChanges({ state, env }: Turn, body: AttributeRequest): readonly
   });
 }
 
+/** The refusal for a request that is incomplete, has a wrong pattern, or would make the table too large. */
 function validateRequest(
   { name, pattern, operation, value }: AttributeRequest,
   table: Table,
@@ -85,8 +101,10 @@ function validateRequest(
   if ((operation === 'update' || operation === 'update-both') && value === undefined) {
     return { ok: false, refusal: 'invalid', message: 'the request has no value' };
   }
+
   const lengthProblem = value === undefined ? undefined : findLengthProblem(table, name ?? '', value);
   if (lengthProblem !== undefined) return { ok: false, refusal: 'invalid', message: lengthProblem };
+
   if (name === undefined && parsePattern(pattern ?? '') === undefined) {
     const message = `'${pattern}' is not a valid regular expression, or too long`;
     return { ok: false, refusal: 'invalid', message };
@@ -100,10 +118,13 @@ export function createMessage(
   { env, state }: Turn,
 ): AttributeUpdate | { readonly kind: 'refresh' } {
   if (body.operation === 'refresh' || body.operation === 'query') return { kind: 'refresh' };
+
   const { operation, name, pattern, dampening, set, node = env.node.name } = body;
   const presentValue =
     name === undefined || node === 'all' ? undefined : state.table.get(name)?.values.get(node);
   const value = evaluateSignedAmount(body.value, presentValue) ?? body.value;
+
+  // A message without a node changes the values of all nodes.
   return {
     kind: 'update',
     operation,
@@ -154,18 +175,24 @@ function queryValues(
   localNode: NodeName,
 ): ClientReply {
   const expression = name === undefined ? parsePattern(pattern ?? '') : undefined;
-  const isSelected = (host: NodeName) => node === 'all' || host === (node ?? localNode);
+  const isSelectedName = (attribute: string): boolean =>
+    name === undefined ? expression?.test(attribute) === true : attribute === name;
+  const isSelectedNode = (host: NodeName): boolean => node === 'all' || host === (node ?? localNode);
+
   const elements = [...table]
-    .filter(([attribute]) => (name === undefined ? expression?.test(attribute) === true : attribute === name))
+    .filter(([attribute]) => isSelectedName(attribute))
     .toSorted(([left], [right]) => (left < right ? -1 : 1))
     .flatMap(([attribute, { values }]) =>
       [...values.keys()]
         .toSorted()
-        .filter(isSelected)
+        .filter(isSelectedNode)
         .map(host => element('attribute', { name: attribute, value: values.get(host), host })),
     );
+
+  // As in Pacemaker, an existing attribute without a value for this node is no error.
   if (elements.length === 0 && name !== undefined && node !== 'all' && table.has(name))
     elements.push(element('attribute', { name, host: node ?? localNode }));
+
   if (elements.length > 0) return { ok: true, output: element('attributes', {}, elements) };
   const message = `attribute '${name ?? pattern ?? ''}' has no value`;
   return { ok: false, refusal: 'no-such-object', message };

@@ -13,11 +13,11 @@ import type { Table } from './table.ts';
 export interface AttributesState {
   readonly table: Table;
   readonly members: readonly Member[];
-  /** Sorted by name. */
+  /** The members with a running `pacemakerd`, sorted by name. */
   readonly peers: readonly NodeName[];
   /** Peers whose table is identical to that of this node, itself included. */
   readonly syncedPeers: readonly NodeName[];
-  /** From the start until a merge with a table that is not outdated, or with those of all members. */
+  /** The table may lack newer values: from the start until a merge with a table that is not outdated, or with those of all members. */
   readonly isOutdated: boolean;
   readonly merge: Merge | undefined;
   readonly cib: XmlElement | undefined;

@@ -59,8 +59,10 @@ export function applyMessage(
 function updateTable(table: Table, update: AttributeUpdate, now: Instant): UpdateResult {
   const { names } = update;
   if ('name' in names) return updateAttribute(table, names.name, update, now);
+
   const pattern = parsePattern(names.pattern);
   if (pattern === undefined) return unchanged(table, `'${names.pattern}' is not a valid regular expression`);
+
   const matching = [...table.keys()].filter(name => pattern.test(name));
   let applied: UpdateResult = { table, changes: [] };
   for (const name of matching) {
@@ -76,27 +78,29 @@ const unchanged = (table: Table, problem?: string): UpdateResult => ({
   ...(problem === undefined ? {} : { problem }),
 });
 
+/** Applies an update to one attribute: to its value for one node, or without a node to all its values. */
 function updateAttribute(table: Table, name: string, update: AttributeUpdate, now: Instant): UpdateResult {
+  // Only a value creates an attribute. As in Pacemaker, the deletion of an absent one succeeds.
   const existing = table.get(name);
   if (existing === undefined && update.operation === 'delete') return unchanged(table);
   if (existing === undefined && update.operation === 'update-delay') {
     return unchanged(table, `attribute '${name}' does not exist`);
   }
+
   const before = existing ?? createAttribute(update);
-  const dampened = withDampening(before, update);
+  const withNewDampening = withDampening(before, update);
   const nodes = update.node === undefined ? [...before.values.keys()] : [update.node];
   const changes = nodes.flatMap(node => computeChange(before, update, { name, node }));
-  const after = changes.reduce(withValue, dampened);
+  const after = changes.reduce(withValue, withNewDampening);
+
+  // An equal value must not extend the dampening.
   if (after === existing) return unchanged(table);
+
   // A new dampening writes the present values at once; a new value waits for the dampening.
+  const hasNewDampening = existing !== undefined && withNewDampening !== before;
+  const isDamped = changes.length > 0 && !hasNewDampening && after.dampening > 0;
   const { dampedUntil: _, ...undamped } = after;
-  const mustWriteNow = existing !== undefined && dampened !== before;
-  const isDamped = changes.length > 0 && !mustWriteNow && after.dampening > 0;
-  const attribute = isDamped
-    ? { ...undamped, dampedUntil: addDuration(now, after.dampening) }
-    : changes.length > 0 || mustWriteNow
-      ? undamped
-      : after;
+  const attribute = isDamped ? { ...undamped, dampedUntil: addDuration(now, after.dampening) } : undamped;
   return { table: new Map(table).set(name, attribute), changes };
 }
 
@@ -165,17 +169,20 @@ const MAX_FAILURES = 10;
 export const keepRecentFailures = (failureIds: readonly string[]): readonly string[] =>
   [...new Set(failureIds)].slice(-MAX_FAILURES);
 
-/** Counts a failure once, however often it is reported. */
+/** Counts a failure once, however often it is reported (invariant 5 of `attributes.ts`). */
 function recordFailure(table: Table, failure: AttributeFailure, now: Instant): UpdateResult {
   const { node, operation, failureId, count, epochSeconds } = failure;
   const name = `last-failure-${operation}`;
 
   const recordedIds = table.get(name)?.failures.get(node) ?? [];
   if (recordedIds.includes(failureId)) return unchanged(table);
+
+  // An ignored failure has no count, and sets only its time.
   const setValue = (into: Table, name: string, value: string) =>
     updateTable(into, { kind: 'update', operation: 'update', names: { name }, node, value }, now);
   const counted = count === undefined ? unchanged(table) : setValue(table, `fail-count-${operation}`, count);
   const recorded = setValue(counted.table, name, String(epochSeconds));
+
   const attribute = recorded.table.get(name);
   assert(attribute !== undefined, `${name} has a value`);
   const failures = new Map(attribute.failures).set(node, keepRecentFailures([...recordedIds, failureId]));
