@@ -67,7 +67,11 @@ export function createAlerts(
 ): readonly SendToExecutor[] {
   const context = ruleTime(env);
   const alerts = cib === undefined ? [] : readAlerts(cib, context).filter(alert => isSelected(alert, event));
-  if (alerts.length === 0 || isExpectedProbeResult(event)) return [];
+  if (alerts.length === 0) return [];
+
+  // A probe with the expected result has changed nothing, and each join would cause one alert for each resource.
+  if (isExpectedProbeResult(event)) return [];
+
   const variables = { kind: event.kind, version: PACEMAKER_VERSION, ...describeEvent(event) };
   return alerts.map(configured => {
     const { id, path, timeout, timestampFormat, recipient = '', parameters } = configured;
@@ -146,11 +150,11 @@ function describeResult(result: AlertedResult): Variables {
   };
 }
 
-/** After a timeout, the configured timeout: the agent may have needed longer to end. */
+/** An action that has timed out reports its configured timeout: the agent may have needed longer to end. */
 const executionTimeOf = ({ action, status, startedAt, endedAt }: AlertedResult): Duration | number =>
   status === EXECUTION.timeout ? action.timeout : endedAt - startedAt;
 
-/** Codes of the C library, negated as in Pacemaker. */
+/** The error codes of the C library, negated as in Pacemaker. */
 const FENCING_ERRORS = { 'no-device': -19, timeout: -62, failed: -61 } as const;
 const FENCING_STATUSES = {
   'no-device': EXECUTION.noFenceDevice,

@@ -18,7 +18,10 @@ export function isPermitted(
   createCalls: () => readonly CibCall[],
 ): boolean {
   const caller = { user: userOf(identity), now };
-  if (cib === undefined || readPermissions(cib, caller.user, now) === undefined) return true;
+  const isRestricted = cib !== undefined && readPermissions(cib, caller.user, now) !== undefined;
+  if (!isRestricted) return true;
+
+  // Each call is tried on a copy of the CIB. A refusal for another reason than the ACLs does not count here.
   return createCalls().every(call => {
     const outcome = performCall(cib, call, { validate: () => [] }, caller);
     return outcome.ok || outcome.refusal !== 'denied';

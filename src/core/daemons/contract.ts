@@ -113,11 +113,11 @@ export type SupervisorEvent =
   | { readonly kind: 'ring-change'; readonly isPending: boolean }
   /** This process has not run for a while. */
   | { readonly kind: 'paused'; readonly duration: Duration }
-  /** Repeated every few seconds while a quorum device is configured. */
+  /** The state of the quorum device's vote. It is repeated every few seconds while a device is configured. */
   | { readonly kind: 'device-vote'; readonly isMissing: boolean }
-  /** After each reading of Corosync's configuration: see `model/quorum-rules.ts`. */
+  /** The quorum rules, after each reading of Corosync's configuration: see `model/quorum-rules.ts`. */
   | { readonly kind: 'quorum-rules'; readonly text: string | undefined }
-  /** After each change of the links that count as down: see `host/corosync/link-watch.ts`. */
+  /** The links that count as down, after each change of them: see `host/corosync/link-watch.ts`. */
   | { readonly kind: 'down-links'; readonly links: readonly DownLink[] }
   /** A message from a peer, or a multicast of this node, which arrives at its place in the total order, too. */
   | { readonly kind: 'message'; readonly from: NodeName; readonly message: PeerMessage }
@@ -172,9 +172,9 @@ export type DevicePlacement = readonly {
 }[];
 
 export type SupervisorEffect =
-  /** To all peers including this node, in total order. */
+  /** Sends a message to all peers including this node, in total order. */
   | { readonly kind: 'multicast'; readonly message: PeerMessage }
-  /** To one peer, in the same order as multicasts. */
+  /** Sends a message to one peer, in the same order as multicasts. */
   | { readonly kind: 'send'; readonly to: NodeName; readonly message: PeerMessage }
   | { readonly kind: 'send-to-executor'; readonly request: ExecutorRequest }
   /** Kills the hanging `pacemaker-execd`. The init system starts it again. */
@@ -263,11 +263,11 @@ export type ExecutorEvent =
       readonly signal?: string;
       readonly stdout: string;
       readonly stderr: string;
-      /** For a stopped unit. */
+      /** What the host has observed beside the result: see `model/known-agents.ts`. */
       readonly unitTrait?: UnitTrait;
-      /** For `listsParts`: `process 812 (nginx)`, `address 10.0.0.1 on eth0`, `mount /srv`. */
+      /** The parts of the service, if the effect had `listsParts`: `process 812 (nginx)`, `address 10.0.0.1 on eth0`, `mount /srv`. */
       readonly parts?: readonly string[];
-      /** For a verified stop: the late processes and the killed processes, in the form of `parts`. */
+      /** The late processes and the killed processes of a verified stop, in the form of `parts`. */
       readonly awaited?: readonly string[];
       readonly killed?: readonly string[];
       /** The status is that of `env`, which has not found the agent's interpreter. */
@@ -304,7 +304,7 @@ export type ExecutorEvent =
 
 /** The activity of an agent at the end of its timeout, without secrets. */
 export interface FlightRecord {
-  /** For example: stop hung in `umount /srv` (state D) for 58 s. */
+  /** One sentence, such as: stop hung in `umount /srv` (state D) for 58 s. */
   readonly summary?: string;
   readonly details: readonly string[];
   /** The file with the whole record. */
@@ -334,13 +334,13 @@ export type ExecutorEffect =
       readonly stopsService?: true;
       /** The event `exited` has the parts of the service that exist after the agent. */
       readonly listsParts?: true;
-      /** For a verified stop. Within this time, the world waits for the processes that are left, or ends them, before `exited`. */
+      /** The time that a verified stop has left. Within it, the world waits for the remaining processes, or ends them, before `exited`. */
       readonly timeLeftMs?: number;
       /** An earlier run of this verified stop has reported success, and has left a part. */
       readonly repeatsStop?: true;
       /** Unlike other stops, this one does not run without its secrets. */
       readonly needsSecrets?: true;
-      /** For the start and the stop of an address with `reset-connections`. `timeoutMs` is the time that the action has left. */
+      /** The action starts or stops an address with `reset-connections`. `timeoutMs` is the time that it has left. */
       readonly resetsConnections?: { readonly timeoutMs: number };
     }
   /** Follows each monitor that has found the service active. The world posts the event `hint`, until `unwatch`. */

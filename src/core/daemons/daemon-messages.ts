@@ -1,5 +1,5 @@
 /**
- * Events and effects of the four daemons in `pacemakerd`, including the messages that they send to each other. The
+ * Events and effects of the daemons in `pacemakerd`, including the messages that they send to each other. The
  * supervisor delivers these messages in order, within the step in which they are sent.
  */
 import type { Duration, Instant } from '../base/time.ts';
@@ -67,7 +67,7 @@ type DaemonMessage =
     }
   | { readonly kind: 'announce'; readonly body: Announcement };
 
-/** To all clients that subscribed to the topic. */
+/** A notification to all clients that subscribed to the topic. */
 interface Publish {
   readonly kind: 'publish';
   readonly topic: Topic;

@@ -15,6 +15,7 @@ import type { DaemonEnv } from './daemon-messages.ts';
 import { ruleTime } from './host-clock.ts';
 
 const DISABLED = milliseconds(0);
+
 /** Returns 0 if the option disables fencing by watchdog. A negative value means twice the watchdog timeout of `sbd`. */
 function parseWatchdogFencingTimeout(
   option: string | undefined,
@@ -43,7 +44,9 @@ export const readFencingTimeout = (cib: XmlElement | undefined, env: Env): Durat
  */
 export function readWatchdogTargets(cib: XmlElement, env: Env): readonly string[] {
   const resources = sectionOf(cib, 'resources');
-  return (resources === undefined ? [] : [...walk(resources)])
+  if (resources === undefined) return [];
+
+  return [...walk(resources)]
     .filter(resource => resource.name === 'primitive' && attribute(resource, 'type') === WATCHDOG_AGENT)
     .map(device => unpackNvpairs(device, { setName: 'instance_attributes', context: ruleTime(env) }).values)
     .flatMap(values => readConfiguredTargets(Object.fromEntries(values)));
