@@ -189,7 +189,7 @@ function initializeCib(turn: Turn, { cib, lineage, status = [], problems }: Even
   const loaded = withAttribute(ensureSection(cib ?? emptyCib(), 'status'), 'dc-uuid', undefined);
   const stored = { cib: loaded, lineage: (cib && lineage) ?? UNKNOWN_LINEAGE };
 
-  // The previous `pacemakerd` may have confirmed writes that only `/run` has: the status, or what a late disk lacks.
+  // The previous `pacemakerd` may have confirmed writes that only `/run` has: those to the status, and changes that a late disk lacks.
   const savedCib = findSavedCib(stored, status);
   const latest = savedCib ?? (cib && stored);
   const restored = latest === undefined ? stored : restoreStatus(latest, status);

@@ -235,7 +235,7 @@ export function handlePeerCib(turn: Turn, message: Message<'document'>): void {
   if (agreement.kind !== 'awaiting-cib' || agreement.round !== message.round) return;
   const peerCib = message.cib;
 
-  // This is the last moment at which this node has what the winner lacks.
+  // The winner's CIB is about to replace the local changes that it lacks, so they are saved and reported now.
   if (losesConfiguration(turn, peerCib, agreement.isForeign)) keepBackup(turn);
   reportDroppedChanges(turn, peerCib);
 

@@ -348,4 +348,4 @@ function multicastResult(
 }
 
 const setFencing = (turn: Turn, fencing: CoordinatedFencing): void =>
-  updateState(turn, { coordinated: new Map(turn.state.coordinated).set(fencing.id, fencing) });
+  updateState(turn, { coordinated: withEntry(turn.state.coordinated, fencing.id, fencing) });

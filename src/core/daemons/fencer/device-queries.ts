@@ -6,6 +6,7 @@
  * 2. If `list` fails, the last successful list counts. Without `pcmk_host_check`, `status` is tried then, too.
  */
 
+import { withEntry } from '../../base/map-edits.ts';
 import { addDuration, type Duration, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { findNodeState } from '../../cib/node-state.ts';
@@ -174,7 +175,10 @@ export function finishCheck(turn: Turn, ended: EndedCall): void {
   const deviceQueries = turn.state.deviceQueries.map(query => {
     const check = query.checks?.get(call.device);
     if (typeof check !== 'object' || check.call !== call.id) return query;
-    return { ...query, checks: new Map(query.checks).set(call.device, conclude(query, check.next)) };
+    return {
+      ...query,
+      checks: withEntry(query.checks ?? new Map(), call.device, conclude(query, check.next)),
+    };
   });
   updateState(turn, { deviceQueries });
 }
@@ -194,7 +198,7 @@ function recordTargetList(turn: Turn, { call: { purpose, device }, outcome, outp
     targets,
     validUntil: isValid ? addDuration(now, TARGET_LIST_LIFETIME) : now,
   };
-  updateState(turn, { targetLists: new Map(turn.state.targetLists).set(device, targetList) });
+  updateState(turn, { targetLists: withEntry(turn.state.targetLists, device, targetList) });
 }
 
 function answerQuery(

@@ -1,5 +1,6 @@
 /** Requests of clients that register, test or list single devices. */
 
+import { withEntry } from '../../base/map-edits.ts';
 import type { Duration } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import type { ClientReply } from '../../messages/client.ts';
@@ -125,7 +126,7 @@ export function registerDevice(turn: Turn, device: XmlElement): ClientReply {
   }
 
   updateState(turn, {
-    registeredDevices: new Map(turn.state.registeredDevices).set(id, { id, agent, parameters }),
+    registeredDevices: withEntry(turn.state.registeredDevices, id, { id, agent, parameters }),
   });
   requestMetadata(turn, 'all');
   return { ok: true };

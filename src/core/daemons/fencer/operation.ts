@@ -1,6 +1,6 @@
 /** All pending fencings of the cluster and the fencing history. Every peer keeps the same records. */
 
-import { withoutEntry } from '../../base/map-edits.ts';
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { updateState } from '../../base/turn.ts';
 import { isMarkedAsReplaced, markAsReplaced, readIncarnation } from '../../cib/incarnations.ts';
 import type { FencingAction } from '../../messages/client.ts';
@@ -134,7 +134,7 @@ function recordCrossedResult(turn: Turn, { id, target, action }: FencingEntry, i
   for (const [requestId, request] of turn.state.pendingRequests) {
     if (request.requester.kind !== 'controller' || !isSameNodeName(request.target, target)) continue;
     const crossed = { ...request, crossedResult: { id, action, incarnation } };
-    updateState(turn, { pendingRequests: new Map(turn.state.pendingRequests).set(requestId, crossed) });
+    updateState(turn, { pendingRequests: withEntry(turn.state.pendingRequests, requestId, crossed) });
   }
 }
 
@@ -365,7 +365,7 @@ function addToHistory(
 }
 
 function setOperation(turn: Turn, operation: FencingOperation): void {
-  updateState(turn, { operations: new Map(turn.state.operations).set(operation.id, operation) });
+  updateState(turn, { operations: withEntry(turn.state.operations, operation.id, operation) });
 }
 
 export function createEventElement(entry: FencingEntry): XmlElement {

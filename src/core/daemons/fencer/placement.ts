@@ -1,6 +1,6 @@
 /** The devices that this node may use according to the CIB, and the metadata of their agents. */
 
-import { withoutEntry } from '../../base/map-edits.ts';
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { updateState } from '../../base/turn.ts';
 import { findNodeState } from '../../cib/node-state.ts';
 import { sectionOf } from '../../cib/sections.ts';
@@ -66,7 +66,7 @@ export function requestMetadata(turn: Turn, selection: 'missing' | 'all'): void 
     if (isRequested(turn.state, type) || (selection === 'missing' && metadata !== undefined)) continue;
 
     const number = createNumber(turn);
-    updateState(turn, { metadataRequests: new Map(turn.state.metadataRequests).set(number, type) });
+    updateState(turn, { metadataRequests: withEntry(turn.state.metadataRequests, number, type) });
     const agent = { standard: 'stonith', type };
     const request = { kind: 'metadata', asker: 'fencer', request: number, agent } as const;
     turn.effects.push({ kind: 'send-to-executor', request });
@@ -86,7 +86,6 @@ export function recordMetadata(turn: Turn, request: number, xml: string | undefi
   updateState(turn, { metadataRequests: withoutEntry(turn.state.metadataRequests, request) });
 
   const parsed = parseXml(xml ?? '');
-  if (parsed.ok)
-    updateState(turn, { agents: new Map(turn.state.agents).set(type, readMetadata(parsed.root)) });
+  if (parsed.ok) updateState(turn, { agents: withEntry(turn.state.agents, type, readMetadata(parsed.root)) });
   else log(turn, 'warning', `cannot read the metadata of the fence agent ${type}`);
 }

@@ -1,6 +1,6 @@
 /** Requests of clients and of the controller. */
 
-import { withoutEntry } from '../../base/map-edits.ts';
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { durationBetween } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
@@ -41,7 +41,7 @@ function requestFencing(
   request: PendingRequest,
 ): void {
   const id = `${turn.env.node.name}.${createNumber(turn)}`;
-  updateState(turn, { pendingRequests: new Map(turn.state.pendingRequests).set(id, request) });
+  updateState(turn, { pendingRequests: withEntry(turn.state.pendingRequests, id, request) });
   multicast(turn, { kind: 'request', id, ...fencing, timeout: request.timeout });
 }
 

@@ -3,6 +3,7 @@
  * fence, and each has its own network, agents and secrets.
  */
 
+import { withEntry } from '../../base/map-edits.ts';
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
@@ -38,7 +39,7 @@ export function recordDeviceResult(turn: Turn, device: string, outcome: Outcome)
     ? { workedAt: turn.env.now }
     : { workedAt: deviceResults.get(device)?.workedAt, problem: outcome.message };
   if (!outcome.ok) log(turn, 'warning', `the test of the fence device ${device} failed: ${outcome.message}`);
-  updateState(turn, { deviceResults: new Map(deviceResults).set(device, results) });
+  updateState(turn, { deviceResults: withEntry(deviceResults, device, results) });
 }
 
 export const createDevicesElement = ({ state }: Turn): XmlElement =>

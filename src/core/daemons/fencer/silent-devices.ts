@@ -38,7 +38,7 @@ export function updateDeviceWatches(turn: Turn, { ok, target, client, origin }: 
     if (canFence(device, target, turn.env.now) === false) continue;
     const earlier = turn.state.deviceWatches.get(device.id);
     setWatch(turn, device.id, {
-      targets: new Map(earlier?.targets).set(target, readIncarnation(turn.state.cib, target)),
+      targets: withEntry(earlier?.targets ?? new Map(), target, readIncarnation(turn.state.cib, target)),
       dc: origin,
       isSilent: earlier?.isSilent ?? false,
       testAt: chooseTestTime(turn),
