@@ -34,18 +34,22 @@ export function noteActionEnd(turn: Turn, result: ExecutorResult): void {
   const { action, status: executionStatus, exitStatus } = result;
   const { running, outputs } = turn.state;
   if (action.asker !== 'controller') return;
+
   if (action.interval === 0)
     updateState(turn, { running: running.filter(other => other.action.call !== action.call) });
   if (action.operation === 'notify') reportNotification(turn, result);
+
+  // The output of a failed agent waits until its result is in the CIB: see `results.ts`.
   const transitionKey = action.userData ?? '';
   const expectedExitStatus = parseExpectedExitStatus(transitionKey) ?? 0;
   if (!isFailure({ executionStatus, exitStatus, expectedExitStatus })) return;
+
   const lines = [result.output, result.errorOutput].flatMap(text => selectLastLines(text ?? ''));
   const others = outputs.filter(output => output.transitionKey !== transitionKey).slice(1 - MAX_OUTPUTS);
   updateState(turn, { outputs: lines.length === 0 ? others : [...others, { transitionKey, lines }] });
 }
 
-/** The CIB has no record of a near miss. */
+/** Records a failed run that has not counted, because the executor repeats it. The CIB has no record of such a near miss. */
 export function reportNearMiss(turn: Turn, nearMiss: NearMiss): void {
   const { action, status: executionStatus, exitStatus, exitReason, errorOutput = '', duration } = nearMiss;
   const subject = {
@@ -54,27 +58,29 @@ export function reportNearMiss(turn: Turn, nearMiss: NearMiss): void {
     node: action.node ?? turn.env.node.name,
   };
   reportFact(turn, {
-    ...({
-      kind: 'near-miss',
-      ...subject,
-      executionStatus,
-      exitStatus,
-      durationMs: Math.floor(duration),
-    } as const),
+    kind: 'near-miss',
+    ...subject,
+    executionStatus,
+    exitStatus,
+    durationMs: Math.floor(duration),
     ...(exitReason && { exitReason: toPrintableLine(exitReason) }),
   });
+
   const lines = selectLastLines(errorOutput);
   if (lines.length > 0) reportFact(turn, { kind: 'output', ...subject, lines });
 }
 
-/** The CIB has no record of a notification. A quick one is an event only if it outdates a slow one. */
+/** Records how long a notification has taken, for the times in plans. The CIB has no record of it. */
 function reportNotification(turn: Turn, result: ExecutorResult): void {
   const { action, status: executionStatus, exitStatus, startedAt, endedAt } = result;
   if (executionStatus !== EXECUTION.done) return;
+
   const { resource, operation, parameters } = action;
   const node = parameters.CRM_meta_on_node ?? turn.env.node.name;
   const notification = `${parameters.CRM_meta_notify_type}-${parameters.CRM_meta_notify_operation}`;
   const durationMs = Math.floor(endedAt - startedAt);
+
+  // A quick notification is an event only if it outdates a slow one.
   const last = turn.state.record.events.findLast(
     event =>
       event.kind === 'result' &&
@@ -82,7 +88,8 @@ function reportNotification(turn: Turn, result: ExecutorResult): void {
       event.resource === resource &&
       event.node === node,
   );
-  if (Math.max(durationMs, last?.kind === 'result' ? last.durationMs : 0) < MIN_NOTIFICATION_MS) return;
+  const lastDurationMs = last?.kind === 'result' ? last.durationMs : 0;
+  if (durationMs < MIN_NOTIFICATION_MS && lastDurationMs < MIN_NOTIFICATION_MS) return;
   const subject = { resource, operation, node, notification };
   reportFact(
     turn,
@@ -109,32 +116,44 @@ export function reportSlowActions(turn: Turn): void {
   });
 }
 
-/** Returns the action if it must be checked again. */
+/** Records a running action as slow, at most once. If it is not slow yet, returns it with the time of its next check. */
 function checkAction(turn: Turn, entry: RunningAction): readonly RunningAction[] {
   const { resource, timeout: timeoutMs, parameters, agent } = entry.action;
   const operation = entry.action.operation === 'monitor' ? 'probe' : entry.action.operation;
   const { record, cib } = turn.state;
-  const last = record.events.findLast(
+
+  const lastSuccess = record.events.findLast(
     event =>
       event.kind === 'result' &&
       event.resource === resource &&
       event.operation === operation &&
       event.outcome === 'ok',
   );
-  const usualMs = last?.kind === 'result' ? last.durationMs : undefined;
-  const limit = Math.ceil(Math.min(timeoutMs / 2, usualMs === undefined ? timeoutMs : SLOW_FACTOR * usualMs));
+  const usualMs = lastSuccess?.kind === 'result' ? lastSuccess.durationMs : undefined;
+  const limitMs = Math.ceil(
+    Math.min(timeoutMs / 2, usualMs === undefined ? timeoutMs : SLOW_FACTOR * usualMs),
+  );
   const durationMs = Math.floor(turn.env.now - entry.startedAt);
-  if (durationMs < limit)
-    return [{ ...entry, checkAt: addDuration(entry.startedAt, milliseconds(limit + 1)) }];
+  if (durationMs < limitMs)
+    return [{ ...entry, checkAt: addDuration(entry.startedAt, milliseconds(limitMs + 1)) }];
+
+  // The attempts of `self-heal` can hang each time, and must not fill the record.
   const node = parameters.CRM_meta_on_node ?? turn.env.node.name;
   if (isRetriedAt(cib, { resource, node })) return [];
+
+  // The downtime begins with the stop of the only copy, or the demotion of the only primary. A fence device has none.
   const isAway =
     cib !== undefined &&
     agent.standard !== 'stonith' &&
     operation === (isPromotable(cib, resource) ? 'demote' : 'stop') &&
     !isProvidedElsewhere(cib, resource, [node]);
   reportFact(turn, {
-    ...({ kind: 'slow', resource, operation, node, durationMs, timeoutMs } as const),
+    kind: 'slow',
+    resource,
+    operation,
+    node,
+    durationMs,
+    timeoutMs,
     ...(usualMs !== undefined && { usualMs }),
     ...(isAway && { awaySince: instant(Math.floor(hostNow(turn.env) - durationMs)) }),
   });

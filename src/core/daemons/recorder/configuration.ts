@@ -47,12 +47,14 @@ function readSide(sections: readonly XmlElement[]): Side {
   };
 }
 
+/** The configuration before and after a write, each reduced to the children of its sections that differ. */
 function selectChangedParts(before: XmlElement, after: XmlElement): readonly [Side, Side] {
   const sections = listChangedChildren(sectionOf(before, 'configuration'), sectionOf(after, 'configuration'));
   const parts = sections.map(pair => ({ pair, children: listChangedChildren(...pair) }));
   const select = (side: 0 | 1): Side =>
     readSide(
       parts.flatMap(({ pair: { [side]: section }, children }) => {
+        // All levels of the topology are one object.
         if (section === undefined || section.name === 'fencing-topology') return section ?? [];
         return withChildren(
           section,
@@ -69,45 +71,65 @@ export function observeConfiguration(turn: Turn, write: ConfigurationWrite): voi
     observeFact(turn, `${identifyCib(write.after)} ${attribute(write.after, 'cib-last-written')}`, fact);
 }
 
-/** Returns `undefined` if no object has changed. */
+/** An object of the configuration before and after a write. A new one has no `old`, and a deleted one no `current`. */
+interface ObjectChange {
+  readonly key: string;
+  readonly old: CrmObject | undefined;
+  readonly current: CrmObject | undefined;
+}
+
+function listObjectChanges(before: Side, after: Side): readonly ObjectChange[] {
+  return [...new Set([...before.objects.keys(), ...after.objects.keys()])]
+    .map(key => ({ key, old: before.objects.get(key), current: after.objects.get(key) }))
+    .filter(
+      ({ old, current }) =>
+        old === undefined || current === undefined || !isEqualTree(old.element, current.element),
+    );
+}
+
+function chooseVerb(changes: readonly ObjectChange[]): EventOfKind<'configuration'>['verb'] {
+  if (changes.every(({ old }) => old === undefined)) return 'added';
+  return changes.every(({ current }) => current === undefined) ? 'deleted' : 'changed';
+}
+
+/** The event for a write, or `undefined` if it has changed no object. */
 export function describeWrite(write: ConfigurationWrite): Fact | undefined {
   const [before, after] = selectChangedParts(write.before, write.after);
-  const keys = [...new Set([...before.objects.keys(), ...after.objects.keys()])].filter(key => {
-    const [old, current] = [before.objects.get(key), after.objects.get(key)];
-    return old === undefined || current === undefined || !isEqualTree(old.element, current.element);
-  });
-  if (keys.length === 0) return describeDeletionRequest(write, before, after);
-  const [oldHidden, hidden] = [hideValues(before.cib, SECRECY), hideValues(after.cib, SECRECY)];
-  const differences = keys
-    .slice(0, keys.length > MAX_DIFFERENCES ? MAX_SUMMARIES : undefined)
-    .map(id => ({ id, before: formatStatement(oldHidden, id), after: formatStatement(hidden, id) }));
+  const changes = listObjectChanges(before, after);
+
+  // The stops before a deletion are temporary objects, which the two sides lack.
+  const [first] = changes;
+  if (first === undefined) return describeDeletionRequest(write, before, after);
+
+  // An event has no secret (invariant 3 of `recorder.ts`). Of too many changes, only those for the summaries are formatted.
+  const hiddenBefore = hideValues(before.cib, SECRECY);
+  const hiddenAfter = hideValues(after.cib, SECRECY);
+  const hasTooMany = changes.length > MAX_DIFFERENCES;
+  const differences = (hasTooMany ? changes.slice(0, MAX_SUMMARIES) : changes).map(({ key }) => ({
+    id: key,
+    before: formatStatement(hiddenBefore, key),
+    after: formatStatement(hiddenAfter, key),
+  }));
+  const summaries = differences
+    .slice(0, MAX_SUMMARIES)
+    .map(part => toPrintableLine(summarize(before.objects.get(part.id), after.objects.get(part.id), part)));
+
   const size = differences.reduce((sum, part) => sum + part.before.length + part.after.length, 0);
-  const { isByCluster } = write;
-  const scores =
-    keys.length === 1
-      ? describeScores(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''))
-      : undefined;
-  const drop = describeDrop(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''));
+  const keepsDifferences = !hasTooMany && size <= MAX_DIFFERENCES_SIZE;
+
+  // Promotion scores and the note on dropped changes are written by programs, and have sentences of their own.
+  const scores = changes.length === 1 ? describeScores(first.old, first.current) : undefined;
+  const drop = write.isByCluster ? describeDrop(first.old, first.current) : undefined;
+
   return {
     kind: 'configuration',
     ...describeWriter(write),
-    subjects: keys
-      .slice(0, MAX_SUBJECTS)
-      .map(key => (after.objects.get(key) ?? before.objects.get(key))?.id ?? key),
-    verb: keys.every(key => !before.objects.has(key))
-      ? 'added'
-      : keys.every(key => !after.objects.has(key))
-        ? 'deleted'
-        : 'changed',
-    summaries: differences
-      .slice(0, MAX_SUMMARIES)
-      .map(part => toPrintableLine(summarize(before.objects.get(part.id), after.objects.get(part.id), part))),
-    differences:
-      keys.length > MAX_DIFFERENCES || size > MAX_DIFFERENCES_SIZE
-        ? []
-        : differences.filter(part => part.before + part.after !== ''),
+    subjects: changes.slice(0, MAX_SUBJECTS).map(({ key, old, current }) => (current ?? old)?.id ?? key),
+    verb: chooseVerb(changes),
+    summaries,
+    differences: keepsDifferences ? differences.filter(part => part.before + part.after !== '') : [],
     ...scores,
-    ...(isByCluster && drop !== undefined && { isDrop: true, summaries: [drop] }),
+    ...(drop !== undefined && { isDrop: true, summaries: [drop] }),
   };
 }
 
@@ -118,19 +140,19 @@ const describeWriter = ({ identity, origin, isByCluster }: ConfigurationWrite) =
   ...(isByCluster && { isByCluster }),
 });
 
+/** The event for a write that only requests or withdraws the stops before a deletion, if it does that. */
 function describeDeletionRequest(write: ConfigurationWrite, before: Side, after: Side): Fact | undefined {
   const subjects = [...before.stopped, ...after.stopped]
     .filter(id => before.stopped.includes(id) !== after.stopped.includes(id))
     .slice(0, MAX_SUBJECTS);
   if (subjects.length === 0) return undefined;
-  const summaries = subjects
-    .slice(0, MAX_SUMMARIES)
-    .map(id =>
-      toPrintableLine(
-        `${after.stopped.includes(id) ? 'requested' : 'withdrew'} the stop of ${id} for its deletion`,
-      ),
-    );
-  // The id of a temporary object: an undo skips the event.
+
+  const summaries = subjects.slice(0, MAX_SUMMARIES).map(id => {
+    const verb = after.stopped.includes(id) ? 'requested' : 'withdrew';
+    return toPrintableLine(`${verb} the stop of ${id} for its deletion`);
+  });
+
+  // This is the id of a temporary object, so an undo skips the event.
   const differences = [{ id: `${DELETION_PREFIX}request`, before: '', after: '' }];
   return {
     kind: 'configuration',
@@ -187,7 +209,10 @@ function describeDrop(old: CrmObject | undefined, current: CrmObject | undefined
 
 const isRestartPart = (part: XmlElement): boolean => classifyId(idOf(part) ?? '') === 'restart';
 
-/** `set standby=on for node1`, `added location cli-prefer-web web inf: node2`. */
+const countRestartParts = (object: CrmObject | undefined): number =>
+  object === undefined ? 0 : [...walk(object.element)].filter(isRestartPart).length;
+
+/** A phrase for the change of one object: `set standby=on for node1`, `added location cli-prefer-web web inf: node2`. */
 function summarize(
   old: CrmObject | undefined,
   current: CrmObject | undefined,
@@ -195,27 +220,42 @@ function summarize(
 ): string {
   if (current === undefined) return `deleted ${old?.kind} ${old?.id}`;
   const { kind, id, element } = current;
-  const [oldRestarts, restarts] = [old?.element, element].map(
-    object => [...(object ? walk(object) : [])].filter(isRestartPart).length,
-  );
-  if ((restarts ?? 0) > (oldRestarts ?? 0))
+
+  // A restart works by temporary parts of the configuration, which would mean nothing to a reader.
+  if (countRestartParts(current) > countRestartParts(old))
     return `requested a restart of ${attribute(element, 'rsc') ?? id}`;
-  const statement =
-    toPrintableLine(
-      difference.after.replace(/^\s*#.*\n/gm, '').replaceAll('\\\n', ' '),
-      MAX_STATEMENT_LENGTH,
-    ) || `${kind} ${id}`;
-  if (old === undefined && !/^(?:property|rsc_defaults|op_defaults)$/.test(kind)) return `added ${statement}`;
-  const [before, after] = [old === undefined ? new Map() : readPairs(old.element), readPairs(element)];
-  const shown = readPairs(hideValues(element, SECRECY));
-  const set = [...after]
+
+  const withoutComments = difference.after.replace(/^\s*#.*\n/gm, '').replaceAll('\\\n', ' ');
+  const statement = toPrintableLine(withoutComments, MAX_STATEMENT_LENGTH) || `${kind} ${id}`;
+
+  // The first option of the cluster creates its set. For a reader, that is a setting like any later one.
+  const isOptionSet = /^(?:property|rsc_defaults|op_defaults)$/.test(kind);
+  if (old === undefined && !isOptionSet) return `added ${statement}`;
+
+  const settings = describeSettings(old, current);
+  if (settings.length === 0 || isConstraint(kind)) return `changed ${id} to: ${statement}`;
+  return `${settings.join(' and ')} for ${nameOwner(current)}`;
+}
+
+/** The phrases for the values that were set, and for those that were deleted. */
+function describeSettings(old: CrmObject | undefined, current: CrmObject): readonly string[] {
+  const before = old === undefined ? new Map() : readPairs(old.element);
+  const after = readPairs(current.element);
+
+  // The real values show a changed password, and the hidden ones are printed.
+  const shown = readPairs(hideValues(current.element, SECRECY));
+  const assignments = [...after]
     .filter(([name, value]) => before.get(name) !== value)
     .map(([name]) => `${name}=${shown.get(name)}`);
   const deleted = [...before.keys()].filter(name => !after.has(name));
-  const changes = [
-    ...(set.length > 0 ? [`set ${set.join(' ')}`] : []),
+
+  return [
+    ...(assignments.length > 0 ? [`set ${assignments.join(' ')}`] : []),
     ...(deleted.length > 0 ? [`deleted ${deleted.join(', ')}`] : []),
   ];
-  if (changes.length === 0 || isConstraint(kind)) return `changed ${id} to: ${statement}`;
-  return `${changes.join(' and ')} for ${kind === 'property' ? 'the cluster' : kind.endsWith('_defaults') ? kind : id}`;
+}
+
+function nameOwner({ kind, id }: CrmObject): string {
+  if (kind === 'property') return 'the cluster';
+  return kind.endsWith('_defaults') ? kind : id;
 }

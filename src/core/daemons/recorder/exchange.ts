@@ -3,7 +3,9 @@
  *
  * All peers observe most facts at the same place in the total order. The DC sends its events first, many in one message. A
  * peer drops its own event when that one arrives, and sends it only if that takes too long: so the times are usually those
- * of one clock, and no event is lost with the DC.
+ * of one clock, and no event is lost with the DC. Until then, its events wait in the *outbox*.
+ *
+ * Peers that meet send a summary of their record. Each then puts the events that the sender may lack into its *backlog*, and sends them as *late* events.
  */
 
 import { memoize } from '../../base/memoize.ts';
@@ -33,7 +35,7 @@ const DELAY_PER_RANK_MS = 1000;
 /** Characters in one message. A long backlog leaves the network to other messages in between. */
 const MAX_MESSAGE_SIZE = 64 * 1024;
 const BACKLOG_PAUSE_MS = 50;
-/** Far beyond any clock, and far below the end of exact numbers. */
+/** The limit of an order that a peer's event can impose: far beyond any clock, and far below the end of exact numbers. */
 const MAX_ORDER = 2 ** 52;
 
 const findDueTime = (queue: Queue | undefined, rank: number): Instant | undefined =>
@@ -52,51 +54,69 @@ export const sendSummary = (turn: Turn): void =>
 
 export function handleMessage(turn: Turn, from: string, message: RecorderMessage): void {
   if (from === turn.env.node.name) return;
-  if (message.kind === 'events') receiveEvents(turn, message);
-  else {
-    const { record, backlog } = turn.state;
-    const differing = selectDifferingEvents(record, message.parts);
-    if (differing.length === 0) return;
-    const events = [...new Set([...(backlog?.events ?? []), ...differing])];
-    updateState(turn, { backlog: { events, since: backlog?.since ?? turn.env.now } });
+  if (message.kind === 'events') {
+    receiveEvents(turn, message);
+    return;
   }
+
+  const { record, backlog } = turn.state;
+  const differing = selectDifferingEvents(record, message.parts);
+  if (differing.length === 0) return;
+
+  const events = [...new Set([...(backlog?.events ?? []), ...differing])];
+  updateState(turn, { backlog: { events, since: backlog?.since ?? turn.env.now } });
 }
 
+/** Adds the events of a peer to the record, and drops this node's own versions of them from its queues. */
 function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, { kind: 'events' }>): void {
   const { outbox, backlog, record } = turn.state;
   const received = new Map(events.map(event => [event.id, event]));
   const observedIds = new Set(outbox?.events.map(({ id }) => id));
   const { added, replacedIds } = addToRecord(turn, events);
-  const isUnsent = (event: ClusterEvent): boolean => {
+
+  // Of two versions of one event, all records keep the first. So the backlog keeps a version that precedes the received one.
+  const isStillNeeded = (event: ClusterEvent): boolean => {
     const rival = received.get(event.id);
     return rival === undefined || compareEvents(event, rival) < 0;
   };
-  // The sender is at work: the wait for it begins again.
-  const keep = (queue: Queue | undefined, isKept: (event: ClusterEvent) => boolean): Queue | undefined => {
-    const kept = queue?.events.filter(isKept) ?? [];
-    if (kept.length === queue?.events.length) return queue;
-    return kept.length === 0 ? undefined : { events: kept, since: turn.env.now };
-  };
   updateState(turn, {
-    outbox: keep(outbox, ({ id }) => !received.has(id)),
-    backlog: keep(backlog, isUnsent),
+    outbox: filterQueue(outbox, ({ id }) => !received.has(id), turn.env.now),
+    backlog: filterQueue(backlog, isStillNeeded, turn.env.now),
   });
-  // Each node logs its own quorum.
+
+  // Late events are past, so they are neither logged nor followed. But they can begin an incident that has ended.
+  if (isLate) {
+    if (added.length > 0) repeatEnd(turn);
+    return;
+  }
+
+  // This node has already logged the facts that it has observed itself, and each node logs its own quorum.
   const news = added.filter(
     ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
   );
-  if (isLate && added.length > 0) repeatEnd(turn);
-  if (isLate) return;
   logEvents(turn, record.events, { waiting: [], newest: news });
   followDecisions(turn, news);
   followReturns(turn, news);
 }
 
+/** If a peer has sent some events of the queue, the others will probably follow. So their wait begins again. */
+function filterQueue(
+  queue: Queue | undefined,
+  isKept: (event: ClusterEvent) => boolean,
+  now: Instant,
+): Queue | undefined {
+  const kept = queue?.events.filter(isKept) ?? [];
+  if (kept.length === queue?.events.length) return queue;
+  return kept.length === 0 ? undefined : { events: kept, since: now };
+}
+
+/** Merges events into the record, saves the new ones and notifies the subscribers. `isSaved`: they come from the disk. */
 export function addToRecord(turn: Turn, events: readonly ClusterEvent[], { isSaved = false } = {}) {
   const merge = mergeEvents(turn.state.record, events);
   const { record, added } = merge;
   const [first] = added;
   if (first === undefined) return merge;
+
   const lastOrder = Math.min(added.at(-1)?.order ?? 0, MAX_ORDER);
   updateState(turn, { record, lastOrder: Math.max(turn.state.lastOrder, lastOrder) });
   if (isSaved) return merge;
@@ -110,36 +130,45 @@ export function addToRecord(turn: Turn, events: readonly ClusterEvent[], { isSav
 /** Ends each step: logs the new events, and sends those that are due. */
 export function exchangeEvents(turn: Turn): void {
   if (turn.observed.length > 0) queueObserved(turn);
+
   const { outbox, backlog, rank } = turn.state;
   const isDue = (queue: Queue): boolean => (findDueTime(queue, rank) ?? 0) <= turn.env.now;
-  if (outbox !== undefined && (turn.isUrgent || isDue(outbox))) {
-    updateState(turn, { outbox: undefined });
-    addToRecord(turn, outbox.events);
-    for (const events of splitIntoMessages(outbox.events))
-      multicast(turn, { kind: 'events', events, isLate: false });
-  }
-  if (backlog === undefined || !isDue(backlog)) return;
+  if (outbox !== undefined && (turn.isUrgent || isDue(outbox))) sendOutbox(turn, outbox);
+  if (backlog !== undefined && isDue(backlog)) sendPartOfBacklog(turn, backlog);
+}
+
+function sendOutbox(turn: Turn, outbox: Queue): void {
+  updateState(turn, { outbox: undefined });
+  addToRecord(turn, outbox.events);
+  for (const events of splitIntoMessages(outbox.events))
+    multicast(turn, { kind: 'events', events, isLate: false });
+}
+
+function sendPartOfBacklog(turn: Turn, backlog: Queue): void {
   const [events = []] = splitIntoMessages(backlog.events);
   multicast(turn, { kind: 'events', events, isLate: true });
-  const since = addDuration(
-    turn.env.now,
-    milliseconds(BACKLOG_PAUSE_MS - BATCH_DELAY_MS - rank * DELAY_PER_RANK_MS),
-  );
+
+  // The rest is dated back, so that it is due after a short pause, and not after the whole delay of this rank.
+  const delayMs = BATCH_DELAY_MS + turn.state.rank * DELAY_PER_RANK_MS;
+  const since = addDuration(turn.env.now, milliseconds(BACKLOG_PAUSE_MS - delayMs));
   const rest = backlog.events.slice(events.length);
   updateState(turn, { backlog: rest.length === 0 ? undefined : { events: rest, since } });
 }
 
 const listIds = memoize(({ events }: EventRecord) => new Set(events.map(({ id }) => id)));
 
-/** A node that joins writes its results again. */
+/** Logs the events of this step, and adds them to the outbox. */
 function queueObserved(turn: Turn): void {
   const { record, outbox } = turn.state;
+
+  // A fact can be observed again: a node that joins writes its results a second time.
   const fresh = new Map(turn.observed.map(event => [event.id, event]));
   const waiting = outbox?.events ?? [];
   for (const { id } of waiting) fresh.delete(id);
   const events = [...fresh.values()].filter(({ id }) => !listIds(record).has(id));
   const lastOrder = events.at(-1)?.order;
   if (lastOrder === undefined) return;
+
   logEvents(turn, record.events, { waiting, newest: events });
   updateState(turn, {
     lastOrder,

@@ -2,6 +2,9 @@
  * One alert when the cluster has dealt with an incident, and one when the incident is resolved. Every node follows the incidents in its
  * own record, and only the first one in the rank runs the agents. So a new DC continues without a message, and repeats no alert.
  * The record also has the alerts, so that those of another partition, or from before a restart, are resolved, too.
+ *
+ * An *incident* is a run of related events. Its *troubles* are the events that need an alert, such as a failure or the loss of a node.
+ * The *order* of an event is its place in the record, in microseconds. The DC has the *rank* 0.
  */
 
 import { formatList } from '../../base/text.ts';
@@ -55,19 +58,26 @@ const MAX_STORY_LINES = 100;
 /** Linux limits a variable to 128 KiB. */
 const MAX_STORY_LENGTH = 20_000;
 
-/** Ends each step. `before` is the state at its begin. */
+/** Ends each step: plans a check of the incidents if they can have changed. `before` is the state at the begin of the step. */
 export function watchIncidents(turn: Turn, before: State): void {
   const { cib, record, incidents } = turn.state;
+  if (cib === undefined) return;
+
+  // Only the record and the notes of the DC change an incident. But the watch begins with the first CIB.
   const isUnchanged =
     record === before.record &&
     [RETRIES, SERVICE_NOTES].every(
       name => findNotesElement(cib, name) === findNotesElement(before.cib, name),
     );
-  if (cib === undefined || (isUnchanged && before.cib !== undefined)) return;
-  if (!readAlerts(cib, ruleTime(turn.env)).some(({ kinds }) => kinds.has('incident'))) {
+  if (isUnchanged && before.cib !== undefined) return;
+
+  const hasRecipient = readAlerts(cib, ruleTime(turn.env)).some(({ kinds }) => kinds.has('incident'));
+  if (!hasRecipient) {
     if (incidents !== undefined) updateState(turn, { incidents: undefined });
     return;
   }
+
+  // A new watch begins now, so that the old incidents of the record get no alert.
   const watch = incidents ?? {
     since: Math.max(hostNow(turn.env) * 1000, turn.state.lastOrder),
     alerted: new Map(),
@@ -86,33 +96,48 @@ interface Finding {
   readonly losses: Losses;
   /** The cluster has no further action to run. */
   readonly isSettled: boolean;
+  /** The incident is over: its services run, and its nodes are back. */
   readonly isWell: boolean;
 }
 
+/** Checks all incidents of the record, if that is due, and sends their alerts. */
 export function sendDueAlerts(turn: Turn): void {
   const { cib, record, incidents: watch } = turn.state;
   if (cib === undefined || watch?.checkAt === undefined || watch.checkAt > turn.env.now) return;
+
   const now = hostNow(turn.env);
   const incidents = listRecordedIncidents(record.events);
   const alerted = new Map<string, AlertedIncident>();
-  let isWaiting = false;
+  let needsNextCheck = false;
+
   for (const incident of incidents) {
     const troubles = listTroubles(incident);
     const last = troubles.at(-1);
     if (last === undefined) continue;
-    const known = troubles.map(({ id }) => watch.alerted.get(id)).findLast(Boolean);
-    const isOver = known?.isResolved === true && watch.alerted.has(last.id);
-    const entry = isOver ? known : advance(turn, judgeIncident(turn, cib, incident), known, watch);
-    isWaiting ||=
-      entry === undefined || (!entry.isResolved && isRecent(Math.max(entry.time, incident.end), now));
-    const remembered = entry ?? known;
-    if (remembered !== undefined)
+
+    // An incident that was resolved, and has had no trouble since, needs no further look.
+    const lastAlert = troubles.map(({ id }) => watch.alerted.get(id)).findLast(Boolean);
+    const isOver = lastAlert?.isResolved === true && watch.alerted.has(last.id);
+    const alert = isOver
+      ? lastAlert
+      : sendNextAlert(turn, judgeIncident(turn, cib, incident), lastAlert, watch);
+
+    if (alert === undefined) {
+      // A new trouble waits for its alert. It gets no entry, so that it still counts as new at the next check.
+      needsNextCheck = true;
       for (const { id } of troubles)
-        if (entry !== undefined || watch.alerted.has(id)) alerted.set(id, remembered);
+        if (lastAlert !== undefined && watch.alerted.has(id)) alerted.set(id, lastAlert);
+    } else {
+      needsNextCheck ||= !alert.isResolved && isRecent(Math.max(alert.time, incident.end), now);
+      for (const { id } of troubles) alerted.set(id, alert);
+    }
   }
+
   const followed = new Set([...alerted.values()].flatMap(({ id, isResolved }) => (isResolved ? [] : id)));
-  const hasOthers = resolveOtherAlerts(turn, cib, { incidents, followed });
-  const checkAt = isWaiting || hasOthers ? findNextCheck(turn) : undefined;
+  const hasWaitingOthers = resolveOtherAlerts(turn, cib, { incidents, followed });
+
+  // Otherwise only a change can make an alert due, and `watchIncidents` plans the check then.
+  const checkAt = needsNextCheck || hasWaitingOthers ? findNextCheck(turn) : undefined;
   updateState(turn, { incidents: { ...watch, alerted, checkAt } });
 }
 
@@ -123,31 +148,35 @@ const isRecent = (time: number, now: Instant): boolean => now - time < MAX_DELAY
 const hasPassed = (durationMs: number, since: Instant, { env }: Turn): boolean =>
   Math.abs(hostNow(env) - since) >= durationMs;
 
+/** Whether the cluster has dealt with an incident, and whether that is over. */
 function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident): Finding {
   const { record, membership } = turn.state;
   const troubles = listTroubles(incident);
   const last = troubles.at(-1);
-  const lastEnd = record.events.findLast(({ kind }) => kind === 'settled')?.order ?? 0;
-  // Some faults start no transition, such as the failure of a fencing that an administrator has requested.
-  const awaitsScheduler = last !== undefined && last.kind !== 'weakness' && last.order > lastEnd;
-  const isSettled =
-    incident.isComplete && hasPassed(awaitsScheduler ? MAX_DELAY_MS : CHECK_INTERVAL_MS, incident.end, turn);
-  const losses = findLosses(incident, record.events);
+  const settledOrder = record.events.findLast(({ kind }) => kind === 'settled')?.order ?? 0;
+
+  // A trouble after the last event `settled` waits for the scheduler, but not for ever. Some faults start no transition, such as the
+  // failure of a fencing that an administrator has requested.
+  const awaitsScheduler = last !== undefined && last.kind !== 'weakness' && last.order > settledOrder;
+  const quietMs = awaitsScheduler ? MAX_DELAY_MS : CHECK_INTERVAL_MS;
+  const isSettled = incident.isComplete && hasPassed(quietMs, incident.end, turn);
+
   // The reader of an alert takes it for the present state, and a service that has returned can be down again for a later incident.
+  // The record has such a failure only with the next batch, and the notes of the DC after its next run of the scheduler.
+  const judgedOrder = Math.max(settledOrder, last?.order ?? 0);
   const failedAgain = listKnownEvents(turn)
-    // The record has such a failure only with the next batch, and the notes of the DC after its next run of the scheduler.
-    .filter(
-      event => event.order > Math.max(lastEnd, last?.order ?? 0) && event.kind === 'result' && isFault(event),
-    )
+    .filter(event => event.order > judgedOrder && event.kind === 'result' && isFault(event))
     .flatMap(listPrimitives);
   const isServed =
     membership?.quorate === true &&
     !listAffected(incident).some(id => isInTrouble(cib, id) || failedAgain.includes(id));
+
+  const losses = findLosses(incident, record.events);
   const isWell = isSettled && isServed && isResolved(incident, record.events, losses);
   return { incident, troubles, losses: omitOnlineNodes(losses, cib), isSettled, isWell };
 }
 
-/** Resolves the open alerts of the record that this node has not `followed`. Returns whether it must check again. */
+/** Resolves the open alerts of the record that this node has not `followed`: those of another partition, or from before a restart. Returns whether it must check again. */
 function resolveOtherAlerts(
   turn: Turn,
   cib: XmlElement,
@@ -161,6 +190,7 @@ function resolveOtherAlerts(
     if (state === 'resolved' || followed.has(id)) continue;
     const incident = incidents.find(({ events }) => events.some(event => event.id === id));
     if (incident === undefined) continue;
+
     const finding = judgeIncident(turn, cib, incident);
     if (finding.isWell && hasPassed(MIN_GAP_MS, time, turn))
       sendAlert(turn, finding, { id, state: 'resolved' });
@@ -175,67 +205,78 @@ function omitOnlineNodes(losses: Losses, cib: XmlElement): Losses {
   return { ...losses, nodes: offline.map(nameOf).filter(name => losses.nodes.includes(name)) };
 }
 
-/** The events of another partition arrive when the split is over. That partition has sent its own alerts. */
+/** Whether a trouble is the view of another partition. Its events arrive when the split is over, and it has sent its own alerts. */
 function isOfEndedSplit(
   { env, state }: Turn,
   trouble: ClusterEvent,
-  known: AlertedIncident | undefined,
+  lastAlert: AlertedIncident | undefined,
 ): boolean {
-  if (trouble.kind === 'lost') return known !== undefined && !trouble.observers.includes(env.node.name);
+  if (trouble.kind === 'lost') return lastAlert !== undefined && !trouble.observers.includes(env.node.name);
   return (
     trouble.kind === 'weakness' && trouble.weakness === QUORUM_WAIT && state.membership?.quorate === true
   );
 }
 
-/** Sends the alert that is due. Returns `undefined` while a trouble waits for its alert. */
-function advance(
-  turn: Turn,
-  finding: Finding,
-  known: AlertedIncident | undefined,
-  { since }: IncidentWatch,
-): AlertedIncident | undefined {
-  const { incident, troubles, losses, isSettled, isWell } = finding;
-  const now = hostNow(turn.env);
+/** The names that an incident has cost so far. A further one is worth another alert. */
+function listLost({ incident, troubles, losses }: Finding): readonly string[] {
   const missing = Object.values(losses).flat();
+
   // The services that depend on an unstable one come and go with it.
   const followers = incident.unstable.length === 0 ? [] : incident.absences.map(({ resource }) => resource);
+
   // A fencing can time out long after the first alert, and then needs a person.
   const unfenced = listLastFencings(incident.events).flatMap(({ node, failure }) =>
     failure === undefined ? [] : `fencing ${node}`,
   );
+
   // A service that fails during a long incident counts, even if it is back at once.
-  const lost = [
-    ...new Set([
-      ...missing,
-      ...followers,
-      ...unfenced,
-      ...troubles.flatMap(trouble => listSubjects(trouble).slice(0, 1)),
-    ]),
-  ];
-  const id = known?.id ?? troubles[0]?.id ?? '';
-  const fresh = troubles.find(
-    trouble => trouble.order > (known?.order ?? since) && !isOfEndedSplit(turn, trouble, known),
-  );
-  const order = Math.max(since, troubles.at(-1)?.order ?? 0);
-  // The node that ran the agents then has reported this incident, unless no alert was configured.
-  if (known === undefined && fresh === undefined)
-    return { id, time: now, order, lost, isResolved: missing.length === 0 };
-  const isWorse = known === undefined || known.isResolved || lost.some(name => !known.lost.includes(name));
-  if (fresh !== undefined && isWorse) {
-    if (!isSettled && !hasPassed(MAX_DELAY_MS, fresh.time, turn)) return undefined;
-    // The other side of a split may fence this node in a moment. An alert that is not on the disk by then would stay open.
-    const mayBeFenced = !isSettled || turn.state.membership?.quorate !== true;
-    if (mayBeFenced && recordAlert(turn, id, 'open')) return undefined;
-    sendAlert(turn, finding, { id, state: 'open' });
-    return { id, time: now, order, lost, isResolved: false };
-  }
-  if (known === undefined || known.isResolved || !isWell || !hasPassed(MIN_GAP_MS, known.time, turn))
-    return known;
-  sendAlert(turn, finding, { id, state: 'resolved' });
-  return { id, time: now, order, lost, isResolved: true };
+  const failed = troubles.flatMap(trouble => listSubjects(trouble).slice(0, 1));
+  return [...new Set([...missing, ...followers, ...unfenced, ...failed])];
 }
 
-/** Returns whether that has added an event. */
+/** Sends the alert that is due for an incident, if any. Returns its last alert after that, or `undefined` while a new trouble waits for one. */
+function sendNextAlert(
+  turn: Turn,
+  finding: Finding,
+  lastAlert: AlertedIncident | undefined,
+  { since }: IncidentWatch,
+): AlertedIncident | undefined {
+  const { troubles, losses, isSettled, isWell } = finding;
+  const id = lastAlert?.id ?? troubles[0]?.id ?? '';
+  const lost = listLost(finding);
+  const order = Math.max(since, troubles.at(-1)?.order ?? 0);
+  const alert = { id, time: hostNow(turn.env), order, lost };
+  const newTrouble = troubles.find(
+    trouble => trouble.order > (lastAlert?.order ?? since) && !isOfEndedSplit(turn, trouble, lastAlert),
+  );
+
+  // The incident is older than this watch. The node that ran the agents then has reported it, unless no alert was configured.
+  if (lastAlert === undefined && newTrouble === undefined)
+    return { ...alert, isResolved: Object.values(losses).flat().length === 0 };
+
+  // An open incident gets a further alert only for a further loss, and not for each repetition of its failure.
+  const isWorse =
+    lastAlert === undefined || lastAlert.isResolved || lost.some(name => !lastAlert.lost.includes(name));
+  if (newTrouble !== undefined && isWorse) {
+    // The alert waits for the end of the recovery, so that it has the whole story.
+    if (!isSettled && !hasPassed(MAX_DELAY_MS, newTrouble.time, turn)) return undefined;
+
+    // The other side of a split may fence this node in a moment. An alert that is not on the disk by then would stay open.
+    // So it is recorded first, and sent at the next check.
+    const mayBeFenced = !isSettled || turn.state.membership?.quorate !== true;
+    if (mayBeFenced && recordAlert(turn, id, 'open')) return undefined;
+
+    sendAlert(turn, finding, { id, state: 'open' });
+    return { ...alert, isResolved: false };
+  }
+
+  const isOpen = lastAlert !== undefined && !lastAlert.isResolved;
+  if (!isOpen || !isWell || !hasPassed(MIN_GAP_MS, lastAlert.time, turn)) return lastAlert;
+  sendAlert(turn, finding, { id, state: 'resolved' });
+  return { ...alert, isResolved: true };
+}
+
+/** Adds the event for an alert of this node, unless the record has it. Returns whether it was added. */
 function recordAlert(turn: Turn, incident: string, state: 'open' | 'resolved'): boolean {
   const isNew = turn.state.rank === 0 && indexLastAlerts(turn).get(incident)?.state !== state;
   if (isNew) reportFact(turn, { kind: 'alert', incident, state });
@@ -249,45 +290,60 @@ const indexLastAlerts = (turn: Turn): ReadonlyMap<string, EventOfKind<'alert'>> 
       .map(alert => [alert.incident, alert]),
   );
 
+/** Runs the alert agents, if this node is the first in the rank. The other nodes only follow, so that each alert is sent once. */
 function sendAlert(
   turn: Turn,
   { incident, losses }: Finding,
   { id, state }: { readonly id: string; readonly state: 'open' | 'resolved' },
 ): void {
-  const { cib, rank, record, membership } = turn.state;
+  const { cib, rank } = turn.state;
   if (rank > 0) return;
   recordAlert(turn, id, state);
+
   // An agent can print a secret, and an alert leaves the cluster.
-  const events = incident.events.flatMap((event): RecordedIncident['events'] => {
-    if (event.kind !== 'result') return event.kind === 'output' ? [] : [event];
-    const { errorLine: _, ...result } = event;
-    return [result];
-  });
-  const story = describeIncident({ ...incident, events });
+  const publicIncident = { ...incident, events: omitAgentOutput(incident.events) };
+  const story = describeIncident(publicIncident);
   const text = formatIncident({ ...story, inputs: [] }, time =>
     formatTimestamp(time, turn.env.host.zoneOffset),
   );
-  const missing = losses.nodes.length > 0 && `${formatList(losses.nodes)} not back yet`;
-  const unreachable = cib === undefined || membership?.quorate ? [] : listUnreachable(incident, cib);
-  const absences = [...listCountedAbsences(incident, record.events), ...unreachable];
+
+  const missingNodes = losses.nodes.length > 0 && `${formatList(losses.nodes)} not back yet`;
   const summary = [
-    describeCause({ ...incident, events }),
+    describeCause(publicIncident),
     describeLaterFailure(incident),
     ...describeFencings(incident),
-    describeCost({ ...incident, absences: membership?.quorate ? absences : absences.map(doubt) }),
-    missing,
+    describeCost({ ...incident, absences: listReportedAbsences(turn, incident) }),
+    missingNodes,
   ]
     .filter(Boolean)
     .join('; ');
+
   const event = {
     kind: 'incident',
     node: turn.env.node.name,
     id,
     state,
     summary,
-    story: shorten(text + formatAdvice(events)),
+    story: shorten(text + formatAdvice(publicIncident.events)),
   } as const;
   turn.effects.push(...createAlerts(cib, event, turn.env));
+}
+
+const omitAgentOutput = (events: RecordedIncident['events']): RecordedIncident['events'] =>
+  events.flatMap((event): RecordedIncident['events'] => {
+    if (event.kind !== 'result') return event.kind === 'output' ? [] : [event];
+    const { errorLine: _, ...result } = event;
+    return [result];
+  });
+
+/** The downtimes for an alert. Without quorum they include the services of the lost nodes, and all are uncertain. */
+function listReportedAbsences({ state }: Turn, incident: RecordedIncident): readonly RecordedAbsence[] {
+  const { cib, record, membership } = state;
+  const counted = listCountedAbsences(incident, record.events);
+  if (membership?.quorate) return counted;
+
+  const unreachable = cib === undefined ? [] : listUnreachable(incident, cib);
+  return [...counted, ...unreachable].map(doubt);
 }
 
 /** Further lines of the story: the remedies for the problems that last. */
@@ -307,7 +363,7 @@ function listUnreachable({ events }: RecordedIncident, cib: XmlElement): readonl
 /** Another partition may run the services that this one has stopped. */
 const doubt = (absence: RecordedAbsence): RecordedAbsence => ({ ...absence, isUncertain: true });
 
-/** The end of a story has the downtimes. */
+/** Cuts the middle out of a long story, because its end has the downtimes. */
 function shorten(text: string): string {
   const lines = text.split('\n');
   const half = MAX_STORY_LINES / 2;

@@ -1,5 +1,11 @@
-/** Events for nodes: quorum, joins, leaves, losses, fencing, and the attributes and tickets that the cluster acts on. */
+/**
+ * Events for nodes: quorum, joins, leaves, losses, fencing, and the attributes and tickets that the cluster acts on.
+ *
+ * A node is *gone* from its recorded loss or fencing until its next join, so that its end is recorded once. The downtime of its services
+ * begins when it was *last seen*: at the last time at which it is known to have run.
+ */
 
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { type Instant, instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { findAttempt } from '../../cib/healing-notes.ts';
@@ -21,7 +27,7 @@ import { listChangedChildren } from './changed-children.ts';
 import { findHistory, isOnline, isRemote, listLostServices, listNodeStates, nameOf } from './services.ts';
 import { listKnownEvents, observeFact, reportFact, type Turn, toPrintableLine } from './state.ts';
 
-/** A version alone is used again after a restart of the whole cluster. */
+/** A key for a fact that all peers observe at this CIB. The version alone is used again after a restart of the whole cluster. */
 export const identifyCib = (cib: XmlElement | undefined): string =>
   cib === undefined
     ? ''
@@ -32,51 +38,74 @@ const MINUTE_MS = 60_000;
 export const RELEASE_TIME_MS = 1000;
 
 export function observeMembership(turn: Turn, membership: EventOf<'membership'>): void {
-  const { membership: previous, cib, arrivals, lastSeen } = turn.state;
+  const { membership: previous, cib, arrivals, lastSeen, goneNodes } = turn.state;
   const { now } = turn.env;
   const members = membership.members.map(({ name }) => name);
   const lostNodes = previous?.members.map(({ name }) => name).filter(name => !members.includes(name)) ?? [];
-  const detectedSince = now - (membership.detectionTime ?? 0);
-  // A request for a fencing that Corosync has held for this membership is no sign of life.
-  const findSignOfLife = (name: string, time = lastSeen.get(name) ?? 0) =>
-    now - time > RELEASE_TIME_MS ? time : 0;
+
+  const newLastSeen = lostNodes
+    .filter(name => !goneNodes.has(name))
+    .map(name => [name, dateLoss(lastSeen.get(name), membership, now)] as const);
   updateState(turn, {
     membership,
     membershipAt: now,
     arrivals: new Map(membership.peers.map(name => [name, arrivals.get(name) ?? now])),
-    lastSeen: new Map([
-      ...lastSeen,
-      ...lostNodes
-        .filter(name => !turn.state.goneNodes.has(name))
-        .map(name => [name, instant(Math.max(detectedSince, findSignOfLife(name)))] as const),
-    ]),
+    lastSeen: new Map([...lastSeen, ...newLastSeen]),
   });
+
+  // A node that has shut down cleanly is no longer expected, and its end is no loss.
   for (const node of lostNodes) {
     const state = findNodeState(cib, node);
     if (state !== undefined && attribute(state, 'expected') === 'member')
       observeLoss(turn, node, 'host', { isBeingFenced: lastSeen.has(node) });
   }
-  if (membership.quorate === (previous?.quorate ?? true)) return;
+
+  // A first membership with quorum is no event.
+  const hadQuorum = previous?.quorate ?? true;
+  if (membership.quorate !== hadQuorum) observeQuorum(turn, membership);
+}
+
+/** When a node that this membership lacks was last seen: one detection time ago, or at a later request for its fencing. */
+function dateLoss(
+  requestedAt: Instant | undefined,
+  membership: EventOf<'membership'>,
+  now: Instant,
+): Instant {
+  const detectedSince = now - (membership.detectionTime ?? 0);
+
+  // A request that Corosync has held for this membership is no sign of life.
+  const isSignOfLife = requestedAt !== undefined && now - requestedAt > RELEASE_TIME_MS;
+  return instant(Math.max(detectedSince, isSignOfLife ? requestedAt : 0));
+}
+
+function observeQuorum(turn: Turn, membership: EventOf<'membership'>): void {
+  const members = membership.members.map(({ name }) => name);
   const missing = membership.configuredNodes.map(({ name }) => name).filter(name => !members.includes(name));
-  const key = `${membership.quorate} ${members} ${identifyCib(cib)} ${Math.floor(hostNow(turn.env) / MINUTE_MS)}`;
+
+  // The quorum can change twice without a change of the CIB, so the key also has the minute.
+  const minute = Math.floor(hostNow(turn.env) / MINUTE_MS);
+  const key = `${membership.quorate} ${members} ${identifyCib(turn.state.cib)} ${minute}`;
   observeFact(turn, key, { kind: 'quorum', hasQuorum: membership.quorate, members, missing });
 }
 
-/** Without a note, the node was alive one detection time ago: otherwise the membership would have changed. */
+/** When the node was last seen, by the clock of the host. Without a note, that was one detection time ago: otherwise the membership would have changed. */
 function findLastSeen({ state, env }: Turn, node: string): Instant {
   const time = hostNow(env);
   const lastSeen = state.lastSeen.get(node) ?? env.now - (state.membership?.detectionTime ?? 0);
   return instant(time - (env.now - lastSeen));
 }
 
-/** The services that end with the node. */
+/** Marks the node as gone, and returns the services that end with it. */
 function markAsGone(turn: Turn, node: string, since: Instant) {
   const { cib, goneNodes, membership } = turn.state;
   updateState(turn, { goneNodes: new Set(goneNodes).add(node) });
   if (cib === undefined) return [];
+
+  // The history of another absent node proves no running copy.
   const absent = listNodeStates(cib)
     .filter(state => !isRemote(state) && !membership?.members.some(({ name }) => name === nameOf(state)))
     .map(nameOf);
+
   // A remote host that is cut off closes no connection, so the monitor has waited for its timeout.
   const silence = findConnectionFailure(cib, node)?.executionTime ?? 0;
   return listLostServices(cib, {
@@ -86,6 +115,7 @@ function markAsGone(turn: Turn, node: string, since: Instant) {
   });
 }
 
+/** Records the loss of a node's host, of its `pacemakerd`, or of the connection to a remote node. */
 function observeLoss(
   turn: Turn,
   node: string,
@@ -93,27 +123,32 @@ function observeLoss(
   { isBeingFenced } = { isBeingFenced: false },
 ): void {
   const { cib, membership, goneNodes } = turn.state;
+
+  // The membership and the CIB both show one loss.
   if (goneNodes.has(node)) return;
-  if (part !== 'host') updateState(turn, { lastSeen: new Map(turn.state.lastSeen).set(node, turn.env.now) });
-  const observers = membership?.peers ?? [];
-  const services = markAsGone(turn, node, part === 'host' ? findLastSeen(turn, node) : hostNow(turn.env));
-  const hasQuorum = membership?.quorate === true;
+
+  // The loss of a host is noticed only after the detection time. That of another part counts from now.
+  if (part !== 'host') updateState(turn, { lastSeen: withEntry(turn.state.lastSeen, node, turn.env.now) });
+  const since = part === 'host' ? findLastSeen(turn, node) : hostNow(turn.env);
+  const servicesOfNode = markAsGone(turn, node, since);
+
   // Without its `pacemakerd`, the services of a node continue until it is fenced.
-  const fact = {
+  const services = part === 'pacemakerd' ? [] : servicesOfNode;
+
+  // Each side of a split records its own view, so the key has the observers.
+  const observers = membership?.peers ?? [];
+  observeFact(turn, `${node} ${observers} ${identifyCib(cib)}`, {
     kind: 'lost',
     node,
     part,
-    hasQuorum,
+    hasQuorum: membership?.quorate === true,
     observers,
-    services: part === 'pacemakerd' ? [] : services,
-  } as const;
-  observeFact(turn, `${node} ${observers} ${identifyCib(cib)}`, {
-    ...fact,
+    services,
     ...(isBeingFenced && { isBeingFenced }),
   });
 }
 
-/** The node runs at least until its fencing is requested. If it has joined since, until the next agent runs. */
+/** Notes the target of a fencing as last seen now: it runs at least until the request. If it has joined since, it runs until the next agent does. */
 export function noteFencingRequest(turn: Turn, target: string): void {
   const { membership, lastSeen, cib } = turn.state;
   const state = findNodeState(cib, target);
@@ -121,16 +156,17 @@ export function noteFencingRequest(turn: Turn, target: string): void {
     state !== undefined && isRemote(state)
       ? isOnline(state)
       : membership?.members.some(({ name }) => name === target);
+
   // A lost node that is back has rebooted, or has stopped its services.
   // An earlier request that is still pending may have switched it off.
   if (isUp && !turn.state.goneNodes.has(target) && !lastSeen.has(target))
-    updateState(turn, { lastSeen: new Map(lastSeen).set(target, turn.env.now) });
+    updateState(turn, { lastSeen: withEntry(lastSeen, target, turn.env.now) });
 }
 
 /** After so many failed fencings without another event, the same failure is recorded once in the interval. */
 const REPEATED_FAILURES = { count: 10, intervalMs: 3_600_000 };
 
-/** The DC never stops trying, and its attempts must not push other events out of the record. */
+/** Whether the last events are all failed fencings, and a recent one equals this one. The DC never stops trying, and its attempts must not push other events out of the record. */
 function isRepeatedFailure(
   turn: Turn,
   { target, client }: FencingEnded,
@@ -140,31 +176,43 @@ function isRepeatedFailure(
   const failures = listKnownEvents(turn)
     .slice(-count)
     .flatMap(event => (event.kind === 'fencing' && event.failure !== undefined ? event : []));
+  if (failures.length < count) return false;
+
   const same = failures.findLast(
     event => event.node === target && event.client === client && event.failure === reason,
   );
-  return (
-    failures.length === count && same !== undefined && Math.abs(hostNow(turn.env) - same.time) < intervalMs
-  );
+  return same !== undefined && Math.abs(hostNow(turn.env) - same.time) < intervalMs;
 }
 
+/** Records the result of a fencing, with the services that it has ended. */
 export function observeFencing(turn: Turn, ended: FencingEnded): void {
   const { id, target: node, action, ok, origin, client, delegate, isManual, failure } = ended;
+
+  // The node has outlived this fencing. So its later loss is a fault, and does not date from the request.
   if (!ok && !turn.state.goneNodes.has(node))
-    updateState(turn, { lastSeen: new Map([...turn.state.lastSeen].filter(([name]) => name !== node)) });
+    updateState(turn, { lastSeen: withoutEntry(turn.state.lastSeen, node) });
+
   const reason = failure && toPrintableLine(failure.reason ?? failure.refusal);
   if (isRepeatedFailure(turn, ended, reason)) return;
-  // A late result can name an incarnation that has been replaced since.
+
+  // A late result can name an incarnation that has been replaced since. It ends no service of the present one.
   const isPresentTarget =
     ended.targetIncarnation === undefined
       ? !isManual
       : ended.targetIncarnation === readIncarnation(turn.state.cib, node);
-  const lastSeen = ok && action !== 'on' && isPresentTarget ? findLastSeen(turn, node) : undefined;
+  const hasEndedNode = ok && action !== 'on' && isPresentTarget;
+  const lastSeen = hasEndedNode ? findLastSeen(turn, node) : undefined;
+  const services = lastSeen === undefined ? [] : markAsGone(turn, node, lastSeen);
+
   observeFact(turn, `${id} ${ok}`, {
-    ...({ kind: 'fencing', node, action, origin, client } as const),
+    kind: 'fencing',
+    node,
+    action,
+    origin,
+    client,
     ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
     ...(reason !== undefined && { failure: reason }),
-    services: lastSeen === undefined ? [] : markAsGone(turn, node, lastSeen),
+    services,
     ...(lastSeen !== undefined && hasIncarnation(turn.state.cib, node) && { lastSeen }),
   });
 }
@@ -172,42 +220,56 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
 export const hasJoined = (state: XmlElement | undefined): boolean =>
   state !== undefined && isOnline(state) && (isRemote(state) || attribute(state, 'join') === 'member');
 
+/** Records what the change of a `node_state` from `old` to `state` means. */
 export function observeNodeState(
   turn: Turn,
   cib: XmlElement,
   old: XmlElement | undefined,
   state: XmlElement,
 ): void {
-  const node = nameOf(state);
-  if (old?.attributes !== state.attributes) {
-    const [oldIncarnation, incarnation] = [
-      old && attribute(old, 'incarnation'),
-      attribute(state, 'incarnation'),
-    ];
-    const isGone = turn.state.goneNodes.has(node);
-    if (hasJoined(state) && (!hasJoined(old) || oldIncarnation !== incarnation)) {
-      const isRestart =
-        hasJoined(old) && !isGone && isSameBoot(oldIncarnation ?? incarnation ?? '', incarnation ?? '');
-      const how = isRemote(state) ? 'connection' : isRestart ? 'restart' : 'start';
-      observeFact(turn, `${node} ${identifyCib(cib)}`, { kind: 'joined', node, how });
-      markAsPresent(turn, [node]);
-    } else if (old !== undefined && isOnline(old) && !isOnline(state) && !isGone)
-      observeDeparture(turn, cib, state);
-  }
+  // Most changes are results, which leave the XML attributes of the element alone.
+  if (old?.attributes !== state.attributes) observePresence(turn, cib, old, state);
+
+  // The node attributes that come with a join, or go with a departure, are no events.
   if (hasJoined(old) && hasJoined(state)) observeAttributes(turn, cib, old, state);
+}
+
+/** Records a join or a departure. */
+function observePresence(turn: Turn, cib: XmlElement, old: XmlElement | undefined, state: XmlElement): void {
+  const node = nameOf(state);
+  const oldIncarnation = old && attribute(old, 'incarnation');
+  const incarnation = attribute(state, 'incarnation');
+  const isGone = turn.state.goneNodes.has(node);
+
+  // After a quick restart, only the incarnation changes.
+  const isJoin = hasJoined(state) && (!hasJoined(old) || oldIncarnation !== incarnation);
+  if (isJoin) {
+    const isRestart =
+      hasJoined(old) && !isGone && isSameBoot(oldIncarnation ?? incarnation ?? '', incarnation ?? '');
+    const howOfMember = isRestart ? 'restart' : 'start';
+    const how = isRemote(state) ? 'connection' : howOfMember;
+    observeFact(turn, `${node} ${identifyCib(cib)}`, { kind: 'joined', node, how });
+    markAsPresent(turn, [node]);
+    return;
+  }
+
+  // The record already has the loss or the fencing of a node that is gone.
+  const hasLeft = old !== undefined && isOnline(old) && !isOnline(state);
+  if (hasLeft && !isGone) observeDeparture(turn, cib, state);
 }
 
 /** Nodes that have returned before any DC recorded their loss, so that their `node_state` has not changed. */
 const listReturnedNodes = ({ state: { goneNodes, membership, cib } }: Turn): readonly string[] =>
   membership?.peers.filter(name => goneNodes.has(name) && hasJoined(findNodeState(cib, name))) ?? [];
 
-/** On the DC, before it schedules: then the CIB has the present joins. */
+/** Records the joins of the returned nodes. The DC calls it before it schedules, because the CIB then has the present joins. */
 export function reportReturns(turn: Turn): void {
   const nodes = listReturnedNodes(turn);
   for (const node of nodes) reportFact(turn, { kind: 'joined', node, how: 'start' });
   if (nodes.length > 0) markAsPresent(turn, nodes);
 }
 
+/** Marks a returned node as present when the DC's event for its join arrives. */
 export function followReturns(turn: Turn, events: readonly ClusterEvent[]): void {
   const nodes = listReturnedNodes(turn).filter(name =>
     events.some(event => event.kind === 'joined' && event.node === name),
@@ -228,15 +290,22 @@ export function markAsPresent(turn: Turn, nodes: readonly string[]): void {
   });
 }
 
+/** Records a node that the CIB no longer has as online: it has left cleanly, or it is lost. */
 function observeDeparture(turn: Turn, cib: XmlElement, state: XmlElement): void {
   const node = nameOf(state);
   const key = `${node} ${identifyCib(cib)}`;
+
   if (isRemote(state)) {
     if (findConnectionFailure(cib, node) !== undefined) observeLoss(turn, node, 'connection');
     else observeFact(turn, key, { kind: 'left', node, isRemote: true });
-  } else if (attribute(state, 'expected') === 'down') observeFact(turn, key, { kind: 'left', node });
+    return;
+  }
+
+  const expected = attribute(state, 'expected');
+  if (expected === 'down') observeFact(turn, key, { kind: 'left', node });
+
   // After a quick reboot, a node gets the DC's write of its own loss. The others have recorded that loss, under another key.
-  else if (attribute(state, 'expected') === 'member' && node !== turn.env.node.name)
+  if (expected === 'member' && node !== turn.env.node.name)
     observeLoss(turn, node, attribute(state, 'in_ccm') === 'false' ? 'host' : 'pacemakerd');
 }
 
@@ -261,37 +330,43 @@ function readAttributes(attributes: XmlElement | undefined): ReadonlyMap<string,
   return new Map(pairs.filter(([name]) => RECORDED_ATTRIBUTE.test(name)));
 }
 
+/** Records the changes of the node attributes that the cluster acts on. */
 function observeAttributes(
   turn: Turn,
   cib: XmlElement,
   old: XmlElement | undefined,
   state: XmlElement,
 ): void {
-  const [oldSection, section] = [
-    old && child(old, 'transient_attributes'),
-    child(state, 'transient_attributes'),
-  ];
-  if (
-    oldSection === section ||
-    attribute(state, 'expected') === 'down' ||
-    turn.state.goneNodes.has(nameOf(state))
-  )
-    return;
-  const [before, after] = [readAttributes(oldSection), readAttributes(section)];
+  const oldSection = old && child(old, 'transient_attributes');
+  const section = child(state, 'transient_attributes');
+  if (oldSection === section) return;
+
+  // A node that is leaving or gone loses all its attributes, which is no event of its own.
   const node = nameOf(state);
+  if (attribute(state, 'expected') === 'down' || turn.state.goneNodes.has(node)) return;
+
+  const before = readAttributes(oldSection);
+  const after = readAttributes(section);
   for (const fullName of new Set([...before.keys(), ...after.keys()])) {
     const value = after.get(fullName);
+    if (value === before.get(fullName)) continue;
+
+    // Each operation has its own fail count, and a decision names the one that it is based on. So only the deletion of a resource's last one is an event.
     const isFailCount = fullName.startsWith('fail-count-');
     const name = isFailCount ? fullName.replace(/#.*/, '') : fullName;
-    // A decision names the fail count that it is based on.
-    const isSkipped = isFailCount
-      ? [...after.keys()].some(other => other.split('#')[0] === name)
-      : fullName === 'shutdown' && (value ?? '0') === '0';
-    if (value === before.get(fullName) || isSkipped) continue;
+    if (isFailCount && [...after.keys()].some(other => other.split('#')[0] === name)) continue;
+
+    // The value 0 requests no shutdown.
+    if (fullName === 'shutdown' && (value ?? '0') === '0') continue;
+
+    // Each attempt of `self-heal` changes these attributes, and a week of attempts must not fill the record.
     const resource = /^(?:fail-count|master)-(.*)/.exec(name)?.[1];
     if (resource !== undefined && findAttempt(cib, { resource, node }) !== undefined) continue;
+
     observeFact(turn, `${node} ${name} ${identifyCib(cib)}`, {
-      ...({ kind: 'attribute', node, name } as const),
+      kind: 'attribute',
+      node,
+      name,
       ...(value !== undefined && { value: toPrintableLine(value) }),
     });
   }

@@ -45,6 +45,7 @@ export function createProvisionalTest(
   transition: ActiveTransition | undefined,
   { awaitsProbes }: { readonly awaitsProbes: boolean },
 ): (decision: Decision, subject: string) => boolean {
+  // `graph` is the scheduler's result, and `transition` has the actions of it that the DC has taken on.
   const isCertain = ({ resource, operation, node }: GraphAction): boolean =>
     transition !== undefined &&
     (groupChanges(transition.graph).get(resource?.id) ?? []).some(
@@ -53,11 +54,14 @@ export function createProvisionalTest(
         other.node?.name === node?.name &&
         (!awaitsProbes || getActionPhase(transition, other.id) !== 'waiting'),
     );
+
   return ({ action, from, to, isBlocked }, subject) => {
+    // A blocked decision has no action that could prove it, and a probe can still make it needless.
     if (isBlocked) return awaitsProbes;
     const actions = (groupChanges(graph).get(subject) ?? []).filter(
       ({ node }) => node?.name === from || node?.name === to,
     );
+
     // A pending promotion replaces the record of the start, so an old failure seems to need a recovery.
     const proofs = actions.filter(({ operation }) => action !== 'recover' || operation !== 'promote');
     return proofs.length > 0 && !proofs.some(isCertain);

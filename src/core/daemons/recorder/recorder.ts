@@ -65,10 +65,10 @@ export const initial: State = INITIAL_STATE;
 export interface Event {
   readonly input: SupervisorEvent;
   readonly effects: readonly (SupervisorEffect | CommonEffect)[];
-  /** Of the client, if the input is a request. */
+  /** The identity of the client, if the input is a request. */
   readonly identity: ClientIdentity | undefined;
   readonly dc: string | undefined;
-  /** After the step, if this node is the DC. */
+  /** The transition after the step, if this node is the DC. */
   readonly transition: ActiveTransition | undefined;
   /** By how much the clock of the host was set before this step. */
   readonly clockStep: number;
@@ -76,10 +76,13 @@ export interface Event {
 
 /** A time service makes smaller corrections all the time. */
 const MIN_CLOCK_STEP_MS = 2000;
+/** Each rank waits a second longer before it sends an event (`exchange.ts`). This limits that wait in a large cluster. */
 const MAX_RANK = 5;
 
 export function step(state: State, event: Event, env: DaemonEnv): readonly [State, readonly Effect[]] {
   const turn: Turn = { state, effects: [], env, observed: [], isUrgent: false };
+
+  // Collects the events of this step in `turn.observed`.
   if (Math.abs(event.clockStep) >= MIN_CLOCK_STEP_MS)
     reportFact(turn, { kind: 'clock', stepMs: Math.round(event.clockStep) });
   handleInput(turn, event);
@@ -87,9 +90,14 @@ export function step(state: State, event: Event, env: DaemonEnv): readonly [Stat
   reportConfirmedDecisions(turn, event.transition);
   if (event.dc !== state.dc || event.input.kind === 'membership') updateRank(turn, event.dc);
   followDecisions(turn, turn.observed);
+
+  // The passing of time can add events, too.
   reportSlowActions(turn);
   sendDueAlerts(turn);
+
+  // This logs and queues the collected events, so an event that a later function added would be lost.
   exchangeEvents(turn);
+
   watchIncidents(turn, state);
   watchWeaknesses(turn, state);
   return [turn.state, turn.effects];
@@ -116,6 +124,7 @@ export const dropPendingWork = (state: State): State => ({
   weaknesses: undefined,
 });
 
+/** Observes the event that the other daemons have got. Most kinds mean nothing for the record. */
 function handleInput(turn: Turn, event: Event): void {
   const { input } = event;
   const { computation, arrivals } = turn.state;
@@ -125,16 +134,12 @@ function handleInput(turn: Turn, event: Event): void {
       return;
     case 'membership':
       observeMembership(turn, input);
+      // A new peer may have events that this node lacks, and sends them in answer to the summary (invariant 2).
       if (input.peers.some(name => !arrivals.has(name))) sendSummary(turn);
       return;
-    case 'message': {
-      const { to, body } = input.message;
-      if (to === 'recorder') handleMessage(turn, input.from, body);
-      else if (to === 'fencer' && (body.kind === 'request' || body.kind === 'run') && body.action !== 'on')
-        noteFencingRequest(turn, body.target);
-      if (to === 'fencer' && body.kind === 'run') observeFenceRun(turn, body);
+    case 'message':
+      observeMessage(turn, input);
       return;
-    }
     case 'client-request':
       handleRequest(turn, input, event);
       return;
@@ -143,9 +148,11 @@ function handleInput(turn: Turn, event: Event): void {
       if (input.reply.kind === 'near-miss') reportNearMiss(turn, input.reply);
       return;
     case 'executor-disconnected':
+      // The ends of these actions may never arrive, and they must not count as slow.
       updateState(turn, { running: [] });
       return;
     case 'transition-computed':
+      // The decisions are recorded only if the DC starts this transition: see `noteTransition`.
       if (computation !== undefined)
         updateState(turn, { computation: { ...computation, result: input.result } });
       return;
@@ -162,18 +169,36 @@ function handleInput(turn: Turn, event: Event): void {
   }
 }
 
+function observeMessage(turn: Turn, { from, message: { to, body } }: EventOf<'message'>): void {
+  if (to === 'recorder') handleMessage(turn, from, body);
+  if (to !== 'fencer') return;
+
+  // The downtime of the target's services begins no earlier than these messages.
+  const mayEndTarget = (body.kind === 'request' || body.kind === 'run') && body.action !== 'on';
+  if (mayEndTarget) noteFencingRequest(turn, body.target);
+  if (body.kind === 'run') observeFenceRun(turn, body);
+}
+
 function handleRequest(
   turn: Turn,
   { client, request, body }: EventOf<'client-request'>,
   { identity, effects }: Event,
 ): void {
   if (identity === undefined) return;
-  if (body.kind === 'events')
+
+  if (body.kind === 'events') {
     turn.effects.push({ kind: 'reply', client, request, reply: answerRequest(turn, identity, body) });
-  else if (!effects.some(effect => effect.kind === 'reply' && effect.client === client && !effect.reply.ok))
-    observeRequest(turn, identity, body);
+    return;
+  }
+
+  // A request that its daemon has refused at once has changed nothing.
+  const isRefused = effects.some(
+    effect => effect.kind === 'reply' && effect.client === client && !effect.reply.ok,
+  );
+  if (!isRefused) observeRequest(turn, identity, body);
 }
 
+/** Observes an effect of the other daemons, before it is performed. */
 function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
   switch (effect.kind) {
     case 'announce':
@@ -190,6 +215,7 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
       reportReturns(turn);
       return;
     case 'publish':
+      // The DC has started the transition that was computed last.
       if (effect.topic === 'transition' && attribute(effect.body, 'state') === 'active')
         noteTransition(turn, Number(attribute(effect.body, 'id')));
       return;
@@ -197,6 +223,7 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
       observePanic(turn, effect.reason);
       return;
     case 'exit':
+      // The waiting events would end with the process, so they are saved and sent in this step.
       turn.isUrgent = true;
       return;
     default:
@@ -206,37 +233,40 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
 function observeAnnouncement(turn: Turn, announcement: Announcement): void {
   if (announcement.kind === 'fencing-ended') observeFencing(turn, announcement);
   else if (announcement.kind === 'cib-agreed') updateState(turn, { isAgreed: announcement.agreed });
-  else if (announcement.kind === 'cib-changed') {
-    const { before, after } = announcement;
-    updateState(turn, { cib: after });
-    if (before !== undefined && turn.state.isAgreed) observeStatus(turn, before, after);
-    // The CIB of other nodes has replaced this one. Their record has the events.
-    else
-      markAsPresent(
-        turn,
-        listNodeStates(after)
-          .filter(isOnline)
-          .map(nameOf)
-          .filter(name => turn.state.arrivals.has(name)),
-      );
+  else if (announcement.kind === 'cib-changed')
+    observeCibChange(turn, announcement.before, announcement.after);
+}
+
+function observeCibChange(turn: Turn, before: XmlElement | undefined, after: XmlElement): void {
+  updateState(turn, { cib: after });
+  if (before !== undefined && turn.state.isAgreed) {
+    observeStatus(turn, before, after);
+    return;
   }
+
+  // The CIB was read from the disk, or that of other nodes has replaced it. Their record has the events for the differences.
+  const onlineNodes = listNodeStates(after).filter(isOnline).map(nameOf);
+  const onlinePeers = onlineNodes.filter(name => turn.state.arrivals.has(name));
+  markAsPresent(turn, onlinePeers);
 }
 
 function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void {
   for (const [old, current] of listChangedChildren(sectionOf(before, 'status'), sectionOf(after, 'status'))) {
-    if ((current ?? old)?.name === 'tickets') observeTickets(turn, before, after);
+    const name = (current ?? old)?.name;
+    if (name === 'tickets') observeTickets(turn, before, after);
     if (current?.name === RETRIES) observeRetries(turn, before, after);
-    if (
-      [SERVICE_NOTES, RETRIES].some(name => name === (current ?? old)?.name) &&
-      haveTroublesChanged({ before, after })
-    )
-      repeatEnd(turn);
-    if (current?.name !== 'node_state') continue;
-    observeResults(turn, after, old, current);
-    observeNodeState(turn, after, old, current);
+
+    const isNoteOfDc = name === SERVICE_NOTES || name === RETRIES;
+    if (isNoteOfDc && haveTroublesChanged({ before, after })) repeatEnd(turn);
+
+    if (current?.name === 'node_state') {
+      observeResults(turn, after, old, current);
+      observeNodeState(turn, after, old, current);
+    }
   }
 }
 
+/** The DC has the rank 0, and the other peers follow by name. */
 function updateRank(turn: Turn, dc: string | undefined): void {
   const peers = turn.state.membership?.peers ?? [];
   const sequence = [...peers.filter(name => name === dc), ...peers.filter(name => name !== dc).sort()];

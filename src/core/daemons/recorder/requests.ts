@@ -17,28 +17,34 @@ const MAX_SUBJECTS = 200;
 type Request = Pick<EventOfKind<'request'>, 'text' | 'subjects'> &
   Partial<Pick<EventOfKind<'request'>, 'details' | 'hasFailed'>>;
 
-/**
- * Events name any object, so a reader needs the whole CIB. The output of an agent can have any secret: it is for those who
- * may configure resources, and can thus run programs as root.
- */
+/** Returns the events of the record, or adds the event for a request that a client reports. */
 export function answerRequest(turn: Turn, identity: ClientIdentity, body: EventsRequest): ClientReply {
   const { cib, record, outbox } = turn.state;
   if (cib === undefined)
     return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
+
+  // `permissions` is absent if no ACL restricts the user.
   const user = userOf(identity);
   const permissions = readPermissions(cib, user, hostNow(turn.env));
+
   if (body.operation === 'add-request') {
-    if (permissions?.every(({ kind }) => kind !== 'write')) return DENIED;
+    const isOnlyReader = permissions?.every(({ kind }) => kind !== 'write');
+    if (isOnlyReader) return DENIED;
     reportRequest(turn, identity, body);
     return { ok: true };
   }
+
+  // Events name any object, so a reader needs the whole CIB.
   if (selectReadablePart(cib, user, hostNow(turn.env)) !== cib) return DENIED;
-  const hasOutputs = permissions === undefined || canWriteSection(cib, 'resources', user, hostNow(turn.env));
+
+  // The output of an agent can have any secret. It is for users who may configure resources, and can thus run programs as root.
+  const seesOutputs = permissions === undefined || canWriteSection(cib, 'resources', user, hostNow(turn.env));
   const { from = 0 } = body;
   const events = record.events.filter(
-    ({ order, kind }) => order >= from && (hasOutputs || kind !== 'output'),
+    ({ order, kind }) => order >= from && (seesOutputs || kind !== 'output'),
   );
-  // The DC adds these two kinds after its work. A client that reports a downtime need not wait for them.
+
+  // The reply lacks the events of the outbox. The DC adds these two kinds after its work, and a client that reports a downtime need not wait for them.
   const isComplete = (outbox?.events ?? []).every(({ kind }) => kind === 'input' || kind === 'settled');
   return { ok: true, output: withAttribute(encodeEvents(events), 'complete', String(isComplete)) };
 }
@@ -49,12 +55,10 @@ function reportRequest(
   request: Request,
 ): void {
   reportFact(turn, {
-    ...({
-      kind: 'request',
-      user: sudoUser ?? user,
-      client: toPrintableLine(name),
-      node: turn.env.node.name,
-    } as const),
+    kind: 'request',
+    user: sudoUser ?? user,
+    client: toPrintableLine(name),
+    node: turn.env.node.name,
     text: toPrintableLine(request.text, MAX_TEXT_LENGTH),
     details: toPrintableLine(request.details ?? '', MAX_TEXT_LENGTH),
     subjects: request.subjects.slice(0, MAX_SUBJECTS).map(subject => toPrintableLine(subject)),
@@ -62,27 +66,28 @@ function reportRequest(
   });
 }
 
-/** For a request that its daemon has not refused. A change of the configuration has an event of its own. */
+/** Records a request that its daemon has not refused. A change of the configuration has an event of its own. */
 export function observeRequest(turn: Turn, identity: ClientIdentity, body: ClientRequest): void {
   // The web server adds its requests itself, with their reason.
   const request = identity.name === 'pacemaker-web' ? undefined : describeRequest(body, turn.env.node.name);
   if (request !== undefined) reportRequest(turn, identity, request);
 }
 
+/** The object of the sentence "root requested …", and its subjects. A request that does not act on a service or a node has none. */
 function describeRequest(body: ClientRequest, localNode: string): Request | undefined {
   if (body.kind === 'attribute') {
     const { operation, name = '', value, node = localNode } = body;
     if (!/^(?:standby|maintenance|terminate)$/.test(name) || operation === 'query') return undefined;
-    return {
-      text: `${operation === 'delete' ? `the deletion of ${name}` : `${name}=${value}`} for ${node}`,
-      subjects: [node],
-    };
+
+    const change = operation === 'delete' ? `the deletion of ${name}` : `${name}=${value}`;
+    return { text: `${change} for ${node}`, subjects: [node] };
   }
   if (body.kind !== 'controller' && body.kind !== 'fencer') return undefined;
   switch (body.operation) {
     case 'refresh': {
       const { resource, node, failuresOnly } = body;
-      const text = `a ${failuresOnly ? 'cleanup' : 'refresh'} of ${resource ?? 'all resources'}${node === undefined ? '' : ` on ${node}`}`;
+      const place = node === undefined ? '' : ` on ${node}`;
+      const text = `a ${failuresOnly ? 'cleanup' : 'refresh'} of ${resource ?? 'all resources'}${place}`;
       return { text, subjects: [resource ?? [], node ?? []].flat() };
     }
     case 'fail':

@@ -30,7 +30,7 @@ import {
 } from './services.ts';
 import { observeFact, reportFact, type Turn, toPrintableLine } from './state.ts';
 
-/** After its arrival, a node writes the results that it has collected meanwhile. */
+/** Within this time after its arrival, a node writes the results that it has collected meanwhile. */
 const JOIN_TIME_MS = 30_000;
 
 interface Result {
@@ -40,12 +40,14 @@ interface Result {
   readonly history: XmlElement;
   readonly record: OperationRecord;
   readonly operation: string;
+  /** `active`: a probe has found the resource, or a failed monitor succeeds again. */
   readonly outcome: 'ok' | 'failed' | 'active';
 }
 
 const identify = ({ transitionMagic, call, lastChange }: OperationRecord): string =>
   `${transitionMagic} ${call} ${lastChange}`;
 
+/** Records the results that a change of one `node_state` has added. */
 export function observeResults(
   turn: Turn,
   cib: XmlElement,
@@ -53,22 +55,25 @@ export function observeResults(
   state: XmlElement,
 ): void {
   const node = nameOf(state);
-  for (const [oldHistory, history] of listChangedChildren(
-    findHistoryElement(oldState),
-    findHistoryElement(state),
-  )) {
+  const changedHistories = listChangedChildren(findHistoryElement(oldState), findHistoryElement(state));
+  for (const [oldHistory, history] of changedHistories) {
+    // A deleted history has no result.
     if (history === undefined) continue;
+
     const oldRecords = oldHistory === undefined ? [] : readOperationRecords(oldHistory);
-    const records = history.children.flatMap(xml =>
+    const newRecords = history.children.flatMap(xml =>
       oldHistory?.children.includes(xml) ? [] : new OperationRecord(xml),
     );
-    const known: string[] = [];
-    for (const record of records.sort((left, right) => left.call - right.call)) {
+    const observed: string[] = [];
+    for (const record of newRecords.sort((left, right) => left.call - right.call)) {
       const outcome = judgeResult(record, oldRecords);
       if (outcome === undefined) continue;
+
+      // A failure has a second record as the last failure, and a node that joins writes its old results again.
       const identity = identify(record);
-      if (known.includes(identity) || oldRecords.some(old => identify(old) === identity)) continue;
-      known.push(identity);
+      if (observed.includes(identity) || oldRecords.some(old => identify(old) === identity)) continue;
+      observed.push(identity);
+
       const operation = nameOperation(record, oldRecords);
       observeResult(turn, { cib, node, history, record, operation, outcome });
     }
@@ -82,27 +87,33 @@ function nameOperation(record: OperationRecord, oldRecords: readonly OperationRe
   return isReload(request?.operation ?? '') ? 'reload' : (record.operation ?? '');
 }
 
+/** The outcome of a record, or `undefined` if it is no event. */
 function judgeResult(
   record: OperationRecord,
   oldRecords: readonly OperationRecord[],
 ): Result['outcome'] | undefined {
   if (isPending(record) || record.executionStatus === EXECUTION.cancelled) return undefined;
+
   if (isProbe(record)) {
     if (findProbedRole(record) !== undefined) return 'active';
-    return record.executionStatus === EXECUTION.done && record.exitStatus === OCF.notRunning
-      ? undefined
-      : 'failed';
+    const isStopped = record.executionStatus === EXECUTION.done && record.exitStatus === OCF.notRunning;
+    return isStopped ? undefined : 'failed';
   }
+
   if (isFailure(record)) return 'failed';
   if (!isRecurring(record)) return 'ok';
+
+  // A good monitor is an event only after its own failure.
   return oldRecords.some(old => old.call === record.call && isFailure(old)) ? 'active' : undefined;
 }
 
+/** Records one result, and after a failure the output of its agent. */
 function observeResult(turn: Turn, result: Result): void {
   const { node, history, record, operation, outcome } = result;
   const { executionStatus, exitStatus, exitReason, errorLine, executionTime: durationMs = 0 } = record;
   const subject = { resource: idOf(history) ?? '', operation, node };
   const time = findEndTime(turn, result);
+
   // A stop that has succeeded can have waited for a process, or have had a command that failed.
   const needsReason = outcome === 'failed' || operation === 'stop';
   const relapseOf = outcome === 'failed' && isRecurring(record) ? findRelapse(result, time) : undefined;
@@ -110,81 +121,119 @@ function observeResult(turn: Turn, result: Result): void {
     .get(subject.resource)
     ?.some(({ decision }) => decision.isCutOff && decision.from === node);
   const fact = {
-    ...({ kind: 'result', ...subject, outcome, executionStatus, exitStatus, durationMs } as const),
+    kind: 'result' as const,
+    ...subject,
+    outcome,
+    executionStatus,
+    exitStatus,
+    durationMs,
     ...(exitReason && needsReason ? { exitReason: toPrintableLine(exitReason) } : {}),
     ...(errorLine && outcome === 'failed' && { errorLine: toPrintableLine(errorLine) }),
     ...(isCutOff && { isCutOff }),
     ...(relapseOf && { relapseOf }),
     ...(isService(history) && operation !== 'reload' && judgeService(result, time)),
   };
+
+  // The repeated failure of an attempt of `self-heal` is no event, and gets only a line in the log.
   const marked = markAttempt(turn, result.cib, fact);
   if (marked !== undefined)
     observeFact(turn, `${node} ${subject.resource} ${identify(record)}`, marked, time);
   else if (outcome === 'failed')
     turn.effects.push({ kind: 'log', level: 'notice', text: describeResult(fact) });
+  if (outcome !== 'failed') return;
+
+  // Only the node that has run the agent has its output. That of an attempt is dropped.
+  const lines = takeOutput(turn, record);
+  const isOfAttempt = marked !== fact;
+  if (lines !== undefined && !isOfAttempt) reportFact(turn, { kind: 'output', ...subject, lines });
+}
+
+/** Removes the output of a failed agent from the state, and returns it. */
+function takeOutput(turn: Turn, record: OperationRecord): readonly string[] | undefined {
   const { outputs } = turn.state;
-  const output =
-    outcome === 'failed' && outputs.find(({ transitionKey }) => transitionKey === record.transitionKey);
-  if (!output) return;
-  updateState(turn, { outputs: outputs.filter(other => other !== output) });
-  if (marked === fact) reportFact(turn, { kind: 'output', ...subject, lines: output.lines });
+  const output = outputs.find(({ transitionKey }) => transitionKey === record.transitionKey);
+  if (output !== undefined) updateState(turn, { outputs: outputs.filter(other => other !== output) });
+  return output?.lines;
 }
 
 /**
- * A record has whole seconds of another clock. Its arrival is more exact, unless its node was away, or Corosync has held all
- * messages for a new membership.
+ * When an operation has ended. Its record has whole seconds of another clock, so the time of its arrival is usually more exact.
+ * The time of the record counts only if the result is known to have waited.
  */
 function findEndTime(turn: Turn, { node, record }: Result): Instant {
   const { arrivals, membership, membershipAt = 0, lastSeen, goneNodes } = turn.state;
-  if (record.lastChange === undefined) return hostNow(turn.env);
+  const arrivalTime = hostNow(turn.env);
+  if (record.lastChange === undefined) return arrivalTime;
+
   const latestEnd = (record.lastChange + 1) * 1000 + (isRecurring(record) ? 0 : (record.executionTime ?? 0));
-  const delay = hostNow(turn.env) - latestEnd;
-  const [memberTime, ringTime] = [turn.env.now - (arrivals.get(node) ?? 0), turn.env.now - membershipAt];
-  const wasAway = memberTime < JOIN_TIME_MS && delay > memberTime;
+  const delay = arrivalTime - latestEnd;
+
+  // The node has just arrived, and the operation has ended before that.
+  const peerAge = turn.env.now - (arrivals.get(node) ?? 0);
+  const wasAway = peerAge < JOIN_TIME_MS && delay > peerAge;
+
+  // While a member is silent, Corosync holds all messages for up to the detection time. It releases them with the new membership.
   const detectionTime = membership?.detectionTime ?? 0;
-  // After the fencing of a member, held messages can precede the membership without it.
+  const membershipAge = turn.env.now - membershipAt;
+  const wasHeldForMembership =
+    membershipAge < RELEASE_TIME_MS && delay > membershipAge && delay < membershipAge + detectionTime;
+
+  // After the fencing of a member, the held messages can also precede the membership without it.
   const isFencingMember = [...lastSeen.keys()].some(
     name => !goneNodes.has(name) || membership?.members.some(member => member.name === name),
   );
-  const wasHeld =
-    (isFencingMember && delay > 0 && delay < detectionTime) ||
-    (ringTime < RELEASE_TIME_MS && delay > ringTime && delay < ringTime + detectionTime);
-  return wasAway || wasHeld ? instant(latestEnd) : hostNow(turn.env);
+  const wasHeldForFencing = isFencingMember && delay > 0 && delay < detectionTime;
+
+  return wasAway || wasHeldForMembership || wasHeldForFencing ? instant(latestEnd) : arrivalTime;
 }
 
-/** A monitor runs again one interval after its end. Before its first run, the last proof was the start or the probe. */
+/** The last time at which the service is known to have worked, before the result that has ended it at `time`. */
 function findLastSuccess({ history, record }: Result, time: Instant): Instant {
   const { call, interval, executionTime = 0, queueTime = 0, hintAge } = record;
+
+  // The executor has noticed the end of a process, or of another part of the service.
   if (hintAge !== undefined) return instant(Math.floor(time - hintAge));
+
+  // A stop or a demotion ends the service at its begin.
   if (interval === 0) return instant(Math.floor(time - executionTime));
+
+  // A monitor runs again one interval after its end. If its first run has failed, the last proof was the start or the probe.
+  const sinceLastRun = executionTime + queueTime + interval;
   const records = readOperationRecords(history);
   const hasSucceeded = records.some(other => other.call === call && !isPending(other) && !isFailure(other));
   const proof = hasSucceeded ? undefined : records.find(other => !isRecurring(other) && !isFailure(other));
-  const age =
-    ((record.lastChange ?? 0) - (proof?.lastChange ?? Number.POSITIVE_INFINITY)) * 1000 -
-    (proof?.executionTime ?? 0);
-  return instant(Math.floor(time - Math.max(executionTime + queueTime + interval, age)));
+  if (proof?.lastChange === undefined) return instant(Math.floor(time - sinceLastRun));
+
+  const sinceProof = ((record.lastChange ?? 0) - proof.lastChange) * 1000 - (proof.executionTime ?? 0);
+  return instant(Math.floor(time - Math.max(sinceLastRun, sinceProof)));
 }
 
+/** The fields of a result that begins or ends the downtime of its service. A promotable clone serves only in the promoted role. */
 function judgeService(result: Result, time: Instant) {
   const { cib, node, history, record, outcome } = result;
   const resource = idOf(history) ?? '';
   const needsPromotion = isPromotable(cib, resource);
   const { operation = '', expectedExitStatus } = record;
-  const isAvailable =
-    outcome === 'active'
-      ? !needsPromotion || findProbedRole(record) === 'promoted'
-      : outcome === 'ok' && (needsPromotion ? /^promote$/ : /^(?:start|migrate_from)$/).test(operation);
+
+  const isFoundServing = outcome === 'active' && (!needsPromotion || findProbedRole(record) === 'promoted');
+  const beginsService = needsPromotion
+    ? operation === 'promote'
+    : operation === 'start' || operation === 'migrate_from';
+  const isAvailable = isFoundServing || (outcome === 'ok' && beginsService);
   if (isAvailable) {
     const isAlone = !isCloned(cib, resource) || !isProvidedElsewhere(cib, resource, [node]);
     return { isAvailable, ...(isAlone && { isAlone }) };
   }
+
+  // A failed probe ends nothing, unless the resource was expected to run.
   const hasFailed =
     outcome === 'failed' && operation === 'monitor' && (!isProbe(record) || expectedExitStatus === OCF.ok);
+  // A `migrate_from` that has come so far has failed, and the source no longer has the service.
   const hasEnded = needsPromotion
     ? operation === 'demote' || (hasFailed && expectedExitStatus === OCF.runningPromoted)
     : operation === 'stop' || operation === 'migrate_from' || hasFailed;
   if (!hasEnded || isProvidedElsewhere(cib, resource, [node])) return {};
+
   return {
     awaySince: findLastSuccess(result, time),
     ...(record.hintAge !== undefined && { isHinted: true }),

@@ -11,31 +11,43 @@ import { listKnownEvents, observeFact, type Turn } from './state.ts';
 
 const nameOutage = ({ id, since }: Retry): string => `${id} ${since}`;
 
+/** Compares the notes of `self-heal` before and after a change of the CIB. */
 export function observeRetries(turn: Turn, before: XmlElement, after: XmlElement): void {
   const earlier = new Map(readHealingNotes(before).retries.map(retry => [nameOutage(retry), retry]));
   for (const retry of readHealingNotes(after).retries) {
-    const [outage, { id: resource, attempts }] = [nameOutage(retry), retry];
+    const outage = nameOutage(retry);
     const old = earlier.get(outage);
-    if (old !== undefined && attempts > old.attempts)
-      turn.effects.push({
-        kind: 'log',
-        level: 'notice',
-        text: `${resource} is tried again (attempt ${attempts})`,
-      });
-    const text = describeRequest(retry);
-    if (old !== undefined && text !== undefined && text !== describeRequest(old))
-      turn.effects.push({ kind: 'log', level: 'warning', text });
+    if (old !== undefined) logProgress(turn, old, retry);
+
+    // Only the begin of an outage, the brake and the recovery are events.
     const state = summarize(retry);
-    if (state !== (old && summarize(old)))
-      observeFact(turn, `${outage} ${attempts} ${state}`, {
-        kind: 'healing',
-        resource,
-        state,
-        attempts,
-        outage,
-        ...(state === 'recovered' && old?.state === 'trying' && old.isRequested && { isRequested: true }),
-      });
+    if (old !== undefined && summarize(old) === state) continue;
+
+    const { id: resource, attempts } = retry;
+    const isRequested = state === 'recovered' && old?.state === 'trying' && old.isRequested;
+    observeFact(turn, `${outage} ${attempts} ${state}`, {
+      kind: 'healing',
+      resource,
+      state,
+      attempts,
+      outage,
+      ...(isRequested && { isRequested }),
+    });
   }
+}
+
+/** Logs a new attempt, and a new reason why a request has led to no start. */
+function logProgress({ effects }: Turn, old: Retry, retry: Retry): void {
+  if (retry.attempts > old.attempts)
+    effects.push({
+      kind: 'log',
+      level: 'notice',
+      text: `${retry.id} is tried again (attempt ${retry.attempts})`,
+    });
+
+  const text = describeRequest(retry);
+  if (text !== undefined && text !== describeRequest(old))
+    effects.push({ kind: 'log', level: 'warning', text });
 }
 
 function describeRequest(retry: Retry): string | undefined {
@@ -55,9 +67,11 @@ export function markAttempt(turn: Turn, cib: XmlElement, result: Result): Result
   if (result.outcome === 'failed' && isStopRepeated(cib, result)) return undefined;
   const retry = findAttempt(cib, result);
   if (retry === undefined) return result;
+
   const { resource, node, operation, outcome } = result;
   // The resource is blocked now.
   if (operation === 'stop' && outcome === 'failed') return result;
+
   const [outage, attempt] = [nameOutage(retry), retry.attempts];
   const isEarlierResult = (event: ClusterEvent): boolean =>
     event.kind === 'result' &&
@@ -65,13 +79,15 @@ export function markAttempt(turn: Turn, cib: XmlElement, result: Result): Result
     event.attempt === attempt &&
     event.resource === resource &&
     event.node === node;
+
+  // An attempt that fails leaves the service as it was. But after a recorded result, the record also needs those that undo it.
   const isNews =
     (outcome !== 'failed' && (operation !== 'stop' || leavesPlace(retry, result))) ||
     listKnownEvents(turn).some(isEarlierResult);
   return isNews ? { ...result, outage, attempt } : undefined;
 }
 
-/** The decisions of an attempt are the same each time. */
+/** Leaves out the decisions of attempts and of repeated stops, which are the same each time. */
 export function omitAttempts(
   cib: XmlElement | undefined,
   decisions: readonly Decision[],
@@ -88,7 +104,7 @@ export function omitAttempts(
   });
 }
 
-/** A fence device or a replica has no downtime, but its incident lasts as long as its outage. */
+/** The names of the outages that have not ended. A fence device or a replica has no downtime, but its incident lasts as long as its outage. */
 export const listOpenOutages = (
   cib: XmlElement | undefined,
   isOver?: (retry: Retry) => boolean,

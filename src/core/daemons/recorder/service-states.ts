@@ -32,26 +32,24 @@ const findService = (cib: XmlElement, resource: string): string =>
   indexServices(sectionOf(cib, 'resources') ?? cib).get(stripInstanceNumber(resource)) ??
   getBundleId(resource);
 
-/** For a failed monitor: the primitive whose earlier failure it continues. */
-export function findRelapse(
-  {
-    cib,
-    node,
-    history,
-    record,
-  }: {
-    readonly cib: XmlElement;
-    readonly node: string;
-    readonly history: XmlElement;
-    readonly record: OperationRecord;
-  },
-  now: number,
-): string | undefined {
+interface FailedMonitor {
+  readonly cib: XmlElement;
+  readonly node: string;
+  /** The element `lrm_resource`. */
+  readonly history: XmlElement;
+  readonly record: OperationRecord;
+}
+
+/** The primitive whose earlier failure a failed monitor continues, if it falls into the probation after that one. */
+export function findRelapse({ cib, node, history, record }: FailedMonitor, now: number): string | undefined {
   const { probations } = readServiceNotes(cib);
   const action = findLastAction(readOperationRecords(history));
   if (probations.length === 0 || action === undefined || isPending(action)) return undefined;
+
   // A monitor can report one failure with several exit statuses.
   if (probations.some(({ run }) => run === identifyRun(node, action))) return undefined;
+
+  // Only an unpromoted instance has a probation for its node. Any other resource takes its own along.
   const resource = idOf(history) ?? '';
   const place = { resource, node: isCloned(cib, resource) && !concernsPrimary(record) ? node : '' };
   return findBrokenProbation(probations, { ...place, service: findService(cib, resource) }, now)?.resource;
@@ -78,7 +76,7 @@ function listTroubled({ cib, foundDown }: Turn['state'], events: readonly Cluste
     .sort();
 }
 
-/** Its alert has reported the whole clone as down, so the attempts for further instances must not keep that open. */
+/** Whether a clone has served again since the begin of its outage. Its alert has reported the whole clone as down, so the attempts for further instances must not keep that open. */
 const hasCloneReturned = (cib: XmlElement, { id, since }: Retry, events: readonly ClusterEvent[]): boolean =>
   listAllAbsences(events).some(
     ({ resource, to = 0 }) => to >= since && findService(cib, resource) === id && isCloned(cib, resource),
@@ -87,11 +85,9 @@ const hasCloneReturned = (cib: XmlElement, { id, since }: Retry, events: readonl
 /** The states for an event `settled`. */
 export function describeTroubles(state: Turn['state'], events: readonly ClusterEvent[]) {
   const { cib } = state;
-  const [unstable, troubled, outages] = [
-    listUnstable(cib),
-    listTroubled(state, events),
-    listOpenOutages(cib, retry => cib !== undefined && hasCloneReturned(cib, retry, events)),
-  ];
+  const unstable = listUnstable(cib);
+  const troubled = listTroubled(state, events);
+  const outages = listOpenOutages(cib, retry => cib !== undefined && hasCloneReturned(cib, retry, events));
   const down = troubled.filter(
     id => cib !== undefined && state.foundDown.has(findService(cib, id)) && !isProvidedElsewhere(cib, id, []),
   );
@@ -105,7 +101,7 @@ export function describeTroubles(state: Turn['state'], events: readonly ClusterE
 
 const listDown = (cib: XmlElement): readonly string[] => [...readServiceNotes(cib).down.keys()];
 
-/** The notes can arrive after the end of their transition, and no event marks the end of a probation. */
+/** Whether the last event `settled` is outdated. The notes can arrive after the end of their transition, and no other event marks the end of a probation. */
 export const haveTroublesChanged = ({
   before,
   after,

@@ -41,7 +41,7 @@ function isPromotableClone(resource: XmlElement): boolean {
   );
 }
 
-/** For each primitive in a clone or bundle, whether that is promotable. */
+/** Maps each primitive in a clone or bundle to whether that is promotable. */
 const indexClones = memoize((resources: XmlElement): ReadonlyMap<string | undefined, boolean> => {
   const clones = resources.children.filter(({ name }) => /^(?:clone|master|bundle)$/.test(name));
   return new Map(
@@ -94,11 +94,16 @@ export function findLastAction(records: readonly OperationRecord[]): OperationRe
   return actions.find(isPending) ?? actions.sort((left, right) => left.call - right.call).at(-1);
 }
 
+/** The role in which a resource serves on a node, by its records there; `undefined` if it is stopped or has failed. */
 function findRole(records: readonly OperationRecord[]): ActiveRole {
   const last = findLastAction(records);
   if (last === undefined) return undefined;
+
+  // The reload of a primary is recorded as a start, but keeps the role.
   const keptRole = isReloadOfPromoted(last) ? 'promoted' : undefined;
   if (isPending(last)) return keptRole ?? ROLES_DURING.get(last.operation);
+
+  // The newest result of a monitor since that action decides. Within one second, a failure does.
   const monitor = records
     .filter(record => isRecurring(record) && !isPending(record) && record.call > last.call)
     .sort(
@@ -108,6 +113,7 @@ function findRole(records: readonly OperationRecord[]): ActiveRole {
     )
     .at(-1);
   if (monitor !== undefined) return isFailure(monitor) ? undefined : findProbedRole(monitor);
+
   if (isProbe(last)) return findProbedRole(last);
   return isFailure(last) ? undefined : (keptRole ?? ROLES_AFTER.get(last.operation));
 }
@@ -139,28 +145,28 @@ export const isProvidedElsewhere = (
     return history !== undefined && providesService(cib, history);
   });
 
-/** The services that end with a node that was last seen at `since`, if the `excluded` nodes are gone, too. */
-export function listLostServices(
-  cib: XmlElement,
-  {
-    node,
-    since,
-    excluded,
-  }: { readonly node: string; readonly since: Instant; readonly excluded: readonly string[] },
-): readonly LostService[] {
-  const histories =
-    findHistoryElement(listNodeStates(cib).find(state => nameOf(state) === node))?.children ?? [];
-  return histories.flatMap(history => {
+interface Loss {
+  readonly node: string;
+  /** When the node was last seen. */
+  readonly since: Instant;
+  /** The other nodes that are gone, whose operation histories prove nothing. */
+  readonly excluded: readonly string[];
+}
+
+/** The services that end with a node, each with the begin of its downtime. */
+export function listLostServices(cib: XmlElement, { node, since, excluded }: Loss): readonly LostService[] {
+  const nodeState = listNodeStates(cib).find(state => nameOf(state) === node);
+  const histories = findHistoryElement(nodeState)?.children ?? [];
+  return histories.filter(isService).flatMap(history => {
     const resource = idOf(history) ?? '';
     const last = findLastAction(readOperationRecords(history));
+
     // After its `migrate_to`, a service is on the target.
     const isArriving = last?.operation === 'migrate_from' && isPending(last);
-    if (
-      !isService(history) ||
-      !(isArriving || providesService(cib, history)) ||
-      isProvidedElsewhere(cib, resource, [node, ...excluded])
-    )
-      return [];
+    if (!isArriving && !providesService(cib, history)) return [];
+    if (isProvidedElsewhere(cib, resource, [node, ...excluded])) return [];
+
+    // A service that was being stopped or demoted has been down since the begin of that action.
     const isEnding = last !== undefined && isPending(last) && /^(?:stop|demote)$/.test(last.operation ?? '');
     const stopBegin = isEnding && last.lastChange !== undefined ? last.lastChange * 1000 : since;
     return { resource, since: instant(Math.floor(Math.min(since, stopBegin))) };

@@ -14,19 +14,24 @@ import { describeTroubles } from './service-states.ts';
 import { getBundleId, isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
 import { listKnownEvents, reportFact, type Turn } from './state.ts';
 
+const TROUBLE_LISTS = ['unstable', 'troubled', 'down', 'outages'] as const;
+
+/** Records the event `settled`, unless the record already ends with an equal one. `hasLateEvents`: the record may need corrections even then. */
 export function reportEnd(turn: Turn, { hasLateEvents } = { hasLateEvents: false }): void {
   const { membership, cib } = turn.state;
   const events = listKnownEvents(turn);
-  const last = events.findLast(event => event.kind !== 'input' && !isAside(event) && !('attempt' in event));
   const troubles = describeTroubles(turn.state, events);
+
+  // Each recheck and each attempt ends with an empty transition, too. Those must not fill the record.
+  const last = events.findLast(event => event.kind !== 'input' && !isAside(event) && !('attempt' in event));
   const isRecorded =
     last === undefined ||
     (last.kind === 'settled' &&
       last.author === turn.env.node.name &&
-      (['unstable', 'troubled', 'down', 'outages'] as const).every(
-        list => last[list]?.join() === troubles[list]?.join(),
-      ));
+      TROUBLE_LISTS.every(list => last[list]?.join() === troubles[list]?.join()));
   if (isRecorded && !hasLateEvents) return;
+
+  // Without quorum, this node may be the one that is cut off, so its CIB corrects nothing.
   const hasQuorum = membership?.quorate === true;
   const corrections = hasQuorum && cib !== undefined ? findCorrections(turn, cib, events) : {};
   if (!isRecorded || Object.keys(corrections).length > 0)
@@ -38,24 +43,27 @@ export function repeatEnd(turn: Turn): void {
   if (turn.state.isSettled && turn.state.dc === turn.env.node.name) reportEnd(turn, { hasLateEvents: true });
 }
 
+/** `running` has the services that run although the record has them as down. `closed` has the nodes and services that no incident must wait for. */
 function findCorrections({ state: { goneNodes } }: Turn, cib: XmlElement, events: readonly ClusterEvent[]) {
   // The history of a node that has not joined yet is from before its absence.
-  const absent = [
-    ...goneNodes,
-    ...listNodeStates(cib)
-      .filter(state => !hasJoined(state))
-      .map(nameOf),
-  ];
-  const absences = listAllAbsences(events).filter(({ to }) => to === undefined);
-  const running = absences.map(({ resource }) => resource).filter(id => isProvidedElsewhere(cib, id, absent));
+  const unjoined = listNodeStates(cib).filter(state => !hasJoined(state));
+  const absentNodes = [...goneNodes, ...unjoined.map(nameOf)];
+  const openAbsences = listAllAbsences(events).filter(({ to }) => to === undefined);
+  const running = openAbsences
+    .map(({ resource }) => resource)
+    .filter(id => isProvidedElsewhere(cib, id, absentNodes));
+
+  // A node without a `node_state` is awaited as long as it is configured.
   const isAwaited = (node: string): boolean =>
     findNodeState(cib, node) === undefined
       ? listClusterNodes(cib).some(({ name }) => name === node)
-      : absent.includes(node);
+      : absentNodes.includes(node);
+  const lostNodes = new Set(events.reduce(followLosses, []).map(({ node }) => node));
   const closed = [
-    ...new Set(events.reduce(followLosses, []).flatMap(({ node }) => (isAwaited(node) ? [] : node))),
-    ...listAwaitedServices(absences, events).filter(id => isDeleted(cib, id)),
+    ...[...lostNodes].filter(node => !isAwaited(node)),
+    ...listAwaitedServices(openAbsences, events).filter(id => isDeleted(cib, id)),
   ];
+
   return { ...(running.length > 0 && { running }), ...(closed.length > 0 && { closed }) };
 }
 

@@ -37,7 +37,7 @@ export interface OpenDecision {
 /** A transition that has begun, and whose decisions are not in the record yet. */
 export interface UnreportedTransition {
   readonly transition: number;
-  /** Of the CIB that the scheduler has read. */
+  /** The version of the CIB that the scheduler has read. */
   readonly version: string;
   readonly result: ComputedTransition;
   readonly awaitsProbes: boolean;
@@ -49,7 +49,7 @@ export interface UnreportedTransition {
 /** The last alert for an incident. */
 export interface AlertedIncident {
   readonly id: string;
-  /** By the clock of the host. */
+  /** The time of that alert, by the clock of the host. */
   readonly time: Instant;
   /** Troubles with a higher order are new. Unlike the time, it does not go back with a clock. */
   readonly order: number;
@@ -61,7 +61,7 @@ export interface AlertedIncident {
 export interface IncidentWatch {
   /** An order of the record. Earlier troubles get no alert, but their resolution does. */
   readonly since: number;
-  /** By the ids of the troubles, since late events can regroup the incidents. */
+  /** The last alerts by the ids of the troubles, since late events can regroup the incidents. */
   readonly alerted: ReadonlyMap<string, AlertedIncident>;
   readonly checkAt: Instant | undefined;
 }
@@ -73,16 +73,16 @@ export interface WeaknessWatch {
   readonly dueAt: Instant | undefined;
   /** The pending request. `isQuiet`: the cluster had nothing to do. */
   readonly request: { readonly isQuiet: boolean } | undefined;
-  /** By the ids of the weaknesses in the last assessment. */
+  /** Since when each weakness of the last assessment has been present or absent, by its id. */
   readonly presentSince: ReadonlyMap<string, Instant>;
   readonly absentSince: ReadonlyMap<string, Instant>;
 }
 
 export interface State {
   readonly record: EventRecord;
-  /** Observed here, and not in the record yet. */
+  /** The events that this node has observed, and that are not in the record yet. */
   readonly outbox: Queue | undefined;
-  /** In the record, and maybe not in that of a peer. */
+  /** The events of the record that a peer may lack. */
   readonly backlog: Queue | undefined;
   readonly lastOrder: number;
   readonly cib: XmlElement | undefined;
@@ -112,9 +112,9 @@ export interface State {
   readonly running: readonly RunningAction[];
   /** The output of failed agents of this node, until their result is in the CIB. */
   readonly outputs: readonly { readonly transitionKey: string; readonly lines: readonly string[] }[];
-  /** Only while an alert selects incidents. */
+  /** This watch exists only while an alert selects incidents. */
   readonly incidents: IncidentWatch | undefined;
-  /** Only on the DC. */
+  /** This watch exists only on the DC. */
   readonly weaknesses: WeaknessWatch | undefined;
   /** The last scheduler run of this node has found nothing to do. */
   readonly isSettled: boolean;
@@ -150,7 +150,7 @@ export const INITIAL_STATE: State = {
 export interface Turn extends MachineTurn<State, Effect, DaemonEnv> {
   /** The events of this step. */
   readonly observed: ClusterEvent[];
-  /** One of them is known to this node alone, which may be fenced in a moment. */
+  /** The events must be saved and sent in this step: only this node has one of them, and it may be fenced in a moment. */
   isUrgent: boolean;
 }
 
@@ -165,7 +165,11 @@ export function observeFact(
   fact: Fact,
   time = hostNow(env),
 ): void {
-  const order = Math.max(Math.floor(hostNow(env)) * 1000, (observed.at(-1)?.order ?? state.lastOrder) + 1);
+  // The order follows the clock in microseconds, but never goes back with it.
+  const previousOrder = observed.at(-1)?.order ?? state.lastOrder;
+  const order = Math.max(Math.floor(hostNow(env)) * 1000, previousOrder + 1);
+
+  // All peers compute the same id, so the record has the fact once (invariant 2 of `recorder.ts`).
   const id = hashText(`${fact.kind} ${key}`).toString(36);
   const event: ClusterEvent = {
     id,
@@ -174,6 +178,7 @@ export function observeFact(
     author: env.node.name,
     ...fact,
   };
+
   // The event stays for months. Its copy is several times smaller: V8 keeps all the pieces from which a text was built.
   observed.push(JSON.parse(JSON.stringify(event)));
 }

@@ -1,5 +1,6 @@
 /**
- * The DC records the begin and the end of each problem that alerts. The health judges them in the scheduler's thread; the recorder only
+ * The DC records the begin and the end of each *weakness*, a problem that alerts. An *assessment* lists the weaknesses that are present, and the open ones
+ * that are absent; any other is unknown, and stays as it is. The health judges them in the scheduler's thread; the recorder only
  * keeps the time. It compares with the record, so a new DC continues without a message.
  */
 
@@ -48,27 +49,27 @@ export function findAssessmentDeadline({ weaknesses: watch, isSettled }: State):
   return earliest(watch.dueAt, quietAt, addDuration(firstAt, MAX_DELAY));
 }
 
-/** Ends each step. `before` is the state at its begin. */
+/** Ends each step: requests an assessment if one is due. `before` is the state at the begin of the step. */
 export function watchWeaknesses(turn: Turn, before: State): void {
   const { cib, dc, computation } = turn.state;
+
   // Before its first transition, a new DC lacks the reports of the nodes.
-  if (
-    dc !== turn.env.node.name ||
-    cib === undefined ||
-    (!turn.state.weaknesses && computation === before.computation)
-  ) {
+  const awaitsFirstTransition = turn.state.weaknesses === undefined && computation === before.computation;
+  if (dc !== turn.env.node.name || cib === undefined || awaitsFirstTransition) {
     if (turn.state.weaknesses !== undefined) updateState(turn, { weaknesses: undefined });
     return;
   }
 
   const watch = noteChange(turn, before);
   const { now } = turn.env;
-  if ((findAssessmentDeadline(turn.state) ?? Number.POSITIVE_INFINITY) > now) return;
+  const dueAt = findAssessmentDeadline(turn.state);
+  if (dueAt === undefined || dueAt > now) return;
 
-  const isQuiet =
-    turn.state.isSettled && (watch.change === undefined || now - watch.change.lastAt >= QUIET_TIME);
-  // Without a further request, a problem that has just ended would stay open.
-  const change = isQuiet || !turn.state.isSettled ? undefined : { firstAt: now, lastAt: now };
+  // Only the assessment of a quiet cluster ends a weakness. So one that comes too early after a change is followed by another.
+  // A busy cluster gets that further one when it settles.
+  const { isSettled } = turn.state;
+  const isQuiet = isSettled && (watch.change === undefined || now - watch.change.lastAt >= QUIET_TIME);
+  const change = isSettled && !isQuiet ? { firstAt: now, lastAt: now } : undefined;
   updateState(turn, { weaknesses: { ...watch, change, dueAt: undefined, request: { isQuiet } } });
 
   const request = { open: listOpenWeaknesses(turn), lostNodes: [...turn.state.goneNodes] };
@@ -91,6 +92,7 @@ function noteChange(turn: Turn, before: State): WeaknessWatch {
   return weaknesses;
 }
 
+/** Records the begins and the ends that an assessment makes due, and notes when the next one is needed. */
 export function recordAssessment(turn: Turn, assessment: Assessment): void {
   const { weaknesses: watch } = turn.state;
   if (watch?.request === undefined) return;
@@ -105,7 +107,7 @@ export function recordAssessment(turn: Turn, assessment: Assessment): void {
       watch.absentSince.get(absence.id) ?? dateAbsence(turn, watch, absence),
     ]),
   );
-  // A replica that is about to start has no finding either.
+  // No weakness ends while the cluster has work to do: a replica that is about to start has no finding either.
   const nextEnd =
     watch.request.isQuiet && turn.state.isSettled ? recordEnds(turn, assessment, absentSince) : undefined;
 
@@ -126,7 +128,7 @@ function dateAbsence(
   return isRepaired ? instant(env.now - delayMs) : env.now;
 }
 
-/** Returns when the next begin is due. */
+/** Records the begin of each weakness that has lasted for its delay. Returns when the next begin is due. */
 function recordBegins(
   turn: Turn,
   { present }: Assessment,
@@ -140,6 +142,7 @@ function recordBegins(
     .filter(({ id }) => !open.has(id))
     .map(weakness => ({ ...weakness, ageMs: now - (since.get(weakness.id) ?? now) }));
 
+  // Weaknesses that are recorded together are one incident, with one alert.
   const isAlertDue = waiting.some(({ ageMs, delayMs }) => ageMs >= delayMs);
   const { due = [], later = [] } = Object.groupBy(waiting, ({ ageMs, delayMs }) =>
     isAlertDue && ageMs >= Math.min(delayMs, SHARED_ALERT_MS) ? 'due' : 'later',
@@ -156,7 +159,7 @@ function recordBegins(
   return earliest(...later.map(({ ageMs, delayMs }) => instant(now - ageMs + delayMs)));
 }
 
-/** Returns when the next end is due. */
+/** Records the end of each weakness that has been absent for its delay. Returns when the next end is due. */
 function recordEnds(
   turn: Turn,
   { absent }: Assessment,
@@ -175,7 +178,7 @@ function recordEnds(
   return earliest(...[...ends.values()].filter(end => end > now));
 }
 
-/** Just after the time at which the answer changes. */
+/** The time for the next assessment without a change: just after the time at which the answer expires. */
 function findReviewTime({ env }: Turn, { validUntil }: Assessment): Instant | undefined {
   const deadline = toDeadline(env, validUntil);
   return deadline === undefined ? undefined : addDuration(deadline, QUIET_TIME);
