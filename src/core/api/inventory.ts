@@ -115,6 +115,6 @@ export interface Login {
   readonly areAclsEnabled: boolean;
   /** Addresses of the servers of the other nodes. */
   readonly peers: readonly string[];
-  /** For some minutes, `?key=TICKET` continues the session on another node. Empty for a token. */
+  /** `?key=TICKET` continues the session on another node, for some minutes. The ticket is empty for a token. */
   readonly ticket: string;
 }

@@ -74,7 +74,7 @@ export function listDeletionRequests(cib: XmlElement): readonly StoredRequest[] 
   return resources === undefined ? [] : readRequests(resources);
 }
 
-/** Of the causes for which a service must stop, but an unmanaged one would not: the quorum, tickets and shutdowns. */
+/** A digest of the causes for which a service must stop, but an unmanaged one would not: the quorum, tickets and shutdowns. */
 export function digestSituation(cib: XmlElement): string {
   const status = sectionOf(cib, 'status') ?? cib;
   const tickets = (child(status, 'tickets')?.children ?? []).filter(

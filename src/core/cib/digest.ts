@@ -8,7 +8,7 @@ let computeMd5 = (text: string): string => bytesToHex(md5(utf8ToBytes(text)));
 /** MD5 sum in hexadecimal, as in `cib.xml.sig` and `op-digest`. */
 export const md5Of = (text: string): string => computeMd5(text);
 
-/** For a faster function with the same results. The portable one needs half a second for the fingerprint of a large CIB. */
+/** Installs a faster function with the same results. The portable one needs half a second for the fingerprint of a large CIB. */
 export function replaceMd5(compute: typeof md5Of): void {
   computeMd5 = compute;
 }
@@ -51,7 +51,7 @@ function textForDigest(element: XmlElement, form: DigestForm, ignoredAttributes 
   return output.join('');
 }
 
-/** For the digest of each stored CIB: most changes leave nearly all objects of these sections as they are. */
+/** Most changes leave nearly all objects of these sections as they are. The digest of each stored CIB uses that. */
 const LARGE_SECTIONS: ReadonlySet<string> = new Set(['resources', 'constraints']);
 const formatStoredObject = memoize((object: XmlElement): string => textForDigest(object, 'pacemaker-2'));
 

@@ -28,7 +28,7 @@ import {
 
 export const RETRIES = 'self_heal';
 export const FENCED_FAILURES = 'fenced_failures';
-/** Of the scheduler's input: the peers whose release has no `self-heal`. */
+/** An attribute of the scheduler's input: the peers whose release has no `self-heal`. */
 export const OUTDATED_PEERS = 'outdated-peers';
 
 /** A failure for which its node was fenced. The fencing deletes the operation history and the fail count. */
@@ -37,7 +37,7 @@ export interface FencedFailure extends Place {
   /** The `transition-key` of its record. A monitor can report other failures until the fencing. */
   readonly result: string;
   readonly time: number;
-  /** That of a cluster node at the failure, or empty. */
+  /** The incarnation of a cluster node at the failure, or empty. */
   readonly incarnation: string;
   /** A digest of the agent, parameters and operations. */
   readonly definition: string;
@@ -269,7 +269,7 @@ export function withFencedFailures(cib: XmlElement, fenced: readonly FencedFailu
   return isSame ? cib : withHealingNotes(cib, { fenced });
 }
 
-/** For a forecast: the DC repeats a blocked stop as soon as other work needs it. */
+/** Marks each blocked stop as repeating, for a forecast: the DC repeats a blocked stop as soon as other work needs it. */
 export function assumeRepeatedStops(cib: XmlElement): XmlElement {
   const { confined } = readHealingNotes(cib);
   const repeat = (failure: ConfinedFailure): ConfinedFailure =>

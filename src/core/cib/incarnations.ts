@@ -7,7 +7,7 @@
 import { attribute, type XmlElement } from '../xml/element.ts';
 import { findNodeState } from './node-state.ts';
 
-/** For a node that has not joined since the status was created. */
+/** The incarnation of a node that has not joined since the status was created. */
 const NO_INCARNATION = 'none';
 
 export const formatIncarnation = (boot: string, process: number): string => `${boot}/${process.toString(16)}`;

@@ -20,7 +20,7 @@ const FINDING = record(
     level: oneOf('error', 'warning', 'advice'),
     /** It follows the name of the node and a colon. */
     text: TEXT,
-    /** Of a finding about the host: a word that tells it from the others. Releases up to 0.7.0 store none. */
+    /** A word that tells a finding about the host from the others. Releases up to 0.7.0 store none. */
     cause: optional(TEXT),
     /** Why the service would not serve on this node. " on node2" can follow it. */
     obstacle: optional(TEXT),
@@ -49,7 +49,7 @@ const FACT = record(
     kind: oneOf('test', 'file', 'owner'),
     /** Empty for a missing file that has only its `mark`. */
     name: TEXT,
-    /** Of a test: `PASSED`, or the obstacle. Of a file or folder: `MISSING`, the digest of 0.6.0, or empty. Of an owner: `UID[:GID]`. */
+    /** A test has `PASSED`, or the obstacle. A file or folder has `MISSING`, the digest of 0.6.0, or nothing. An owner has `UID[:GID]`. */
     value: TEXT,
     /** The last change of a file, in seconds since 1970. */
     changed: optional(COUNT),
@@ -76,7 +76,7 @@ const SERVICE = record(
     definition: TEXT,
     findings: list(FINDING),
     facts: list(FACT),
-    /** Of an earlier check, whose result was kept because the service has moved during this one. */
+    /** The time of an earlier check, whose result was kept because the service has moved during this one. */
     time: optional(COUNT),
     /** The parts of its check that were skipped. */
     notes: optional(list(TEXT)),

@@ -57,7 +57,7 @@ interface Outage {
   readonly attempts: number;
   /** The begin of the pause, the attempt or the probation. */
   readonly at: number;
-  /** Of the running or the last attempt. Before the first one, the node of the last failure. */
+  /** The scope of the running or the last attempt. Before the first one, the node of the last failure. */
   readonly scope: Scope;
 }
 

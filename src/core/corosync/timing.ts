@@ -40,7 +40,7 @@ export function applyTiming(document: Section, timing: Timing): Section {
   return setDeviceTimes(changed, (_, fastMs) => (isFast ? String(fastMs) : undefined));
 }
 
-/** For a new server of the quorum device: the watchdogs still rely on the times of the old one. */
+/** Copies the times for a new server of the quorum device: the watchdogs still rely on the times of the old one. */
 export const copyDeviceTimes = (document: Section, { from }: { readonly from: Section }): Section =>
   setDeviceTimes(document, key => findValue(from, `quorum.device.${key}`));
 
@@ -52,6 +52,6 @@ export const isConsensusShort = ({
 }: Readonly<Record<'nodeCount' | 'tokenMs' | 'consensusMs', number>>): boolean =>
   nodeCount > MAX_NODES_WITH_SHORT_CONSENSUS && consensusMs <= tokenMs;
 
-/** For a file that has got a further node. Corosync then derives the consensus from the token timeout. */
+/** Deletes a short consensus from a file that has got a further node. Corosync then derives the consensus from the token timeout. */
 export const deleteShortConsensus = (document: Section): Section =>
   isConsensusShort(readCorosyncTimes(document)) ? setConsensus(document, undefined) : document;

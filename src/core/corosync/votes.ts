@@ -12,7 +12,7 @@ export interface Votes {
   readonly ownId: number;
   readonly isQuorate: boolean;
   readonly quorum: number;
-  /** Of the members and the quorum device. */
+  /** The votes of the members and the quorum device. */
   readonly total: number;
   /** By their ids. */
   readonly members: ReadonlyMap<number, Member>;

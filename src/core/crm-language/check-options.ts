@@ -40,7 +40,7 @@ function checkObjectOptions({ kind, id, element }: CrmObject): readonly string[]
 
 const ALERT_META = ['enabled', 'timeout', 'timestamp-format', 'incidents'];
 
-/** Of the alert and its recipients. */
+/** Checks the meta attributes of an alert and of its recipients. */
 const checkAlertMeta = (alert: XmlElement): readonly string[] =>
   [...walk(alert)]
     .flatMap(part => (part.name === 'meta_attributes' ? childrenNamed(part, 'nvpair') : []))

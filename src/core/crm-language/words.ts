@@ -45,7 +45,7 @@ export interface FormatContext {
   /** Names of all nodes. */
   readonly nodes: readonly string[];
   readonly style: TextStyle;
-  /** That of the reader of the text. An agent gets its full name if the short one would select another. */
+  /** The lookup of the reader of the text. An agent gets its full name if the short one would select another. */
   readonly findProvider?: ProviderLookup | undefined;
 }
 

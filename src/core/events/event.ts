@@ -64,7 +64,7 @@ const FACT = variants('kind', {
   lost: open({
     node: TEXT,
     part: oneOf('host', 'pacemakerd', 'connection'),
-    /** Of the nodes that have lost it. Without quorum, these may be the ones that are cut off. */
+    /** Whether the nodes that have lost it have quorum. Without quorum, these may be the ones that are cut off. */
     hasQuorum: BOOLEAN,
     observers: NAMES,
     /** The fencing was requested first. */
@@ -107,7 +107,7 @@ const FACT = variants('kind', {
     exitStatus: number(),
     exitReason: optional(TEXT),
     errorLine: optional(TEXT),
-    /** Of the operation `notify`: `post-promote`. */
+    /** The kind of an operation `notify`, such as `post-promote`. */
     notification: optional(TEXT),
     durationMs: number(),
     /** The service is not available anywhere since then. */
@@ -122,7 +122,7 @@ const FACT = variants('kind', {
     isAlone: FLAG,
     /** A crash soon after the recovery from a failure of this primitive, or of another one of its service. */
     relapseOf: optional(TEXT),
-    /** Of an attempt of `self-heal`: its outage, as in `healing`, and its number. */
+    /** The outage of an attempt of `self-heal`, as in `healing`, and the number of that attempt. */
     outage: optional(TEXT),
     attempt: optional(COUNT),
   }),
@@ -167,7 +167,7 @@ const FACT = variants('kind', {
     unstable: optional(NAMES),
     /** The primitives of the record whose service is down or unstable. */
     troubled: optional(NAMES),
-    /** Those of them that run nowhere, and whose service is down. */
+    /** The troubled primitives that run nowhere, and whose service is down. */
     down: optional(NAMES),
     /** The `outage` of each event `healing` that has not ended. */
     outages: optional(list(TEXT)),

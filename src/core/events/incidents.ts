@@ -12,7 +12,7 @@ export interface RecordedIncident {
   readonly begin: Instant;
   readonly end: Instant;
   readonly events: readonly ClusterEvent[];
-  /** Those that began in this incident. They can end in a later one. */
+  /** The absences that began in this incident. They can end in a later one. */
   readonly absences: readonly RecordedAbsence[];
   readonly unseenEnds: readonly UnseenEnd[];
   /** The primitives that keep failing, and have not run for a minute yet. Without those that another incident has ended. */

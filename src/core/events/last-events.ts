@@ -9,7 +9,7 @@ export interface Downtime extends RecordedAbsence {
   readonly firstOrder: number;
 }
 
-/** Those that have not ended. */
+/** The downtimes that have not ended. */
 export const listDowntimes = (events: readonly ClusterEvent[]): readonly Downtime[] =>
   listRecordedIncidents(events).flatMap(({ absences, events: [first] }) =>
     absences.flatMap(absence =>

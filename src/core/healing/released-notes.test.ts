@@ -13,7 +13,7 @@ import { listExecutedActions } from './services.ts';
 const readSample = path =>
   parseXml(readFileSync(`${import.meta.dirname}/../../../test/releases/${path}`, 'utf8')).root;
 
-/** Of 0.5.0: `route` has had two nodes fenced, and `shop` and `mail` are in their second attempt. Only `mail` has its own setting. */
+/** A CIB of 0.5.0: `route` has had two nodes fenced, and `shop` and `mail` are in their second attempt. Only `mail` has its own setting. */
 const CIB = readSample('5eadc349/attempts.xml');
 const WRITTEN_AT = Date.UTC(2026, 11, 31, 14, 10, 36);
 

@@ -46,7 +46,7 @@ export const toAcceptedNote = (finding: Finding, reason: string): Finding => ({
 
 export const isAccepted = ({ cause }: Finding): boolean => cause === ACCEPTED;
 
-/** For a finding whose subject is its resource. */
+/** Turns a finding whose subject is its resource into a note, if a person has accepted it. */
 export function applyAcceptance(status: ClusterStatus, finding: Finding): Finding {
   const { kind, subject = '' } = finding;
   // The subject of `no-failover` is a node, and a remote node has the name of its connection. The rehearsal reads the acceptance.

@@ -35,7 +35,7 @@ export interface NodeFinding extends Difference {
   readonly node: NodeStatus;
   /** The id of a primitive in the configuration; absent for the node itself. */
   readonly resource?: string;
-  /** Of the check. */
+  /** The time of the check. */
   readonly time: number;
 }
 
@@ -67,7 +67,7 @@ export const listActiveIds = memoize(
 
 const isStale = ({ now }: ClusterStatus, { time }: NodeCheck): boolean => now - time > MAX_AGE_MS;
 
-/** Of the online nodes. An old result counts as none if its node could not renew it: it has no timer, or it was offline. */
+/** The checks of the online nodes. An old result counts as none if its node could not renew it: it has no timer, or it was offline. */
 export const listCurrentChecks = memoize((status: ClusterStatus): ReadonlyMap<NodeStatus, NodeCheck> => {
   const checks = readNodeChecks(status.cib);
   return new Map(

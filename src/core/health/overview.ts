@@ -54,7 +54,7 @@ export interface NodeSummary {
   readonly phrase: string;
   /** An administrator has put it in standby. It can be offline, too. */
   readonly isStandby: boolean;
-  /** Of a guest: the node that runs it, if any. */
+  /** The node that runs a guest, if any. */
   readonly host?: string | undefined;
   /** The guest is a container of a bundle. */
   readonly isReplica?: boolean | undefined;

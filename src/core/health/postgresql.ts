@@ -41,7 +41,7 @@ const listCopies = (instances: readonly ResourceStatus[]) =>
     })
     .sort((left, right) => (left.node < right.node ? -1 : 1));
 
-/** For the instances or their clone, whose row is folded at first. Empty for another agent. */
+/** The states of the copies, for the instances or their clone, whose row is folded at first. Empty for another agent. */
 export const describeCopies = (resources: readonly ResourceStatus[]): string =>
   listCopies(resources.flatMap(resource => [resource, ...resource.children]))
     .map(({ node, state }) => `${node} ${state}`)
@@ -242,7 +242,7 @@ export const listStalledDatabases = (status: ClusterStatus): readonly string[] =
     cause === WAITING_COMMITS ? resources : [],
   );
 
-/** For the plan of a move of these services. */
+/** The logical slots that a move of these services leaves behind, for its plan. */
 export const describeSlotsLeftBehind = (status: ClusterStatus, moved: readonly string[]): readonly string[] =>
   listDatabases(status)
     .filter(({ id }) => moved.includes(id))

@@ -23,7 +23,7 @@ export interface AlertRule {
   readonly afterSeconds: number;
   /** Other values for the findings with one of these causes. */
   readonly byCause?: Readonly<Record<string, Pick<AlertRule, 'afterSeconds' | 'isIntermittent'> | NoReport>>;
-  /** For the reference: the findings that alert, if `byCause` or the finder's `noAlert` silences others. */
+  /** The text of the reference on the findings that alert, if `byCause` or the finder's `noAlert` silences others. */
   readonly only?: string;
   /**
    * The nodes and resources about which the finder has no answer now. Their problems are neither present nor absent. A node that is

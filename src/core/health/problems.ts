@@ -36,9 +36,9 @@ export interface Problem {
   readonly command: string;
   /** When it began (ISO 8601), if that is known. */
   readonly since: string | null;
-  /** Of `failed-operation`, and of `lost-redundancy` after a failure: its node, and whether the resource may no longer run there. */
+  /** The failure behind `failed-operation` or `lost-redundancy`: its node, and whether the resource may no longer run there. */
   readonly failure?: { readonly node: string; readonly isBarring: boolean } | undefined;
-  /** Of `retry` and `no-retry`: the attempts so far, the time of the next one until it is due, or why there is none. */
+  /** The state of `retry` and `no-retry`: the attempts so far, the time of the next one until it is due, or why there is none. */
   readonly retry?:
     | { readonly attempts: number; readonly next: string | null; readonly hold: HoldKind | null }
     | undefined;
@@ -121,7 +121,7 @@ function completeFinding(status: ClusterStatus, { noWarning, ...finding }: Findi
 export const selectFailures = (problems: readonly Problem[]): readonly Problem[] =>
   problems.filter(({ severity }) => severity === 'failed');
 
-/** For `CLUSTER WARN`. */
+/** The problems that give `CLUSTER WARN`. */
 export const selectWarnings = (problems: readonly Problem[]): readonly Problem[] =>
   problems.filter(({ warns }) => warns);
 

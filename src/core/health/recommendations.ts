@@ -49,7 +49,7 @@ function listRuns(status: ClusterStatus, events: readonly ClusterEvent[]): reado
   return [...recorded, ...reported];
 }
 
-/** Of the most frequent monitor for the present role. */
+/** The interval of the most frequent monitor for the present role. */
 export function findMonitorInterval({ operations, role }: ResourceStatus): number | undefined {
   const intervals = operations.flatMap(({ name, interval, enabled, xml }) => {
     const monitoredRole = parseRole(attribute(xml, 'role') ?? 'Started');

@@ -74,7 +74,7 @@ export function isBarring(
   );
 }
 
-/** For a resource that a failure keeps down. An administrator who has set `self-heal=false` has decided. */
+/** Recommends `self-heal` for a resource that a failure keeps down. An administrator who has set `self-heal=false` has decided. */
 export function recommendHealing(status: ClusterStatus): readonly Finding[] {
   const ids = status.failures.flatMap(failure => {
     const { resource: id, node, record } = failure;

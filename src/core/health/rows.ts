@@ -37,7 +37,7 @@ export interface ResourceRow {
   readonly kind: ResourceKind;
   /** `ocf:heartbeat:IPaddr2`; empty for a group, clone or bundle. */
   readonly agent: string;
-  /** Of a primitive that provides an IP address. */
+  /** The IP address that a primitive provides. */
   readonly address?: string | undefined;
   /** Tags that contain the resource or one of its parents; absent if there is none. */
   readonly tags?: readonly string[] | undefined;
@@ -46,7 +46,7 @@ export interface ResourceRow {
   readonly remark: string;
   /** Cells of the nodes on which the resource is active. */
   readonly cells: Readonly<Record<string, CellState>>;
-  /** Of a top-level resource in an overview. */
+  /** The service of a top-level resource in an overview. */
   readonly service?: RowService | undefined;
 }
 

@@ -47,7 +47,7 @@ export interface ServiceState {
   readonly since: Instant | undefined;
   /** The primitives that do not serve, or are unstable. */
   readonly parts: readonly string[];
-  /** Those of `parts` that have started, while others are missing. */
+  /** The `parts` that have started, while others are missing. */
   readonly unstableParts: readonly string[];
   /** Its replicas work, and only a primary is missing. */
   readonly lacksPrimary: boolean;

@@ -21,7 +21,7 @@ import { indexResources, listPrimitiveIds } from './ties.ts';
 export interface Flaw {
   /** The resource, constraint or option. */
   readonly object: string;
-  /** Of a constraint: the resource on which the flaw can be accepted. */
+  /** The resource on which the flaw of a constraint can be accepted. */
   readonly resource?: string | undefined;
   /** A sentence without its full stop, which names the object. */
   readonly message: string;

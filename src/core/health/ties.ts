@@ -39,7 +39,7 @@ export const indexResources = memoize((status: ClusterStatus): ReadonlyMap<strin
   return index;
 });
 
-/** Of a resource, a tag or a template. */
+/** The primitives of a resource, a tag or a template. */
 export function listPrimitiveIds(status: ClusterStatus, id: string): readonly string[] {
   const list = (resource: ResourceStatus): readonly string[] =>
     resource.kind === 'primitive' ? [idOf(resource.xml) ?? resource.id] : getParts(resource).flatMap(list);

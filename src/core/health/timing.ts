@@ -15,7 +15,7 @@ import { describeShortConsensus, getWatchdogWait, listBrokenConditions } from '.
 
 /** The times that are not in the CIB, in milliseconds. */
 export interface HostTimes {
-  /** Of each host. They determine the default of `node-action-limit`. */
+  /** The number of processors of each host. They determine the default of `node-action-limit`. */
   readonly processors?: number | undefined;
   readonly corosync?: CorosyncTimes | undefined;
   readonly sbd?: { readonly watchdogMs: number; readonly messageWaitMs?: number | undefined } | undefined;

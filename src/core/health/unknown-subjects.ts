@@ -25,7 +25,7 @@ export const listInterruptedServices = memoize((status: ClusterStatus): readonly
     .map(({ top }) => top.id),
 );
 
-/** For a finder that reads the report of a running agent: the nodes without resources, and the services that do not work. */
+/** The nodes without resources, and the services that do not work. A finder that reads the report of a running agent has none for them. */
 export const listIdleSubjects = memoize((status: ClusterStatus): readonly string[] => [
   ...status.nodes.filter(node => !isServing(node)).map(({ name }) => name),
   ...listInterruptedServices(status),

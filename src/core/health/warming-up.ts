@@ -9,7 +9,7 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluste
 import { listRecords } from '../status/history/doubts.ts';
 import { getFailCount } from '../status/history/fail-counts.ts';
 
-/** For the run of that monitor, and the `dampen` of an attribute. */
+/** The time for the run of the first monitor, and the `dampen` of an attribute. */
 const MARGIN_MS = 20_000;
 
 interface WarmingInstance {

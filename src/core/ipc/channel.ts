@@ -51,7 +51,7 @@ type DueResponse = number | undefined;
 
 export interface State {
   readonly service: Service;
-  /** Of the program, from its first message. */
+  /** The name of the program, from its first message. */
   readonly name: string | undefined;
   readonly lastRequest: number;
   readonly pending: ReadonlyMap<number, { readonly due: DueResponse; readonly resume: Resume }>;

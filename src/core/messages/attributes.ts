@@ -57,7 +57,7 @@ export const ATTRIBUTE_STATE = record({
   utilization: BOOLEAN,
   dampening: DURATION,
   values: list(pair(NODE, TEXT)),
-  /** For `last-failure-…`: ids of the recorded failures, the latest last. */
+  /** The ids of the recorded failures in a `last-failure-…`, the latest last. */
   failures: list(pair(NODE, list(TEXT))),
 });
 export type AttributeState = TypeOf<typeof ATTRIBUTE_STATE>;

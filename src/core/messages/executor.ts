@@ -129,20 +129,20 @@ export interface ExecutorResult {
   readonly errorOutput?: string;
   /** The line of `errorOutput` that stands in for a missing exit reason. */
   readonly errorLine?: string;
-  /** For a stopped unit. */
+  /** What the host has observed beside the result: see `model/known-agents.ts`. */
   readonly unitTrait?: UnitTrait;
 
   readonly queuedAt: Instant;
   readonly startedAt: Instant;
   readonly endedAt: Instant;
-  /** For a recurring operation: time of the first run with this outcome. */
+  /** The time of the first run of a recurring operation with this outcome. */
   readonly changedAt?: Instant;
-  /** For a recurring monitor: time of the hint that has preceded this outcome. */
+  /** The time of the hint that has preceded this outcome of a recurring monitor. */
   readonly hintedAt?: Instant;
 
-  /** For a successful `start` or `migrate_from` of a connection. */
+  /** The daemon that a successful `start` or `migrate_from` of a connection has reached. */
   readonly daemon?: RemoteDaemon;
-  /** For the `stop` of a connection: another node holds it now. */
+  /** Another node holds the connection that this `stop` has ended. */
   readonly isHandedOver?: true;
 }
 
@@ -207,7 +207,7 @@ export type StopProof =
   | 'stopped'
   /** A start has followed that executed nothing. The next stop is needless. */
   | 'nothing-executed'
-  /** That stop has executed nothing either. */
+  /** The stop after such a start has executed nothing either. */
   | 'agent-unusable';
 
 /** The actions of one node. */
@@ -227,11 +227,11 @@ export interface NodeListing {
    * active. It has the parameters of the resource.
    */
   readonly begun: readonly ExecutorAction[];
-  /** For the executor that takes over. Absent up to 0.5.0. */
+  /** The resources that are known to be stopped, for the executor that takes over. Absent up to 0.5.0. */
   readonly stopped?: readonly (readonly [resource: string, proof: StopProof])[];
   /** The URL checks that run. Absent if there is none. */
   readonly checks?: readonly (readonly [resource: string, note: CheckNote])[];
-  /** For `check-attribute`. Absent if there is none. */
+  /** The verdicts for `check-attribute`. Absent if there is none. */
   readonly verdicts?: readonly (readonly [resource: string, verdict: CheckVerdict])[];
 }
 
@@ -242,7 +242,7 @@ export interface ConnectionListing extends NodeListing {
   /** The `start` or `migrate_from` of the connection. Absent in the phase `closed`. */
   readonly openedBy?: ExecutorAction;
   readonly daemon?: RemoteDaemon;
-  /** For the executor that takes over. */
+  /** The id of this client at the daemon, for the executor that takes over. */
   readonly clientId?: string;
   /** `requested`: the request has no answer yet. */
   readonly shutdown?: 'requested' | 'accepted' | 'refused';

@@ -66,7 +66,7 @@ export const FENCER_MESSAGE = variants('kind', {
     action: FENCING_ACTION,
     /** The client or daemon of the sender that requested the fencing. */
     client: TEXT,
-    /** For the actions `list` and `status` of devices that have no timeout for them. */
+    /** The time limit for the actions `list` and `status` of devices that have no timeout for them. */
     timeout: optional(DURATION),
   }),
   /** To all, from the node that requested `id`: it gets the result of the identical fencing `into`, which is pending. */

@@ -19,7 +19,7 @@ export const encodeEvents = (events: readonly ClusterEvent[]): XmlElement => ({
   ...(events.length > 0 && { text: formatEventLines(events) }),
 });
 
-/** For a client. Releases up to 0.3.0 have hidden fewer secrets when they recorded a change. */
+/** Reads the events for a client. Releases up to 0.3.0 have hidden fewer secrets when they recorded a change. */
 export const decodeEvents = (xml: XmlElement | undefined): readonly ClusterEvent[] =>
   parseEventLines(xml?.text ?? '').map(event => {
     if (event.kind !== 'configuration') return event;

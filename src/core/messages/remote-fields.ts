@@ -18,7 +18,7 @@ import type { RemoteAction, RemoteAgent, RemoteOperation } from './remote.ts';
 
 export type Decoded<T> = { readonly ok: true; readonly value: T } | Failure;
 
-/** For names, ids and versions. */
+/** The limit for names, ids and versions. */
 const MAX_NAME_LENGTH = 1024;
 
 class FieldError extends Error {}
@@ -37,7 +37,7 @@ export function decodeWith<T>(read: () => T): Decoded<T> {
   }
 }
 
-/** For a text from the peer in a log line. */
+/** Quotes the start of a text from the peer, for a log line. */
 export const quoteStart = (text: string): string =>
   JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text);
 

@@ -116,7 +116,7 @@ export type RemoteCommand =
 
 /** The part of the reply to `register` that describes the daemon. Pacemaker before 2.1.6 has only `version`. */
 export interface RemoteDaemon {
-  /** Of the protocol. */
+  /** The version of the protocol. */
   readonly version: string;
   readonly uptimeSeconds?: number;
   /** `PCMK_node_start_state` on the remote host. */
@@ -144,16 +144,16 @@ export interface RemoteReply {
   /** A negative number is an errno. */
   readonly code: number;
   readonly call: number;
-  /** For `register`. */
+  /** The answer to `register`. */
   readonly daemon?: RemoteDaemon;
   readonly clientId?: string;
-  /** For `resource-info`. */
+  /** The answer to `resource-info`. */
   readonly registered?: { readonly resource: string; readonly agent: RemoteAgent };
-  /** For `request-url`. */
+  /** The answer to `request-url`. */
   readonly answer?: UrlAnswer;
-  /** For `run-task`. */
+  /** The answer to `run-task`. */
   readonly taskAnswer?: TaskAnswer;
-  /** For `list-recurring`. */
+  /** The answer to `list-recurring`. */
   readonly recurring?: readonly (RemoteOperation & { readonly timeout: Duration })[];
 }
 

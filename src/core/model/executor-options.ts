@@ -31,7 +31,7 @@ interface OptionRow {
   readonly endsProcesses?: true;
   /** The option is off on a remote node whose daemon lacks this ability. */
   readonly ability: DaemonAbility;
-  /** For a flag on which the daemon of a remote node acts: the XML attribute that carries it with each action. */
+  /** The XML attribute that carries a flag with each action, if the daemon of a remote node acts on that flag. */
   readonly field?: string;
 }
 
@@ -125,7 +125,7 @@ export const NO_PARTS_REASON = 'verify-stop finds no process, address or mount o
 
 /** Before a recurring monitor is repeated. */
 export const MONITOR_RETRY_PAUSE = seconds(1);
-/** For the end of the killed processes. */
+/** The longest wait for the end of the killed processes. */
 export const KILL_TIMEOUT = seconds(10);
 /** The executor needs up to this long to end an agent after its timeout. */
 const AGENT_END_TIME = seconds(4);

@@ -64,11 +64,11 @@ const RETRY_LIMIT = 0.7;
 
 interface FailedAttempts {
   readonly tries: number;
-  /** Of the last attempt. */
+  /** The status of the last attempt. */
   readonly status: ExecutionStatus;
   /** Milliseconds that all attempts have taken. */
   readonly elapsed: number;
-  /** For all attempts together. */
+  /** The time limit for all attempts together. */
   readonly timeout: Duration;
 }
 

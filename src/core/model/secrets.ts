@@ -61,7 +61,7 @@ export const hideValue = (name: string, value: string): string =>
 
 const ASSIGNMENT = /(?<![\w.-])([\w.-]+)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+)/g;
 
-/** For crm syntax and commands, which stay valid. A text whose secrets are hidden stays the same. */
+/** Hides the secrets in crm syntax and commands, which stay valid. A text whose secrets are hidden stays the same. */
 export function hideInText(text: string, mark = HIDDEN_VALUE): string {
   const hide = (secret: string): string => (/^"?\*{6}(?!\w)/.test(secret) ? secret : mark);
   const named = text.replace(ASSIGNMENT, (whole, name: string, value: string) =>
@@ -172,7 +172,7 @@ export function createMasker(options: MaskerOptions = {}): Masker {
   };
 }
 
-/** For the output of an agent with these parameters. */
+/** Hides the secrets in the output of an agent with these parameters. */
 export const hideInOutput = (output: string, parameters: ParameterEntries): string =>
   createMasker({ values: listSecretValues(parameters) })(output);
 

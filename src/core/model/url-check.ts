@@ -55,7 +55,7 @@ export interface CheckVerdict {
   readonly serves: boolean;
   /** The CIB gets the value when no node has changed the attribute for this long. */
   readonly dampeningMs: number;
-  /** For a "no": the last outcome was a timeout, as under an overload. */
+  /** The last outcome before a "no" was a timeout, as under an overload. */
   readonly hasTimedOut?: true;
 }
 

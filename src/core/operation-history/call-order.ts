@@ -10,7 +10,7 @@ export function compareCalls(left: OperationRecord, right: OperationRecord): num
   return compareRecords(left, right, left.node?.toLowerCase() === right.node?.toLowerCase());
 }
 
-/** For records of two histories. Those of a remote node name its holder, but their calls are numbered apart. */
+/** Compares records of two histories. Those of a remote node name its holder, but their calls are numbered apart. */
 export const compareAcrossNodes = (left: OperationRecord, right: OperationRecord): number =>
   compareRecords(left, right, false);
 

@@ -29,7 +29,7 @@ export interface OperationResult {
   readonly changedAt?: Instant;
   readonly executionTime?: Duration;
   readonly queueTime?: Duration;
-  /** For an early monitor: the time from its hint to its end. */
+  /** The time from the hint of an early monitor to its end. */
   readonly hintAge?: Duration;
   /** Parameters that the agent received. Default: unknown, and no digest is recorded. */
   readonly parameters?: Readonly<Record<string, string>>;

@@ -41,9 +41,9 @@ export function readRecords(nodeState: XmlElement | undefined, resource: string)
 
 /** Histories that were read before, to be reused. */
 export interface KnownHistories {
-  /** Of the same node in an earlier CIB: resource histories that have not changed are not read again. */
+  /** The history of the same node in an earlier CIB: resource histories that have not changed are not read again. */
   readonly previous?: NodeHistory | undefined;
-  /** Of another node: usually it has the same resources in the same order, so their ids and agents are shared. */
+  /** The history of another node: usually it has the same resources in the same order, so their ids and agents are shared. */
   readonly similar?: NodeHistory | undefined;
 }
 
@@ -88,7 +88,7 @@ export const uniqueHistories = ({ resources, positions }: NodeHistory): readonly
     ? resources
     : resources.filter(({ id }, position) => positions.get(id) === position);
 
-/** For a node with two `node_state` elements. */
+/** Joins the histories of a node with two `node_state` elements. */
 export const joinHistories = (first: NodeHistory, second: NodeHistory): NodeHistory =>
   indexHistories([...first.resources, ...second.resources]);
 

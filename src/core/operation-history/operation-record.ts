@@ -114,17 +114,17 @@ export class OperationRecord {
     return parseInteger(attribute(this.xml, 'queue-time'));
   }
 
-  /** For an early monitor: milliseconds from its hint to its end. Pacemaker has no such attribute. */
+  /** The milliseconds from the hint of an early monitor to its end. Pacemaker has no such attribute. */
   get hintAge(): number | undefined {
     return parseInteger(attribute(this.xml, 'hint-age'));
   }
 
-  /** For the failure of a recurring operation: that operation no longer runs. Pacemaker has no such attribute. */
+  /** Whether the recurring operation of this failure no longer runs. Pacemaker has no such attribute. */
   get isCancelled(): boolean {
     return attribute(this.xml, 'cancelled') === 'true';
   }
 
-  /** For a stopped unit. Pacemaker has no such attribute. */
+  /** What the host has observed beside the result: see `model/known-agents.ts`. Pacemaker has no such attribute. */
   get unitTrait(): UnitTrait | undefined {
     return parseUnitTrait(attribute(this.xml, 'unit-trait'));
   }

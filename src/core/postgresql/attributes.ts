@@ -7,13 +7,13 @@ export const AGENT = { provider: 'pacemaker', type: 'PostgreSQL' } as const;
 
 export const nameAttributes = (resource: string) => ({
   score: `master-${resource}`,
-  /** For people: a `Condition`, and after a colon its details. */
+  /** The state for people: a `Condition`, and after a colon its details. */
   state: `${resource}-state`,
   /** The newest folder that a repair has kept. */
   kept: `${resource}-kept`,
   /** The archive is `forked`, or has a hole that is `pending` or `lost`. The details follow a colon. */
   archive: `${resource}-wal-archive`,
-  /** Of a primary whose archiver is `failing` or `stalled`, with details. */
+  /** A primary sets this if its archiver is `failing` or `stalled`, with details. */
   archiver: `${resource}-wal-archiver`,
   /** Logical slots: `held` by a primary, with their names, or `left` on a standby, with details. */
   slots: `${resource}-wal-slots`,
@@ -77,7 +77,7 @@ export function parseState(text: string): { readonly condition: string; readonly
   return { condition, details: details.join(': ') };
 }
 
-/** Of a state beside a primary. */
+/** Whether a state is that of a standby which is connected to its primary. */
 export function isStreaming(state: string): boolean {
   const { condition, details } = parseState(state);
   return condition.endsWith('standby') && !details.startsWith(NOT_CONNECTED);

@@ -37,9 +37,9 @@ export interface Report {
   readonly backup?: BareBackup;
   /** The server has applied all its WAL, and gets no more. */
   readonly isAtEnd?: boolean;
-  /** Of a standby: its disk is not full. */
+  /** The disk of this standby is not full. */
   readonly hasRoom?: boolean;
-  /** Of a standby: it applies its WAL late on purpose. */
+  /** This standby applies its WAL late on purpose. */
   readonly isDelayed?: boolean;
   /** Up to here, the node has held confirmed commits. */
   readonly mark?: Mark | undefined;
@@ -50,18 +50,18 @@ export interface Report {
     readonly isBypassed: boolean;
     readonly history?: HistoryFile | undefined;
   };
-  /** Of a primary: the first byte of WAL that it still has. */
+  /** The first byte of WAL that a primary still has. */
   readonly oldestLsn?: number;
-  /** Of a primary: it lacks no file of the WAL from this byte on. */
+  /** A primary lacks no file of the WAL from this byte on. */
   readonly gaplessLsn?: number;
-  /** Of a primary that archives: it has no complete segment before this byte that waits for its archiver. */
+  /** A primary that archives has no complete segment before this byte that waits for its archiver. */
   readonly archivedLsn?: number | undefined;
   readonly backlog?: BacklogReport | undefined;
-  /** Of a primary. */
+  /** The logical slots of a primary. */
   readonly logicalSlots?: readonly string[];
-  /** Of a primary that cannot reload its settings: the place of the error. */
+  /** The place of the error, if a primary cannot reload its settings. */
   readonly settingsError?: string | undefined;
-  /** Of a primary: where its standbys connect. */
+  /** The address at which the standbys connect to a primary. */
   readonly address?: Address;
 }
 
@@ -73,7 +73,7 @@ export interface BareBackup {
   readonly reached: Mark;
 }
 
-/** Of a former primary. */
+/** The report of a former primary on the WAL that it has not archived. */
 interface BacklogReport {
   /** Its last one as the primary. */
   readonly timeline: number;
@@ -163,7 +163,7 @@ function findMissingData({ record, local, peers, absent }: View, position: Posit
 
 interface PrimaryFacts {
   readonly system: string;
-  /** Of the write that has promoted this primary. */
+  /** The generation of the write that has promoted this primary. */
   readonly generation: number;
   /** The standby for which commits wait. */
   readonly awaited: string | undefined;

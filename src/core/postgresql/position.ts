@@ -58,7 +58,7 @@ function findEnd(position: Position, timeline: Timeline): number {
 export const holds = (position: Position, mark: Mark | undefined): boolean =>
   mark === undefined || (position.system === mark.system && findEnd(position, mark.timeline) >= mark.lsn);
 
-/** For a backup, which knows only the number of its timeline. That can also be the number of a twin. */
+/** Like `holds`, for the mark of a backup, which has only the number of its timeline. That can also be the number of a twin. */
 export function holdsByNumber(position: Position, mark: Mark): boolean {
   const timeline = listTimelines(position).find(
     ({ id, begin }) => id === mark.timeline.id && begin <= mark.lsn,

@@ -72,7 +72,7 @@ const hasMovingAttributes = (status: ClusterStatus): boolean =>
 const listScoreNames = (status: ClusterStatus, clone: string): readonly string[] =>
   listPrimitiveIds(status, clone).map(id => `${PROMOTION_SCORE_PREFIX}${id}`);
 
-/** For a running cluster. An instance that has yet to start gets a promotion score. */
+/** Adds the attributes that the agents of a running cluster would set. An instance that has yet to start gets a promotion score. */
 export function assumeAgentAttributes(status: ClusterStatus, cib: XmlElement): XmlElement {
   if (!hasMovingAttributes(status)) return cib;
   const draft = new CibDraft(releaseFollowers(status, cib));
@@ -119,7 +119,7 @@ export function assumeFirstScores(status: ClusterStatus): {
 export const formatUnscored = (id: string): string =>
   `if the agents of ${id} choose a primary; it has no promotion scores yet`;
 
-/** For the status after a planned change, to which the agent for PostgreSQL would adapt its record. */
+/** The status without the records of the agent for PostgreSQL, which would adapt them to a planned change. */
 export function withoutDatabaseRecords(status: ClusterStatus): ClusterStatus {
   const path = pathOfSection(status.cib, 'crm_config');
   if (path === undefined || listDatabases(status).length === 0) return status;

@@ -32,7 +32,7 @@ function listServices({ resources }: Cluster): ReadonlyMap<string, Service> {
   );
 }
 
-/** For the actions of a past transition, whose cluster is unknown. */
+/** Guesses the kind of a service from the actions of a past transition, whose cluster is unknown. */
 const guessService = (steps: readonly TimedAction[]): Service => ({
   copies: 1,
   needsPromotion: steps.some(({ operation }) => operation === 'demote'),

@@ -119,7 +119,7 @@ export interface NodeLoss {
   readonly exposed?: readonly string[];
   /** The clones whose primary is one of them; absent if there is none. */
   readonly primaries?: readonly string[];
-  /** Those of them for which the checks of the other nodes have found an obstacle. */
+  /** The exposed services for which the checks of the other nodes have found an obstacle. */
   readonly unready?: readonly { readonly name: string; readonly reason: string }[];
   /** Why the first of the others would stay down, else the first of all. */
   readonly causes?: readonly string[];

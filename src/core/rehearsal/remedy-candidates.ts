@@ -164,7 +164,7 @@ type Move = Extract<Edit, { readonly kind: 'move' }>;
 const endsMove = (edit: Edit, { resource }: Move): boolean =>
   edit.kind === 'delete-constraint' && edit.constraint === formatPreferId(resource);
 
-/** Of the resources that the subject must run with, and of the subject itself to the node of the question. */
+/** The moves of the resources that the subject must run with, and of the subject itself to the node of the question. */
 function listMoves(cluster: Cluster, { subject, node, goal, reasons }: Explanation): readonly Move[] {
   if (goal !== 'runs' && goal !== 'runs-on-node') return [];
   const createMove = (id: string, node: string, role: Move['role']): readonly Move[] => {
@@ -191,7 +191,7 @@ const mayPromote = (root: Resource, name: string): boolean =>
     return node !== undefined && instance !== undefined && (readPromotionScore(instance, node) ?? -1) >= 0;
   });
 
-/** For the lost nodes among the reasons. An unclean node that is still a member is certainly not off. */
+/** Proposes to confirm that the lost nodes among the reasons are off. An unclean node that is still a member is certainly not off. */
 export function listConfirmations(cluster: Cluster, { reasons }: Explanation): Candidate {
   const nodes = listAwaitedVoters(cluster.status);
   const needsQuorum = flattenReasons(reasons).some(({ kind }) => kind === 'no-quorum');

@@ -10,7 +10,7 @@ import { executePossible } from './paper-transition.ts';
 export interface SettledCluster {
   /** The transitions that do something, and at least the first one. */
   readonly transitions: readonly [Schedule, ...Schedule[]];
-  /** Of all transitions. A blocked change is part of each, and is listed once. */
+  /** The effects of all transitions. A blocked change is part of each, and is listed once. */
   readonly effects: readonly Effect[];
   /** After the last transition. */
   readonly status: ClusterStatus;

@@ -23,7 +23,7 @@ export interface TimedAction {
   readonly durationMs: number;
   /** Otherwise the duration is the timeout. */
   readonly isMeasured: boolean;
-  /** Of an action that has run. It is empty after a success. */
+  /** The failure of an action that has run. It is empty after a success. */
   readonly failure?: string;
 }
 

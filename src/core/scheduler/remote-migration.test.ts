@@ -6,7 +6,7 @@ import { schedule } from './schedule.ts';
 
 const DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"';
 const REMOTE = 'class="ocf" provider="pacemaker" type="remote"';
-/** Of no parameters, and of only the default timeout. */
+/** The digests of no parameters, and of only the default timeout. */
 const DIGEST = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
 const MONITOR_DIGEST = '4811cef7f7f94e3a35a70be7916cb2fd';
 

@@ -8,7 +8,7 @@ import { readParameters } from './configuration/attribute-sets.ts';
 interface Booth {
   /** The name or path of booth's configuration. */
   readonly configuration: string;
-  /** Of this site: the address in the group of the resource that runs booth. */
+  /** The address of this site: the one in the group of the resource that runs booth. */
   readonly address: string | undefined;
 }
 

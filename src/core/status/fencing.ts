@@ -51,7 +51,7 @@ export function canFence<Node extends FencingTarget<Node>>(
   if (quorate || options.noQuorumPolicy === 'ignore') return true;
   // Without quorum, an absent node may belong to the partition that has it.
   if (!node.online) return false;
-  // That partition may also have connected to a remote node, and run services there.
+  // The partition with quorum may also have connected to a remote node, and run services there.
   return node.kind === 'cluster' || options.fenceRemoteWithoutQuorum || !hasOfflineHost(node);
 }
 

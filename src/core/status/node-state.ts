@@ -114,7 +114,7 @@ function checkWithFencing(draft: Draft, state: XmlElement, node: NodeDraft): boo
   return memberTime > 0;
 }
 
-/** For a node that is not expected to be a member. It can be joining. */
+/** Judges a node that is not expected to be a member. It can be joining. */
 function checkJoiningNode(
   draft: Draft,
   node: NodeDraft,

@@ -28,7 +28,7 @@ export interface GraphIndex {
   readonly laneCount: number;
 }
 
-/** For the synapses that do not run exactly one agent. It is never full. */
+/** The lane for the synapses that do not run exactly one agent. It is never full. */
 export const MIXED_LANE = 0;
 
 /** `sorted` are the synapses of the actions, the most urgent one first. */

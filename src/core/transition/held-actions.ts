@@ -35,9 +35,9 @@ export interface Situation {
   readonly inFlight: readonly GraphAction[];
   /** The present `configuration` element. */
   readonly configuration: XmlElement;
-  /** Those for which the actions in flight were planned. A deleted constraint still holds for these actions. */
+  /** The configurations for which the actions in flight were planned. A deleted constraint still holds for these actions. */
   readonly earlierConfigurations?: readonly XmlElement[];
-  /** For the notes of `self-heal`. */
+  /** The CIB with the notes of `self-heal`. */
   readonly cib?: XmlElement | undefined;
 }
 

@@ -52,7 +52,7 @@ function appendPretty(
   return `${output}${indent}</${escapeName(name)}>\n`;
 }
 
-/** For the versions of one document: prints like `pretty`, and keeps the text of each element at this depth. */
+/** A formatter for the versions of one document. It prints like `pretty`, and keeps the text of each element at this depth. */
 export function createCachingFormatter(depth: number): (root: XmlElement) => string {
   const cachedIndent = '  '.repeat(depth);
   // V8 keeps all pieces of an appended text. `join` makes one string of them.

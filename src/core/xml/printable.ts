@@ -4,7 +4,7 @@ import { COMMENT, type XmlElement } from './element.ts';
 import { countLevels } from './length.ts';
 import { isXmlCharacter, isXmlName } from './reader.ts';
 
-/** For a character that XML forbids, for example in the output of an agent: no parser would read the document. */
+/** Replaces a character that XML forbids, for example in the output of an agent: no parser would read the document. */
 export const REPLACEMENT = '\ufffd';
 
 const DASH = '&#45;';

@@ -65,7 +65,7 @@ export class Tag implements TagPredictor {
   readonly opening: string;
   readonly shape = new AttributeShape('');
   predictedTag: Tag | undefined;
-  /** For the place after the end tag. */
+  /** Predicts the tag after the end tag. */
   readonly afterEnd: TagPredictor = { predictedTag: undefined };
 
   constructor(name: string) {

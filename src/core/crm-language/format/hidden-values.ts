@@ -12,7 +12,7 @@ export interface Secrecy {
   readonly hidesEmbedded?: boolean;
 }
 
-/** For all that leaves a server. */
+/** The secrecy for each text that leaves a server. */
 export const SECRECY: Secrecy = { isSecret, hidesEmbedded: true };
 
 /** Returns the same element if it has no secret. */

@@ -199,7 +199,7 @@ function purgeDepartedNodes(turn: Turn, previousMembers: State['members']): void
   const previousNames = isFirstMembership ? listNodes(table) : previousMembers.map(({ name }) => name);
 
   for (const name of previousNames) {
-    // That table has the remote nodes, too, which are never members.
+    // The saved table has the remote nodes, too, which are never members.
     if (isFirstMembership && isRemoteNode(cib, name)) continue;
     if (!members.some(member => member.name === name)) applyToTable(turn, { kind: 'purge', node: name });
   }

@@ -19,7 +19,7 @@ export interface Attribute {
   readonly utilization: boolean;
   readonly dampening: Duration;
   readonly values: ReadonlyMap<NodeName, string>;
-  /** For `last-failure-…`: ids of the recorded failures, the latest last. They are kept when the value is deleted. */
+  /** The ids of the recorded failures in a `last-failure-…`, the latest last. They are kept when the value is deleted. */
   readonly failures: ReadonlyMap<NodeName, readonly string[]>;
   /** Changes are written to the CIB after this time, together with later ones. */
   readonly dampedUntil?: Instant;

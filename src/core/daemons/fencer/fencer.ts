@@ -72,7 +72,7 @@ import { type FencerEffect, multicast, type Turn } from './turn.ts';
 
 export type State = FencerState;
 
-/** Of the `executor-reply` events it gets `listed`, and the replies to its own requests. */
+/** Of the `executor-reply` events, the fencer gets `listed`, and the replies to its own requests. */
 export type Event =
   | EventOf<
       | 'membership'

@@ -64,7 +64,7 @@ export interface DeviceWatch {
 interface Placement {
   /** All devices of the configuration. */
   readonly configured: readonly DeviceDefinition[];
-  /** Those that this node may use now. */
+  /** The devices that this node may use now. */
   readonly devices: readonly DeviceDefinition[];
   readonly isComputed: boolean;
   readonly pendingEffect?: EffectId;

@@ -5,7 +5,7 @@ import { GUEST_OPTIONS, PRIMITIVE_OPTIONS } from '../../model/options/resource-o
 import { element, type XmlElement } from '../../xml/element.ts';
 
 interface ListedOption extends OptionDefinition {
-  /** Of an older name: today's name. */
+  /** Today's name, if this is an older one. */
   readonly replacement?: string;
 }
 

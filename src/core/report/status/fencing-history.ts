@@ -18,7 +18,7 @@ export interface FencingEvent {
   readonly delegate?: string;
   readonly completed?: Instant;
   readonly reason?: string;
-  /** Of a failure: the node that has later executed the same action on the target with success. */
+  /** The node that has executed the same action on the target with success, after this one has failed. */
   readonly laterSuccessBy?: string;
 }
 

@@ -18,7 +18,7 @@ export interface View {
   readonly timing: boolean;
   /** Shows the connections of guest nodes, which are not in the configuration. */
   readonly implicit?: boolean;
-  /** For an HTML page: lists each node in a line of its own, and attributes without columns. */
+  /** The output is an HTML page, which lists each node in a line of its own, and attributes without columns. */
   readonly isPage?: boolean;
   /** Leaves out the nodes of primitives. */
   readonly withoutNodes?: boolean;

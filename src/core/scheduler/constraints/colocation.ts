@@ -71,7 +71,7 @@ export function addColocation(spec: ColocationSpec): void {
   });
 }
 
-/** For a mandatory anti-colocation: the first resource leaves a node before the second starts there. */
+/** Orders the actions of a mandatory anti-colocation: the first resource leaves a node before the second starts there. */
 function orderSeparation(
   origin: Colocation,
   {

@@ -61,7 +61,7 @@ export interface Progress {
   readonly unfencing?: readonly string[];
   /** The nodes whose join comes first. */
   readonly joining?: readonly string[];
-  /** Of an instance of a promotable clone. */
+  /** The present and the next role, for an instance of a promotable clone. */
   readonly promotion?: { readonly isPromoted: boolean; readonly willBePromoted: boolean };
 }
 

@@ -34,7 +34,7 @@ export interface ActionRef {
   readonly node?: string | undefined;
   /** Milliseconds; 0 for an action that runs once. */
   readonly interval: number;
-  /** Of fencing: `on`, `off` or `reboot`. */
+  /** The action of a fencing: `on`, `off` or `reboot`. */
   readonly fencing?: string | undefined;
 }
 

@@ -116,7 +116,7 @@ function applyElse(first: Action, second: Action, origin: OrderOrigin): void {
   clearFlag(second, ACTION.pseudo);
 }
 
-/** For `symmetrical="false"`: the second action is unrunnable while the first one is. */
+/** Applies `symmetrical="false"`: the second action is unrunnable while the first one is. */
 function applyAsymmetric(first: Action, second: Action, origin: OrderOrigin): void {
   if (second.resource === undefined || is(first, ACTION.runnable)) return;
   if (is(second, ACTION.optional)) {

@@ -106,7 +106,7 @@ function findPromotionScore(resource: Resource, node: Node, byName: ResourcesByN
   return { score: parseScore(text) ?? 0, isSet: true };
 }
 
-/** For explanations; `undefined` if the agent has set no score. */
+/** The promotion score of an instance, for explanations; `undefined` if the agent has set no score. */
 export function readPromotionScore(instance: Resource, node: Node): number | undefined {
   const { score, isSet } = findPromotionScore(instance, node, indexResourcesByName(getTopResource(instance)));
   return isSet ? score : undefined;

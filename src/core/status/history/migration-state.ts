@@ -4,9 +4,9 @@ import type { MigrationState } from '../migration.ts';
 export interface MigrationFacts {
   /** `instance`: of an anonymous clone, which has another instance for the history of the target. */
   readonly kind: 'resource' | 'connection' | 'instance';
-  /** Of `migrate_to`. It is `open` after a failure, until the source is stopped. */
+  /** The state of `migrate_to`. It is `open` after a failure, until the source is stopped. */
   readonly departure: 'succeeded' | 'failed' | 'open';
-  /** Of `migrate_from`. It is `awaited` if the pending record belongs to this `migrate_to`. */
+  /** The state of `migrate_from`. It is `awaited` if the pending record belongs to this `migrate_to`. */
   readonly arrival: 'none' | 'pending' | 'awaited' | 'succeeded' | 'failed';
   readonly isSourceUp: boolean;
   readonly isSourceHolder: boolean;

@@ -220,7 +220,7 @@ export function endsCompletedMigration({ draft, resource, node, record }: Evalua
   return hasSucceeded(to) && hasSucceeded(findMigrateFrom(draft, id, route));
 }
 
-/** For a pending `migrate_from`. A connection arrives only by the result. */
+/** Whether a resource with a pending `migrate_from` may be on its target. A connection arrives only by the result. */
 export function mayHaveArrived(result: EvaluatedResult): boolean {
   const { draft, resource, node } = result;
   // The target deletes the pending record a moment after it has recorded that start.

@@ -5,7 +5,7 @@ interface AclShortcut {
   readonly createXpath: (first: string | undefined, second: string | undefined) => string | undefined;
 }
 
-/** For `KEYWORD:RSC[:NAME]`: an attribute set of a resource, or one value in it. */
+/** The XPath for `KEYWORD:RSC[:NAME]`: an attribute set of a resource, or one value in it. */
 const createResourceXpath =
   (setName: string): AclShortcut['createXpath'] =>
   (resource, name) => {
@@ -14,7 +14,7 @@ const createResourceXpath =
     return name === undefined ? xpath : `${xpath}/nvpair[@name='${name}']`;
   };
 
-/** For `KEYWORD[:NAME]`: all values below an element, or one of them. */
+/** The XPath for `KEYWORD[:NAME]`: all values below an element, or one of them. */
 const createValueXpath =
   (xpath: string): AclShortcut['createXpath'] =>
   (name, extraArgument) => {
