@@ -18,7 +18,7 @@ export interface OpenOptions extends TimeLimits {
   /** Name of the command-line tool. */
   readonly name: string;
   readonly user?: User;
-  /** For a client that shows the absence of `pacemakerd`, and connects again by itself. */
+  /** The connection fails during a restart of `pacemakerd`. This suits a client that shows that absence, and connects again by itself. */
   readonly failsDuringRestart?: boolean;
   readonly reportWait?: () => void;
   /** Needed for changes to a CIB file. In a cluster, `pacemakerd` validates changes. */

@@ -22,7 +22,7 @@ const TRIAL_MS = 240_000;
 const POLL_MS = 250;
 
 export interface RunningDatabase {
-  /** Of the clone. */
+  /** The id of the clone. */
   readonly id: string;
   /** The id of the primitive. */
   readonly server: string;
@@ -117,7 +117,7 @@ export const listRunningDatabases = (status: ClusterStatus, ids: readonly string
 export const describeSettingErrors = ({ id, primary }: RunningDatabase, errors: readonly string[]): string =>
   [`${id} was not restarted, because the settings on ${primary} have an error`, ...errors].join(': ');
 
-/** For a caller that cannot read the host. Such a primary cannot reload, so its commits would wait for the stopped standby. */
+/** Fails if the primary has reported an error in its settings, for a caller that cannot read the host. Such a primary cannot reload, so its commits would wait for the stopped standby. */
 export async function checkReportedSettings(
   client: ProcedureClient,
   database: RunningDatabase,

@@ -36,7 +36,7 @@ const programFolder = findCommandFolder();
 
 const MAX_TIMEOUT_SECONDS = 86_400;
 const POLL_MS = 100;
-/** Of `pacemaker-web`, or the next free port. */
+/** The port of `pacemaker-web`. If it is in use, the next free one is taken. */
 const PAGE_PORT = 7630;
 const MAX_PORT = 65_535;
 

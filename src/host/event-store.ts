@@ -17,7 +17,7 @@ const WRITE_DELAY_MS = 1000;
 /** Far below any timeout of a fencing. */
 const RESET_PATIENCE_MS = 500;
 const CLOSE_PATIENCE_MS = 2000;
-/** Of more events that wait for a stalled disk, only those in the record are saved. */
+/** If more events wait for a stalled disk, only those in the record are saved. */
 const MAX_UNSAVED_EVENTS = 10_000;
 const FILE_OPTIONS = { mode: 0o600, flush: true } as const;
 const FOLDER_OPTIONS = { recursive: true, mode: 0o750 } as const;
@@ -95,7 +95,7 @@ export class EventStore {
     });
   }
 
-  /** For actions that can end the host. They keep their sequence. */
+  /** Holds an action that can end the host until the events are saved. Such actions keep their sequence. */
   whenSaved(action: () => void): void {
     if (this.#heldActions === undefined) action();
     else this.#heldActions.push(action);

@@ -22,7 +22,7 @@ export interface LogFileOptions extends Pick<LineOutput, 'formatWarning'> {
   readonly path: string;
   /** Not for the log of a host: a second rotation would delete lines that the rule of logrotate keeps. */
   readonly isLimited?: boolean;
-  /** Of a new file. Default: by the umask. */
+  /** The mode of a new file. Default: by the umask. */
   readonly mode?: number;
   readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
 }
@@ -51,7 +51,7 @@ export class LogFile {
     this.#writer.append(text);
   }
 
-  /** For the end of the process: gives a thread a moment to write the lines that wait. */
+  /** At the end of the process, gives a thread a moment to write the lines that wait. */
   flush(): void {
     const text = this.#writer.takeLines().join('');
     if (this.#file === undefined) return;

@@ -60,7 +60,7 @@ export function readNodeConfiguration(folder = process.env[NODE_FOLDER_VARIABLE]
   };
 }
 
-/** For `--trial`: see `service/trial-start.ts`. The logs of the host belong to the running cluster manager. */
+/** The configuration for `--trial`: see `service/trial-start.ts`. The logs of the host belong to the running cluster manager. */
 export function configureTrial(): NodeConfiguration {
   Object.assign(process.env, { PCMK_logfile: `${TRIAL_FOLDER}/messages`, PCMK_logfacility: 'none' });
   return { paths: pathsOf(TRIAL_FOLDER), folder: undefined, localBus: undefined, logLevel: 'info' };

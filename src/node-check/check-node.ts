@@ -74,7 +74,7 @@ export interface CheckTarget {
   readonly status: ClusterStatus;
   readonly node: NodeStatus;
   readonly host: ClusterHost;
-  /** For the digests of hosts without a key of Corosync. */
+  /** The key for the digests of hosts without a key of Corosync. */
   readonly key?: string;
 }
 
@@ -293,7 +293,7 @@ const keepResults = ({ services, time }: NodeCheck, ids: ReadonlySet<string>): r
       facts: service.facts.filter(({ kind }) => kind !== 'file'),
     }));
 
-/** Those with a running or a new action. A probe changes nothing, and a failure alone neither. */
+/** The services with a running or a new action. A probe changes nothing, and a failure alone neither. */
 function listMovingServices(before: ClusterStatus, after: ClusterStatus): ReadonlySet<string> {
   const listActions = ({ nodeHistories }: ClusterStatus) =>
     [...nodeHistories.values()]

@@ -8,7 +8,7 @@ import { findRecord, type Location, locate } from './host-lookups.ts';
 import type { Inquiry } from './inquiry.ts';
 import type { NamedPath } from './needs.ts';
 
-/** Of a larger file, only the size is compared. */
+/** Only the size of a larger file is compared. */
 export const MAX_DIGESTED_BYTES = 16 * 1024 * 1024;
 export const MAX_FOLDER_ENTRIES = 1000;
 

@@ -98,7 +98,7 @@ export async function isReadOnly(inquiry: Inquiry, { path }: Location): Promise<
   return mount?.options.includes('ro') === true;
 }
 
-/** Those with which the executor runs an agent. */
+/** The settings with which the executor runs an agent. */
 export async function readAgentSettings(inquiry: Inquiry): Promise<Record<'ocfRoot' | 'searchPath', string>> {
   const [usualPath, ...texts] = await Promise.all([
     inquiry.ask('search_path'),

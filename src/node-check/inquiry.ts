@@ -51,7 +51,7 @@ interface InquiryOptions {
 interface Pending {
   /** The function, and the arguments before `word`. */
   readonly call: string;
-  /** Of a shared question. */
+  /** The last argument of a question that shares its call with others. */
   readonly word: string | undefined;
   readonly subject: string;
   readonly resolve: (answer: string) => void;
@@ -151,7 +151,7 @@ export class Inquiry {
   }
 }
 
-/** For a message that is stored. A word of a command can be a password, so only the questions about known paths name theirs. */
+/** Names the subject of a question in a message that is stored. A word of a command can be a password, so only the questions about known paths name theirs. */
 function nameSubject(question: string, words: readonly string[]): string {
   if (question === 'bus' || question === 'load_states') return 'the units of systemd';
   const path = words.find(word => word.startsWith('/'));

@@ -80,7 +80,7 @@ interface NodeRule {
   readonly level: HostFinding['level'];
   /** Each cause has an alert of its own, whose id in the event history contains this word. */
   readonly cause: string;
-  /** For the manual. */
+  /** The text for the manual. */
   readonly text: string;
   /** A procedure of the set-up changes the files first, and reloads or restarts afterwards. */
   readonly pausesDuringSetup?: true;

@@ -98,7 +98,7 @@ function listPaths(service: Service, { paths, server }: Needs): readonly NamedPa
 function isCompared({ path, need }: NamedPath, { ownFolders = [] }: Needs): boolean {
   if (need === 'declared' || need === 'secret') return true;
   if (CHANGING_PATH.test(path) || ownFolders.includes(path)) return false;
-  // That folder has the data of services, but also some of their scripts.
+  // /var/lib has the data of services, but also some of their scripts.
   return need === 'word' || !path.startsWith('/var/lib/');
 }
 

@@ -6,7 +6,7 @@ import { formatShellCall } from '../system/ssh/shell-files.ts';
 const FOLDER = '/usr/lib/pacemaker-ts';
 const INSTALLER = `${FOLDER}/scripts/selinux-module`;
 
-/** Those of Fedora's policy and of Debian's. */
+/** The domains of Fedora's policy and of Debian's. */
 const DOMAINS = ['cluster_t', 'pacemaker_t'];
 const LABELS = ['cluster_exec_t', 'pacemaker_exec_t'];
 

@@ -56,7 +56,7 @@ export const warnOfObstacle = (id: string, reason: string): ServiceResult => [
 export const normalizeFolder = (path = ''): string =>
   posix.normalize(path.replaceAll('\\040', ' ')).replace(/\/+$/, '');
 
-/** For a disk that is named by its label or UUID. `link` is its path from udev. */
+/** Parses a disk that is named by its label or UUID. `link` is its path from udev. */
 export function parseDiskTag(device: string): { readonly text: string; readonly link: string } | undefined {
   const text = device
     .replace(/^-U\s*/, 'UUID=')

@@ -107,7 +107,7 @@ const listNamedNeeds = (unit: UnitProperties): readonly Need[] => [
   ...unit.list('SupplementaryGroups').flatMap(name => needName('group', name)),
 ];
 
-/** Those of the unit's own processes. Without `variables`, a file of them is unknown. */
+/** The needs of the unit's own processes. Without `variables`, a file of them is unknown. */
 function listInnerNeeds(unit: UnitProperties, variables: Variables | undefined): Needs {
   const commands = unit.listCommands('ExecCondition', 'ExecStartPre', 'ExecStart', 'ExecStartPost');
   const main = commands.find(({ setting }) => setting === 'ExecStart');

@@ -11,7 +11,7 @@ export interface ClockOffset {
   readonly max: number;
 }
 
-/** For the begin and the end of a script. */
+/** The line that prints the host's time, at the begin and the end of a script. */
 export const PRINT_TIME = 'echo "time $(date +%s.%N)"';
 
 /** Larger differences confuse administrators who compare logs, and rules with dates. */

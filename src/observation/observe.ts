@@ -39,7 +39,7 @@ interface Options<Table> {
   readonly skipsClock?: boolean;
 }
 
-/** For advice beside a command: a host that is off must not hold that command up for long. */
+/** The time limits for advice beside a command: a host that is off must not hold that command up for long. */
 export const GLANCE = { loginSeconds: 15, timeoutSeconds: 40 };
 
 export const formatHeading = (name: string): string => `\n-- crm: ${name} --\n`;

@@ -55,7 +55,7 @@ const PROBES = {
   nodeName: probeText('timeout 20 crm_node --name'),
   /** The kind of virtual machine or container; `none` for a physical host. */
   platform: probeText('systemd-detect-virt'),
-  /** Of the installed cluster manager. `--version` is the same in all releases. */
+  /** The version of the installed cluster manager. `--version` is the same in all releases. */
   version: probeText("pacemakerd --features | sed -n '1{s/:$//;p;}'"),
   /** The installed ones, of those that a cluster needs. */
   programs: probeLines(
@@ -75,7 +75,7 @@ const PROBES = {
   hasResources: probeTest(`grep -Eqs '<(primitive|bundle) ' /var/lib/pacemaker/cib/cib.xml`),
   /** Absent if Corosync does not answer. */
   votes: { script: 'timeout 10 corosync-quorumtool -s -i', read: parseVotes },
-  /** Those of the nodes and of the quorum device, as the running Corosync has them. */
+  /** The addresses of the nodes and of the quorum device, as the running Corosync has them. */
   loadedAddresses: probeLines(
     `timeout 10 corosync-cmapctl nodelist.node quorum.device | sed -En 's/.*(ring._addr|net.host) .* = //p'`,
   ),
@@ -84,7 +84,7 @@ const PROBES = {
     script: `[ ! -e ${COROSYNC_CONF} ] || cat ${COROSYNC_CONF}`,
     read: (output: string): string => output,
   },
-  /** For `describeAgentSettings`. */
+  /** The input of `describeAgentSettings`. */
   agentSettings: probeLines(formatAgentSettingScript()),
   /** In /usr. */
   freeMegabytes: probeNumber(`df -Pm /usr | awk 'NR == 2 { print $4 }'`),

@@ -15,7 +15,7 @@ const ROOT = { uid: 0, gid: 0 };
 
 export const isRoot = (): boolean => process.getuid?.() === 0;
 
-/** For the resident. The ids of an account stay while its server runs. */
+/** A cache for the resident. The ids of an account stay while its server runs. */
 const foundAccounts = new Map<string, Account>();
 
 export function findAccount(name: string): Account | undefined {
@@ -26,7 +26,7 @@ export function findAccount(name: string): Account | undefined {
   return foundAccounts.get(name);
 }
 
-/** For the rest of the process. */
+/** Gives root the groups of the account, for the rest of the process. */
 export function joinGroups({ name }: Account): void {
   if (!isRoot()) return;
   const { stdout } = spawnSync('id', ['-G', '--', name], { encoding: 'utf8' });

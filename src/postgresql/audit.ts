@@ -26,7 +26,7 @@ export interface Audit extends SettingsAudit {
   readonly variables: readonly string[];
   /** Such as `FILE, line 2`. A host of 0.6.0 sends none. */
   readonly misreadLines?: readonly string[];
-  /** That of the host's first link. A host of 0.7.0 sends none. */
+  /** The address of the host's first link. A host of 0.7.0 sends none. */
   readonly address?: string | undefined;
 }
 

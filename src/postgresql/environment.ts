@@ -44,7 +44,7 @@ export const listMisreadLines = (instance: Instance): readonly string[] =>
       .flatMap((line, i) => (WHOLE_LINE.test(line) ? [] : `${path}, line ${i + 1}`)),
   );
 
-/** Those of the variables that the server would lose under the cluster. */
+/** The variables that the server would lose under the cluster. */
 export function selectUnsaved(instance: Instance, variables: Variables): Variables {
   const present = readServerEnvironment(instance);
   return Object.fromEntries(

@@ -50,7 +50,7 @@ export function writeDurably(path: string, content: string | Uint8Array, mode = 
   flush(dirname(path));
 }
 
-/** For a file of the administrator: its encoding, its mode and a link to it stay. */
+/** Puts lines before a file of the administrator. Its encoding, its mode and a link to it stay. */
 export function prependDurably(path: string, lines: string): void {
   const content = Buffer.concat([Buffer.from(lines), readFileSync(path)]);
   writeDurably(realpathSync(path), content, statSync(path).mode & 0o777);

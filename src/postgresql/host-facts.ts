@@ -47,7 +47,7 @@ export interface CopyFacts {
   readonly side?: string;
   /** Otherwise postgresql.conf is in the data folder. */
   readonly hasSeparateSettings?: boolean;
-  /** Of a server that accepts connections. */
+  /** The port of a server that accepts connections. */
   readonly port?: number | undefined;
   readonly isStreaming?: boolean;
   /** Changes while a standby applies or receives WAL, and while a primary sends a copy or serves a rewind. */

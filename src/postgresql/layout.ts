@@ -20,7 +20,7 @@ export interface Layout {
   readonly parts: readonly Part[];
 }
 
-/** Of the primary. */
+/** A tablespace of the primary. */
 export interface Tablespace {
   readonly link: string;
   readonly location: string;

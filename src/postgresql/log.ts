@@ -21,7 +21,7 @@ export function logDecision({ instance, run }: Context, topic: string, text: str
   run.update({ logged: { ...logged, [topic]: text } });
 }
 
-/** For work whose failure is no failure of the action. */
+/** Runs work whose failure is no failure of the action. */
 export async function attempt(work: () => unknown): Promise<void> {
   try {
     await work();

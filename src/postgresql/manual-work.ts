@@ -78,7 +78,7 @@ function replaceStamp(instance: Instance, { id }: Timeline, stamp: string): void
   writeDurably(path, `${readText(path) ?? ''}${STAMP_PREFIX}${stamp}\n`, 0o640);
 }
 
-/** For work that has begun no timeline. With a stamp of its own, no node takes its WAL for that of the other copies. */
+/** Stamps work that has begun no timeline. With a stamp of its own, no node takes its WAL for that of the other copies. */
 export function stampAsManual(instance: Instance, timeline: Timeline): void {
   replaceStamp(instance, timeline, `${MANUAL_STAMP}${createStamp()}`);
 }

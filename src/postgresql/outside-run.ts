@@ -38,7 +38,7 @@ import { readSettingsFile } from './settings-file.ts';
 /** The control file has the place at which the last record begins. That record is shorter than this, also across two pages. */
 const CHECKPOINT_BYTES = 256;
 
-/** Of the running primary, whose WAL is that of the database. */
+/** Claims the timeline of the running primary, whose WAL is that of the database. */
 export function claimTimeline(instance: Instance, timeline: Timeline): void {
   updateSideFile(instance, 'own-timeline', JSON.stringify(timeline));
   deleteSideFiles(instance, 'outside-run');

@@ -13,7 +13,7 @@ const OWN_ID = 'runtime.votequorum.this_node_id';
 
 interface Entry {
   readonly name: string | undefined;
-  /** Of link 0. It can be a name. */
+  /** The address of link 0. It can be a name. */
   readonly address: string | undefined;
 }
 

@@ -102,7 +102,7 @@ export interface ServerFacts {
   readonly isStreaming: boolean;
   /** It has a `recovery_min_apply_delay`. */
   readonly isDelayed: boolean;
-  /** Of a standby that streams. Unlike `flushed`, it can be on a timeline that the replay has not reached. */
+  /** The end of the WAL that a streaming standby has received. Unlike `flushed`, it can be on a timeline that the replay has not reached. */
   readonly received: number;
   /** The wait event of the recovery. */
   readonly recoveryWait: string | null;
@@ -113,7 +113,7 @@ export interface ServerFacts {
   readonly archiveMode: string;
   /** The last file for which the archiver has failed. */
   readonly failedFile: string | null;
-  /** Of a primary that cannot reload its settings: the place of the error, whose text can quote a password. */
+  /** The place of the error, if a primary cannot reload its settings. The text of the error can quote a password. */
   readonly settingsError: string | null;
   readonly standbyNames: string;
   readonly source: string;
@@ -149,7 +149,7 @@ const FACTS = `SELECT jsonb_build_object(
   'pageBytes', current_setting('wal_block_size')::int);
 IDENTIFY_SYSTEM;`;
 
-/** For statements that change nothing, with a semicolon and a newline between them. It usually starts no program. */
+/** Runs statements that change nothing, with a semicolon and a newline between them. It usually starts no program. */
 export function readRows(instance: Instance, input: string, timeoutMs = QUERY_TIMEOUT_MS): string {
   const direct =
     process.geteuid?.() === instance.account.uid

@@ -18,7 +18,7 @@ interface RunState {
   readonly hasCrashed?: boolean;
   /** It stays if the action fails, because the server can still complete the promotion. */
   readonly isPromotionOrdered?: boolean;
-  /** Of the write with which the agent has promoted this server. */
+  /** The generation of the write with which the agent has promoted this server. */
   readonly generation?: number;
   /** The time of the file whose password the role for the replication has got. */
   readonly passwordFileMs?: number | undefined;
@@ -26,9 +26,9 @@ interface RunState {
   /** Standbys that are about to stop. */
   readonly leaving?: { readonly nodes: readonly string[]; readonly until: number } | undefined;
   readonly silentSince?: number | undefined;
-  /** Of a primary: where its standbys connect. */
+  /** The address at which the standbys connect to a primary. */
   readonly address?: { readonly host: string; readonly until: number };
-  /** Of a standby that does not stream: the address of its primary, the time of the next trial, and the error of the last one. */
+  /** A standby that does not stream has the address of its primary, the time of the next trial, and the error of the last one. */
   readonly disconnection?:
     | { readonly host: string; readonly next: number; readonly error?: string | undefined }
     | undefined;

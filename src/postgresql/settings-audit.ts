@@ -13,17 +13,17 @@ type Digests = Readonly<Record<string, string>>;
 
 /** A host of 0.6.0 sends none of the optional fields. */
 export interface SettingsAudit {
-  /** Those of `EQUAL_SETTINGS`. Empty if the files cannot be read. */
+  /** The digests of `EQUAL_SETTINGS`. Empty if the files cannot be read. */
   readonly settings: Digests;
   /** The other settings in the files of a running server, without `local.conf`. */
   readonly furtherSettings?: Digests | undefined;
-  /** Of a running server, by the usual name of their file. */
+  /** The digests of a running server's login rules, by the usual name of their file. */
   readonly loginRules?: Digests | undefined;
-  /** Of a running server: pg_hba.conf has lines for the role of the replication. */
+  /** Whether pg_hba.conf of a running server has lines for the role of the replication. */
   readonly admitsPeers?: boolean | undefined;
   /** The addresses in those lines. Absent if a line has a name or a whole network, and on a host of 0.7.0. */
   readonly peerAddresses?: readonly string[] | undefined;
-  /** Of a running server: the places of the login rules with which it would not start again. Their errors can quote a password. */
+  /** The places of the login rules with which a running server would not start again. Their errors can quote a password. */
   readonly refusedRules?: readonly string[] | undefined;
   /** Their value in the files does not apply before a restart. */
   readonly pendingSettings: readonly string[];

@@ -44,9 +44,9 @@ export type SetupJob = Parameters & Questions & Changes;
 
 export interface HostFacts extends CopyFacts {
   readonly audit?: Audit | undefined;
-  /** For `routesTo`: the addresses from which the host connects. */
+  /** The answer to `routesTo`: the addresses from which the host connects. */
   readonly sources?: readonly string[];
-  /** For `connectsTo`. */
+  /** The answer to `connectsTo`: why the connection has failed. */
   readonly refusal?: string | undefined;
 }
 

@@ -32,7 +32,7 @@ function matches(
 /** Options with which a tool uses files or the standard input of its caller, or connects as another user. */
 const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'xml-pipe', 'user']);
 
-/** For the tools that only send requests. */
+/** Places a tool that only sends requests: in the daemon, unless an option needs the caller's own process. */
 export const placePlainTool: FindPlace = ({ givenOptions }) =>
   givenOptions.some(option => CALLER_OPTIONS.has(option)) ? 'process' : 'daemon';
 

@@ -15,7 +15,7 @@ interface Task {
   startedAt?: number;
 }
 
-/** Of all queues of this process. */
+/** The tasks of all queues of this process. */
 const unfinishedTasks = new Set<Task>();
 
 export const diskOf = (path: string): string => `${DISK}${path}`;

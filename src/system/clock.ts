@@ -33,7 +33,7 @@ export function localNow(): ZonedTime {
   return { time, zoneOffset: localTimeZone(time) };
 }
 
-/** For the status of the cluster and the scheduler, which evaluate rules. */
+/** The time and the time zone for the status of the cluster and the scheduler, which evaluate rules. */
 export const hostTime = (): { readonly now: Instant; readonly timeZone: TimeZone } => ({
   now: systemTime(),
   timeZone: localTimeZone,

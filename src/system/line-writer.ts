@@ -4,7 +4,7 @@ import { BlockingQueue } from './blocking-queue.ts';
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
 
 export interface LineOutput {
-  /** For the health, if the output stalls. */
+  /** The name of the output in the health, if it stalls. */
   readonly subject: string;
   /** Calls `takeLines` once, as late as it can. If it rejects, these lines count as dropped. */
   readonly write: (takeLines: () => readonly string[]) => Promise<void>;

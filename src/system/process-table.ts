@@ -20,7 +20,7 @@ export interface ProcessEntry {
    * random, or hidden from this account.
    */
   readonly image: string | undefined;
-  /** For one that has ended: its status as `waitpid` returns it. */
+  /** The status of a process that has ended, as `waitpid` returns it. */
   readonly waitStatus: number;
 }
 

@@ -41,7 +41,7 @@ function sendRequest(url: URL): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => request.on('response', resolve).on('error', reject));
 }
 
-/** Those of the host, as for curl. The list inside Node.js counts only on a host without any. */
+/** The certificate authorities of the host, as for curl. The list inside Node.js counts only on a host without any. */
 function listAuthorities(): string[] {
   const { getCACertificates } = process.getBuiltinModule('node:tls');
   const authorities = getCACertificates('system');

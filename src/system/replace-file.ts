@@ -50,7 +50,7 @@ function createFileSync(path: string, content: Content, options?: ReplaceOptions
   }
 }
 
-/** For tools, and for the files of a daemon under `/run`. Two tools can replace one file at the same time. */
+/** Replaces a file for a tool, or under `/run` for a daemon. Two tools can replace one file at the same time. */
 export function replaceFileSync(path: string, content: Content, options?: ReplaceOptions): void {
   const temporary = `${path}+${Math.random().toString(36).slice(2, 8)}${TEMPORARY_SUFFIX}`;
   try {

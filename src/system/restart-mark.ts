@@ -31,7 +31,7 @@ export function deleteRestartMark({ restartMark }: NodePaths): void {
   }
 }
 
-/** For a node whose socket is closed. A killed `pacemakerd` also leaves the mark if nothing starts the next one. */
+/** Whether a node whose socket is closed is restarting. A killed `pacemakerd` also leaves the mark if nothing starts the next one. */
 export async function isRestarting(folder: string | undefined): Promise<boolean> {
   if (!existsSync(pathsOf(folder).restartMark)) return false;
   if (folder !== undefined) return listNodeProcesses(resolve(folder)).length > 0;

@@ -9,7 +9,7 @@ import type { SecretFilter } from './secret-filter.ts';
 
 /** At this size the file is emptied although agents run, which can cost a line. */
 const MAX_BYTES = 256 * 1024;
-/** Of the values that the parameters of a resource had before. */
+/** How many secret values of a resource's earlier parameters are kept. */
 const MAX_OLD_SECRETS = 20;
 
 /** `nginx(web)[812]: ERROR: …`. The time is before the tag in the library for the shell, and after it in those for Python and Perl. */

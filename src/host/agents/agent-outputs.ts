@@ -8,9 +8,9 @@ import type { LogLine } from '../../core/messages/node-tasks.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { type ExitResult, OUTPUT_GAP } from './agent-process.ts';
 
-/** For each of stdout and stderr. */
+/** The limit for each of stdout and stderr. */
 const MAX_OUTPUT_CHARACTERS = 8000;
-/** For all resources together. */
+/** The limit for all resources together. */
 const MAX_CHARACTERS = 1_000_000;
 const OMITTED = '[earlier output is left out]';
 

@@ -150,7 +150,7 @@ function startProcess(
       stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     });
   } catch (error) {
-    // For example E2BIG: a parameter has more than 128 KiB.
+    // One such error is E2BIG: a parameter has more than 128 KiB.
     failed(error as NodeJS.ErrnoException);
     return undefined;
   }

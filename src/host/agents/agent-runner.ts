@@ -62,7 +62,7 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   readonly secretFolder: string;
   /** Folder for records of running agents: see `process-records.ts`. Not needed for a single run of an agent. */
   readonly processRecordFolder?: string;
-  /** For the executor: the folder for flight records. Secrets are then hidden in the output, which goes to the log. */
+  /** The folder for flight records, which the executor sets. Secrets are then hidden in the output, which goes to the log. */
   readonly logFolder?: string;
   readonly agentLog?: AgentLog | undefined;
   readonly secretLogs?: SecretLogs | undefined;

@@ -34,7 +34,7 @@ export type ResolvedAgent =
 export type ProgramState = 'executable' | 'denied' | 'missing';
 export type ProgramCheck = (path: string) => ProgramState;
 
-/** For tools. Daemons use `agent-files.ts`. */
+/** Checks a program for a tool. Daemons use `agent-files.ts`. */
 function checkProgram(path: string): ProgramState {
   if (!isAccessible(path, constants.F_OK)) return 'missing';
   return isAccessible(path, constants.X_OK) ? 'executable' : 'denied';

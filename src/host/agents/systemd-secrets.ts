@@ -70,7 +70,7 @@ export const listOptionValues = (words: readonly string[]): readonly string[] =>
     })
     .filter(assignment => isSecret(assignment.replace(/=.*/s, '')) || !PLAIN_ARGUMENT.test(assignment));
 
-/** Of `Environment=`, `EnvironmentFile=` and the commands. Returns nothing if a file cannot be read in time. */
+/** The assignments of `Environment=`, `EnvironmentFile=` and the commands. Returns nothing if a file cannot be read in time. */
 export async function readAssignments(unit: Unit, state: UnitState): Promise<readonly string[] | undefined> {
   if (!unit.name.endsWith('.service')) return [];
   const properties = await readServiceProperties(unit, state, ['Environment', 'EnvironmentFiles']);

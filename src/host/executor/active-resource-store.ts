@@ -26,7 +26,7 @@ export class ActiveResourceStore {
     this.#folder = new RecordFolder({ ...options, format: 'active resource', shape: ACTION });
   }
 
-  /** For each recorded resource an action with its parameters. */
+  /** Returns one action for each recorded resource, with its parameters. */
   read(): readonly ExecutorAction[] {
     return this.#folder.list().flatMap(name => {
       const action = this.#folder.read(name);

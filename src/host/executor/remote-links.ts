@@ -24,7 +24,7 @@ export class RemoteLinks {
     this.#post = post;
   }
 
-  /** Of the daemons that are connected with a certificate. */
+  /** When the certificates of the connected daemons expire. */
   listExpiries(): readonly CertificateExpiry[] {
     return [...this.#expiries.values()];
   }

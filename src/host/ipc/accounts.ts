@@ -12,7 +12,7 @@ const NAME_SERVICE = 'the name service';
 const USUAL_GROUP_COUNT = 256;
 /** After this time, the previous answer is used. */
 const PATIENCE_MS = 2000;
-/** For an account without a previous answer. */
+/** The longest wait for an account without a previous answer. */
 const TIMEOUT_MS = 60_000;
 
 export interface Credentials {

@@ -38,7 +38,7 @@ export class ClientGate {
     else this.#runningCounts.delete(owner);
   }
 
-  /** For a connection that is closed. */
+  /** Drops the requests of a connection that is closed. */
   drop(owner: object): void {
     this.#runningCounts.delete(owner);
     this.#held = this.#held.filter(entry => entry.owner !== owner);

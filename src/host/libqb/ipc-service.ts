@@ -10,7 +10,7 @@ import { shareWithRoot } from './root-access.ts';
 const SHARED_MEMORY = 1;
 /** Size of each of the three buffers of a connection. Longer messages are compressed or split. */
 const BUFFER_SIZE = 512 * 1024;
-/** For a client that does not read its events. Further ones are dropped. */
+/** The limit for a client that does not read its events. Further ones are dropped. */
 const MAX_QUEUED_EVENTS = 500;
 const RETRY_MS = 20;
 
@@ -42,7 +42,7 @@ class Connection implements IpcClient {
   readonly peer: Credentials;
   readonly #connection: unknown;
   readonly #events: string[] = [];
-  /** That of the client's last request. No client gets an event before its first request. */
+  /** The header form of the client's last request. No client gets an event before its first request. */
   form: HeaderForm = 'compressing';
   #lastEvent = 0;
   /** The parts of two responses must not be mixed. */

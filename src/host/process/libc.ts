@@ -6,7 +6,7 @@ interface Account {
   readonly gid: number;
 }
 
-/** For Linux. musl also answers to the name of glibc's file. */
+/** Loads the C library of Linux. musl also answers to the name of glibc's file. */
 function load() {
   const library = koffi.load('libc.so.6');
   const passwd = koffi.struct({ name: 'str', password: 'str', uid: 'uint32_t', gid: 'uint32_t' });

@@ -12,7 +12,7 @@ import type { InputText } from './input-text.ts';
 
 const FOLDER_MODE = 0o750;
 const UNSYNCED = { flush: false };
-/** Of the inputs that wait for their compression, or for a stalled disk. */
+/** The limit for the inputs that wait for their compression, or for a stalled disk. */
 const MAX_UNWRITTEN_BYTES = 64 * 1024 * 1024;
 /** bzip2 makes a short text longer. */
 const MAX_OVERHEAD_BYTES = 600;

@@ -9,7 +9,7 @@ const LIST_VERSION = 2;
 const TAGS = { owner: 0x01, user: 0x02, group: 0x04, mask: 0x10, others: 0x20 } as const;
 
 interface Permissions {
-  /** For the owner, the group and others, as for `chmod`. */
+  /** The permissions for the owner, the group and others, as for `chmod`. */
   readonly mode: number;
   /** One octal digit. */
   readonly root: number;

@@ -8,7 +8,7 @@ import { linuxNumbers } from '../process/linux-numbers.ts';
 
 const SYSRQ_FILE = '/proc/sysrq-trigger';
 
-/** For each action the key for the kernel, and the command for `reboot(2)`. */
+/** For each action, the key for the kernel, and the command for `reboot(2)`. */
 const ACTIONS = {
   reboot: { key: 'b', command: 'RB_AUTOBOOT' },
   off: { key: 'o', command: 'RB_POWER_OFF' },

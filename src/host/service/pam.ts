@@ -37,7 +37,7 @@ function load() {
 export interface Credentials {
   readonly user: string;
   readonly password: string;
-  /** Of the client. Without it, the rules of the host take the login for one at the console. */
+  /** The address of the client. Without it, the rules of the host take the login for one at the console. */
   readonly address?: string | undefined;
 }
 

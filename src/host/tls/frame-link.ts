@@ -7,7 +7,7 @@ import type { TlsRole } from './credentials.ts';
 import { TlsSession } from './tls-session.ts';
 import { formatAuthenticationAdvice, type TlsSettings } from './tls-settings.ts';
 
-/** For a server; a client has the timeout of its action. */
+/** The time limit for a server; a client has the timeout of its action. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** A peer that has lost its power never confirms the end. */
 const CLOSE_TIMEOUT_MS = 1000;

@@ -60,7 +60,7 @@ export class ConnectionReset {
     await Promise.all(left.map(address => this.#admitClients(address)));
   }
 
-  /** For each action. Resolves when the agent may begin, and never rejects. */
+  /** Runs before each action. Resolves when the agent may begin, and never rejects. */
   async beforeAgent(action: Spawn): Promise<void> {
     const { effect, resetsConnections } = action;
     const address = resetsConnections && findAddress(action);
@@ -81,7 +81,7 @@ export class ConnectionReset {
     await waitAtMost(this.#resetConnections(address, end.signal), waitMs);
   }
 
-  /** For each event of an agent, also of one that has not begun. The result need not wait for it. Never rejects. */
+  /** Runs after each event of an agent, also of one that has not begun. The result need not wait for it. Never rejects. */
   async afterAgent(event: AgentEvent): Promise<void> {
     const [address, stop] = [...this.#stops].find(([, { effect }]) => effect === event.effect) ?? [];
     if (event.kind === 'recorded' || address === undefined || stop === undefined) return;

@@ -13,7 +13,7 @@ function createReporter<State>(read: () => State, report: (state: State) => void
     try {
       state = read();
     } catch {
-      // For example no free descriptor: the next notification reads again.
+      // The read fails without a free descriptor, for example. The next notification reads again.
       return;
     }
     report(state);

@@ -15,11 +15,11 @@ export interface HostObject {
   readonly key: string;
   /** The address, or the mount point. */
   readonly name: string;
-  /** For an address. */
+  /** The network link of an address. */
   readonly link?: string;
   readonly bytes?: Buffer;
   readonly mask?: Buffer | undefined;
-  /** For a mount. */
+  /** The device of a mount. */
   readonly device?: string;
   /** An access mounts another file system here, or below. */
   readonly isAutofs?: true;

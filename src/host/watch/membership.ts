@@ -110,7 +110,7 @@ export function selectForeign(
 const isSame = (left: ProcessIdentity, right: ProcessIdentity): boolean =>
   left.pid === right.pid && left.startTime === right.startTime;
 
-/** For example a session of PostgreSQL after a crash of its postmaster. */
+/** Whether a process is a fork that has lost its parent, such as a session of PostgreSQL after a crash of its postmaster. */
 const isOrphanedFork = (
   processes: readonly ProcessEntry[],
   entry: ProcessEntry,
@@ -124,7 +124,7 @@ const isOrphanedFork = (
 /** PAM gives each login a number of its own, but not a call of `su`. */
 const readLogin = (pid: number): string => readProcessFile(pid, 'sessionid') ?? NO_LOGIN;
 
-/** For `UsePAM no`. Unlike the listener, the sshd of a session has another sshd as its parent, or a command as its child. */
+/** Recognizes a session of ssh with `UsePAM no`. Unlike the listener, the sshd of a session has another sshd as its parent, or a command as its child. */
 function isSshSession(family: readonly ProcessEntry[], entry: ProcessEntry): boolean {
   const isSshd = ({ name }: ProcessEntry): boolean => /^sshd(?:-|$)/.test(name);
   return (

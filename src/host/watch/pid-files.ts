@@ -11,7 +11,7 @@ import { readCommandLine } from '../agents/process-tree.ts';
 import { identify, MAX_READ_MS, type MarkedProcess } from './process-census.ts';
 import { isRunning } from './process-handle.ts';
 
-/** Of Debian, and of other distributions. */
+/** The default PID files of MySQL on Debian, and on other distributions. */
 const MYSQL_DEFAULTS = ['/var/run/mysqld/mysqld.pid', '/var/run/mysql/mysqld.pid'];
 const MAX_BYTES = 32;
 const SETTLE_MS = 3000;

@@ -6,7 +6,7 @@ import { listProcessIds, type ProcessEntry, readProcess } from '../../system/pro
 import { isRunning, type ProcessIdentity } from './process-handle.ts';
 import { findMarkInEnvironment, readMark } from './process-mark.ts';
 
-/** For the files of a process whose memory is locked, and those on a file system that hangs. */
+/** The time limit for the files of a process whose memory is locked, and those on a file system that hangs. */
 export const MAX_READ_MS = 3000;
 const MAX_PASSES = 3;
 /** The pause after a search, as a multiple of its duration. */

@@ -89,7 +89,7 @@ export class ProcessWatch {
     this.#watch([...named, ...left, ...listSupervisors(all, named)]);
     if (left.length > 0) {
       if (!isAfterEnd) this.#mainIds = (named.length > 0 ? named : left).map(({ pid }) => pid);
-      // That unit can have `Restart=`.
+      // Another unit that has these processes can have `Restart=`.
       this.#hasOtherUnit = left.some(isInOtherUnit);
       return;
     }

@@ -64,7 +64,7 @@ export class ServiceParts {
     return this.#listings > 0;
   }
 
-  /** For each agent. `create` must create its process before it returns. */
+  /** Surrounds the start of each agent. `create` must create its process before it returns. */
   runAgent<Result>(agent: Spawn, create: () => Result): Result {
     // Other systems do not show the parts, so the result of the agent stands.
     if (!platform.isLinux) return create();

@@ -38,7 +38,7 @@ interface StopOptions {
 const formatProcesses = (entries: readonly ProcessEntry[]): string =>
   formatList(entries.map(describeProcess), MAX_LOGGED_PROCESSES);
 
-/** For one run of the agent, from its beginning. */
+/** The verification of one run of the agent, from its beginning. */
 export class VerifiedStop {
   readonly #options: StopOptions;
   readonly #deadline: number;
@@ -82,7 +82,7 @@ export class VerifiedStop {
     return remains.own;
   }
 
-  /** For the event `exited`. */
+  /** The awaited and the killed processes, for the event `exited`. */
   listDelays(): Readonly<Record<'awaited' | 'killed', readonly string[]>> {
     const toParts = (processes: ReadonlySet<string>) => [...processes].map(text => `process ${text}`);
     return { awaited: toParts(this.#awaited), killed: toParts(this.#killed) };

@@ -2,7 +2,7 @@ import type { Platform } from './contract.ts';
 import { linux } from './linux.ts';
 import { posix } from './posix.ts';
 
-/** Those for which `host/process/linux-numbers.ts` has the numbers of the calls. */
+/** The processors for which `host/process/linux-numbers.ts` has the numbers of the calls. */
 export const LINUX_PROCESSORS: readonly string[] = ['x64', 'arm64', 'ppc64'];
 
 export const platform: Platform =

@@ -74,7 +74,7 @@ export function listGroups(nodeFolder: string): readonly ProcessGroup[] {
   });
 }
 
-/** For a daemon whose id cannot be read from its socket. */
+/** Finds the process id of a daemon whose id cannot be read from its socket. */
 export const findRecordedDaemon = (
   nodeFolder: string,
   daemon: 'pacemakerd' | 'pacemaker-execd' | 'pacemaker-web',

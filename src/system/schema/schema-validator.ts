@@ -10,7 +10,7 @@ import { checkReferences } from '../../core/cib/validate/references.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { readGrammar } from './read-grammar.ts';
 
-/** For changes to a CIB in a file: the same validation as in `pacemakerd`. */
+/** Loads the validation for changes to a CIB in a file. It is the same as in `pacemakerd`. */
 export async function loadWriteContext(): Promise<WriteContext> {
   const validator = new SchemaValidator();
   return { validate: cib => validator.check(cib) };

@@ -7,7 +7,7 @@ export interface HostCommand {
   readonly operation?: { readonly kind: string };
   readonly input?: string | Uint8Array;
   readonly timeoutSeconds?: number;
-  /** For a login that comes before the command. */
+  /** The time limit for a login that comes before the command. */
   readonly loginSeconds?: number;
   /** Whether the command uses the terminal, as an editor does. It then has no output here. */
   readonly usesTerminal?: boolean;

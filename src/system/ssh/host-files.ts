@@ -16,7 +16,7 @@ export interface FileContent {
   readonly mode?: string;
   /** By name. The writer stands in for one that the host lacks. */
   readonly owner?: { readonly user: string; readonly group: string };
-  /** For the missing folders above it, outermost first. */
+  /** The owners and modes for the missing folders above the file, outermost first. */
   readonly folders?: readonly FileEntry[];
 }
 

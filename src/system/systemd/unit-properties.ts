@@ -13,7 +13,7 @@ export interface UnitCommand {
   readonly words: readonly string[];
   /** Its prefixes, such as `ignore-failure` for `-` and `privileged` for `+`. */
   readonly flags: readonly string[];
-  /** Of its last run. `pid` is 0 if there was none. */
+  /** The end of its last run. `pid` is 0 if there was none. */
   readonly end: Readonly<Record<'pid' | 'code' | 'status', number>>;
 }
 
