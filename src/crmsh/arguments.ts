@@ -8,7 +8,7 @@ export interface ShellArguments {
   readonly options: ShellOptions;
   readonly file?: string;
   readonly shadow?: string;
-  /** Of the plan that the command must still have. */
+  /** The token of the plan that the command must still have. */
   readonly token?: string;
   /** The folder of a node, or a folder with subfolders for several nodes. */
   readonly nodeFolder?: string;

@@ -6,13 +6,13 @@ import type { AgentRun, RunPlan } from './world/agents.ts';
 import type { SimNode } from './world/node.ts';
 
 export interface ExecutorOptionSettings {
-  /** For `rsc_defaults`. */
+  /** The meta attributes in `rsc_defaults`. */
   readonly defaults: Readonly<Record<string, string>>;
-  /** Of the ends of a service, and of the kills. */
+  /** The share of a service's ends that no watch notices, and of the kills that miss. */
   readonly missedShare: number;
-  /** Of the monitors: a hint follows although the service is well. */
+  /** The share of the monitors after which a hint follows although the service is well. */
   readonly wrongHintShare: number;
-  /** Of the verified stops: the agent stops nothing, whatever it reports. */
+  /** The share of the verified stops in which the agent stops nothing, whatever it reports. */
   readonly emptyStopShare: number;
 }
 
@@ -69,7 +69,7 @@ export class ServiceWatches {
         this.#hint(resource, random.within(1, 20));
   }
 
-  /** For an agent whose effect has `listsParts`. */
+  /** Adds the parts of the service to the outcome of an agent whose effect has `listsParts`. */
   inspect(plan: RunPlan, { service, node, action }: AgentRun): RunPlan {
     const { random, world } = this.#node;
     const isEmpty = action === 'stop' && random.chance(world.settings.executorOptions?.emptyStopShare ?? 0);

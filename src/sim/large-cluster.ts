@@ -10,14 +10,14 @@ import { Checker } from './world/checker.ts';
 import type { SimNode } from './world/node.ts';
 
 export interface Work {
-  /** Of the simulated time, until the DC is idle. */
+  /** The simulated time until the DC is idle. */
   readonly seconds: number;
   /** Runs of agents, without the repetitions of monitors. */
   readonly actions: number;
   /** Corosync carries each one to all nodes, also if it is for one of them. */
   readonly messages: number;
   readonly bytes: number;
-  /** Of all `pacemakerd` together. */
+  /** The steps of all `pacemakerd` together. */
   readonly steps: number;
   readonly transitions: number;
 }

@@ -24,7 +24,7 @@ const SHOP = 'primitive shop Dummy op monitor interval=10s';
 const CLONE = 'primitive dns Dummy op monitor interval=10s\nclone dns-clone dns';
 
 class WatchedCluster extends RecordedCluster {
-  /** Of the watched service, and of the cluster, without repetitions. */
+  /** The states of the watched service, and the verdicts on the cluster, without repetitions. */
   readonly states: string[] = [];
   readonly verdicts: string[] = [];
   readonly #takeAlerts = collectAlerts(this);

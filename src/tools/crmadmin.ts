@@ -131,7 +131,7 @@ async function printNodes(session: Session, report: Report, values: Values): Pro
 interface ListedNode {
   readonly type: 'cluster' | 'guest' | 'remote';
   readonly name: string;
-  /** For guest and remote nodes, the name. */
+  /** The id of a guest or remote node is its name. */
   readonly id: string;
 }
 

@@ -56,7 +56,7 @@ export const getClock = ({ io }: Session): typeof REAL_CLOCK => io.clock ?? REAL
 const RECONNECT_MS = 60_000;
 const RECONNECT_PAUSE_MS = 500;
 
-/** For `runSteps`. It needs no cluster. */
+/** Calls `run` with the context for `runSteps`. It needs no cluster. */
 export const withRunContext = <Result>(
   session: Session,
   run: (context: RunContext) => Promise<Result>,

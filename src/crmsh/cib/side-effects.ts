@@ -75,7 +75,7 @@ async function warnOfSideEffects(
   return hasWarned || effects.length > 0;
 }
 
-/** For a command that changes the cluster with a tool: first runs it on a copy of the CIB. Returns whether it may go on. */
+/** First runs a command that changes the cluster with a tool on a copy of the CIB. Returns whether it may go on. */
 export async function confirmCommand(session: Session, change: RunCommand | Step): Promise<boolean> {
   if (isExempt(session)) return true;
   // The command itself reports a missing cluster, and its other errors.

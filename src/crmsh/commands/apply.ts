@@ -39,7 +39,7 @@ const OPTIONS = {
 const DIFFERENCE_STATUS = 2;
 
 interface Source {
-  /** For messages. */
+  /** The name of the source in messages. */
   readonly name: string;
   readonly text: string;
 }

@@ -93,7 +93,7 @@ function reportFailovers(session: Session, status: ClusterStatus, input: Failove
   }
 }
 
-/** Those of this host. With disks, their header has the timeouts. */
+/** The times of `sbd` on this host. With disks, their header has the timeouts. */
 async function readSbdTimes(session: Session): Promise<HostTimes['sbd']> {
   const [host] = session.accept(await inspectSbdHosts(session, [{ name: 'this host' }])) ?? [];
   if (host === undefined || !host.isActive) return undefined;

@@ -40,7 +40,7 @@ const PROBES = {
 
 type HostCheck = Observation<typeof PROBES>;
 
-/** For a corosync.conf that is damaged. */
+/** The cluster nodes of the CIB, in the place of those of a damaged corosync.conf. */
 const listKnownNodes = (status: ClusterStatus | undefined): readonly CorosyncNode[] =>
   (status?.nodes ?? []).flatMap(({ id, name, kind }) =>
     kind === 'cluster' ? { id: Number(id), name, addresses: new Map() } : [],

@@ -58,7 +58,7 @@ export type RunOptions = Pick<HostCommand, 'timeoutSeconds' | 'loginSeconds' | '
 
 export const LOCAL_HOST: ClusterHost = { name: 'this host' };
 
-/** For a host of which only `[USER@]HOST` is known. */
+/** A host of which only `[USER@]HOST` is known. */
 export const toHost = (destination: string): ClusterHost => ({ name: destination, host: destination });
 
 export function runOperation(
@@ -89,7 +89,7 @@ export const runOnEach = <Host extends ClusterHost>(
     ),
   );
 
-/** For an operation whose output does not matter. `purpose` completes "cannot …". */
+/** Runs an operation whose output does not matter. `purpose` completes "cannot …". */
 export const performOperation = async <Host extends ClusterHost>(
   session: Session,
   hosts: readonly Host[],

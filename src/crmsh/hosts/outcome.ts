@@ -51,14 +51,14 @@ export async function performInTurn(
   return combineOutcomes(outcomes);
 }
 
-/** For the loop of a procedure, whose last lines have the errors. */
+/** Prints the notes and warnings of an action. The loop of a procedure prints the errors in its last lines. */
 export function printNotes(session: Session, outcome: Outcome): ActionResult {
   for (const text of outcome.notes ?? []) session.info(text);
   for (const text of outcome.warnings ?? []) session.warn(text);
   return outcome;
 }
 
-/** For a command outside of that loop. Returns whether the action has succeeded. */
+/** Prints the notes and errors of an action outside of a procedure's loop. Returns whether the action has succeeded. */
 export function printOutcome(session: Session, outcome: Outcome): boolean {
   printNotes(session, outcome);
   for (const line of 'lines' in outcome ? outcome.lines : []) session.error(line);

@@ -37,7 +37,7 @@ function createProbes(nodes: readonly CorosyncNode[]) {
     key: probeText(readScript('corosync-key')),
     corosyncSeconds: probeNumber('start=$(stat -c %Y /run/corosync.pid) && echo $(($(date +%s) - start))'),
     ownAddresses: probeLines(`ip -o addr show up | sed -En 's|.* inet6? ([^/ ]*).*|\\1|p'`),
-    /** Those with which the running Corosync has started. */
+    /** The addresses with which the running Corosync has started. */
     boundAddresses: probeLines(
       `timeout 5 corosync-cfgtool -s | sed -n 's/^[[:space:]]*addr[[:space:]]*= //p'`,
     ),
@@ -202,7 +202,7 @@ function readSharedSettings(peer: Peer): ReadonlyMap<string, string> {
 const describePair = (peer: Peer, other: Peer): string =>
   `${peer.name} and ${other.name} do not see each other`;
 
-/** For two running nodes in different partitions. That of `other` is not the smaller one. */
+/** Why two running nodes are in different partitions. The partition of `other` is not the smaller one. */
 function comparePeers(peer: Peer, other: Peer): Cause | undefined {
   const pair = describePair(peer, other);
   const settings = readSharedSettings(other);
@@ -224,7 +224,7 @@ function comparePeers(peer: Peer, other: Peer): Cause | undefined {
   return mistake === undefined ? undefined : { kind: 'address', text: `${pair}: ${mistake}` };
 }
 
-/** For nodes whose settings agree. Nothing while the links of a new Corosync may still come up. */
+/** The cause in the network, for nodes whose settings agree. There is none while the links of a new Corosync may still come up. */
 function blameNetwork(peer: Peer, other: Peer): Cause | undefined {
   const { tokenMs } = readCorosyncTimes(peer.document);
   if ([peer, other].some(({ facts }) => Math.abs(facts.corosyncSeconds) * 1000 < 2 * tokenMs))

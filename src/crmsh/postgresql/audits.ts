@@ -120,7 +120,7 @@ function listUndoneSetup(
   );
 }
 
-/** For the health. */
+/** Audits the copies of each database on these hosts, for the health. */
 export async function auditDatabases(
   session: Session,
   status: ClusterStatus,

@@ -21,7 +21,7 @@ export interface ShellIo {
   readonly readStandardInput: () => Promise<InputText>;
   /** Whether the output is a terminal. */
   readonly isTerminal: boolean;
-  /** For the waits of procedures. Default: the clocks of this host. */
+  /** The clock for the waits of procedures. Default: the clocks of this host. */
   readonly clock?: {
     readonly sleep: (milliseconds: number) => Promise<void>;
     readonly elapsedMs: () => number;
@@ -80,15 +80,15 @@ export class Session {
   shadow: string | undefined;
   /** The `promptUser` of `io`, or that of the line reader while the shell is interactive. */
   promptUser: ((question: string) => Promise<string>) | undefined;
-  /** For a single command from the command line: commits its changes without confirmation. */
+  /** The session runs a single command from the command line, and commits its changes without confirmation. */
   isSingleCommand = false;
   /** The line of a file or pipe at which the current command begins. */
   inputLine: number | undefined;
-  /** For a plan, which has no connection to a node. */
+  /** The name of the local node in a plan, which has no connection to a node. */
   localNode: string | undefined;
-  /** For a plan: the shadow CIB of which it has a copy. */
+  /** The shadow CIB of which a plan has a copy. */
   plannedShadow: string | undefined;
-  /** For a copy: the session whose CIB it has. */
+  /** The session whose CIB this one has copied. */
   original: Session | undefined;
   /** The exit status of `crm` if its command fails. */
   failureStatus = 1;

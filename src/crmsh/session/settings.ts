@@ -14,7 +14,7 @@ export interface Setting {
   readonly field: keyof ShellOptions;
   readonly summary: string;
   readonly usage: string;
-  /** For completion. */
+  /** The values that the completion offers. */
   readonly values: readonly string[];
   /** Returns nothing for an invalid value. */
   readonly parse: (text: string) => string | boolean | undefined;

@@ -18,7 +18,7 @@ import type { Session } from '../session/session.ts';
 import { reportEnd, showWaits } from './run-setup.ts';
 
 const RENEWAL_MS = 10_000;
-/** For one command that has the lock. A queue of commands can take longer. */
+/** The longest wait for one command that has the lock. A queue of commands can take longer. */
 const MAX_WAIT_SECONDS = 900;
 
 /** `change` must read corosync.conf itself: another command may have changed it during the wait. Prints the errors. */

@@ -81,7 +81,7 @@ function removeNetworkDuplicates(addresses: readonly InterfaceAddress[]): Interf
 const findAddressInNetwork = ({ addresses }: HostFacts, network: InterfaceAddress): string | undefined =>
   addresses.find(({ address }) => isInNetwork(network, address))?.address;
 
-/** For hosts in different networks: the addresses that they reach each other by for ssh. */
+/** A link for hosts in different networks: the addresses that they reach each other by for ssh. */
 function createConnectionLink([, ...others]: readonly HostFacts[]): readonly Link[] | undefined {
   const connections = others.flatMap(({ connection }) => connection ?? []);
   const [connection] = connections;

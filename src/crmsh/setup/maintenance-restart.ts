@@ -40,7 +40,7 @@ export async function prepareRestart(
 }
 
 interface Texts extends Pick<Setup, 'formatTitle'> {
-  /** For a cluster that stays in maintenance mode. */
+  /** The advice for a cluster that stays in maintenance mode. */
   readonly advice: string;
 }
 

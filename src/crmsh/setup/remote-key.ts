@@ -72,7 +72,7 @@ export async function shareKey(session: Session, hosts: readonly ClusterHost[]):
   return 'lines' in written ? failWithAll(written.lines) : key;
 }
 
-/** For a new node of the cluster. */
+/** Copies the key of Pacemaker Remote to a new node of the cluster. */
 export async function copyKey(session: Session, { from, to }: Way): Promise<Outcome> {
   const key = await readKey(session, from);
   if (isExpectedFailure(key)) return failAction(key.message);

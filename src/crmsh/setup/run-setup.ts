@@ -33,7 +33,7 @@ import { performAction } from './perform.ts';
 import { CauseSearch, findStartCauses } from './start-causes.ts';
 
 export interface Setup {
-  /** For the health. It must have no secret. */
+  /** The command that the health shows. It must have no secret. */
   readonly command: string;
   /** The facts before the confirmation. Hosts that were silent then are not observed again. */
   readonly first: Facts;

@@ -368,7 +368,7 @@ test('a local stop that loses its peers prints the command that deletes its mark
   assert.doesNotMatch(await succeed(new ModelCluster(3), 'cluster stop'), /WARNING/);
 });
 
-/** Of the commands that match, the one at this position gets no answer. */
+/** The command at this position among those that match gets no answer. */
 function loseAnswer(pattern, position = 0) {
   let count = 0;
   return answer({ test: text => pattern.test(text) && count++ === position }, { status: 255 });

@@ -17,7 +17,7 @@ const DEFAULT = { ...NONE, watchdog: '35', wait: '70s' };
 
 const readVariables = (cluster, name) => parseEnvironmentFile(cluster.readFile(name, SBD_FILE) ?? '');
 
-/** Those with which the host runs. */
+/** The times with which the host runs. */
 function readTimes(cluster, name = 'node2') {
   const { loaded } = cluster.host(name);
   return {

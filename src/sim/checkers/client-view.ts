@@ -19,7 +19,7 @@ import { isFailedResult } from './operations.ts';
 import { isWorking } from './outages.ts';
 
 const SAMPLE_MS = 1000;
-/** Of a service that has returned: one sample in the minute of a crash loop, and one after two minutes. */
+/** A service that has returned gets one sample in the minute of a crash loop, and one after two minutes. */
 const FIRST_REST_MS = 5000;
 const LAST_SAMPLE_MS = 130_000;
 

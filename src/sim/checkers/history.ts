@@ -231,7 +231,7 @@ export class HistoryChecker extends Checker {
     });
   }
 
-  /** For a result that ends no absence. Of instances that start together, only the first has to. */
+  /** Checks a result that ends no absence. Of instances that start together, only the first has to end one. */
   #checkReturn(event: EventOfKind<'result'>, earlier: readonly ClusterEvent[]): readonly string[] {
     const { resource, outcome, isAvailable, isAlone } = event;
     const wasAvailable = earlier.some(

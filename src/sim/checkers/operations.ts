@@ -106,9 +106,9 @@ export class FailCountChecker extends Checker {
   }
 }
 
-/** Of a monitor, including the duration of the previous one. */
+/** How late a monitor may be, including the duration of the previous one. */
 const MAX_DELAY_MS = 2000;
-/** Of the containers and addresses of a bundle. No other monitor has a longer one. */
+/** The monitor interval of the containers and addresses of a bundle. No other monitor has a longer one. */
 const IMPLICIT_INTERVAL_MS = 60_000;
 
 /** In the end, every active service is monitored at its interval. */

@@ -26,7 +26,7 @@ const IDLE_MS = 10_000;
 /** Until the probes of the next attempt of `self-heal`. */
 const LONGEST_PAUSE_MS = 300_000;
 
-/** Of two clocks after the fault `step-clock`. */
+/** The largest difference of two clocks after the fault `step-clock`. */
 const MAX_SKEW_MS = 60_000;
 
 const FAMILY_CAUSES = ['failed-operation', 'changed-resource', 'surplus-copy'] as const;

@@ -14,7 +14,7 @@ export interface QuorumSettings {
 /** A partition that may have quorum. */
 export interface Partition {
   readonly members: readonly NodeName[];
-  /** For `two-node`: all of its members have been together with the other node. */
+  /** With `two-node`: all members of the partition have been together with the other node. */
   readonly hasSeenAllNodes: boolean;
 }
 

@@ -11,7 +11,7 @@ import { TIMEOUT_MS } from './configuration.ts';
 import { Downtimes } from './downtimes.ts';
 
 export interface Need {
-  /** Of the service, of its node, or of its ticket. */
+  /** The event that concerns the service, its node, or its ticket. */
   readonly kind: 'none' | 'crash' | 'move' | 'standby' | 'shutdown' | 'revoke-ticket';
   readonly service: string;
 }
@@ -34,7 +34,7 @@ export interface Measurement {
   readonly needNode: number | undefined;
 }
 
-/** For a fencing, the election of a DC, and the starts on another node. */
+/** The time for a fencing, the election of a DC, and the starts on another node. */
 export const FAILOVER_MS = 30_000;
 /** A start and a stop that hang, the repeated stop, and a fencing. */
 const AFTERMATH_MS = 3 * TIMEOUT_MS + FAILOVER_MS;

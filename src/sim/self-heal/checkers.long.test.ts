@@ -38,7 +38,7 @@ const hideFromHealing = (isHidden: (xml: XmlElement) => boolean): Bug =>
     return { ...blind, graph: { ...blind.graph, synapses: graph.synapses } };
   });
 
-/** For the healing and the scheduler. The checkers still read the real configuration. */
+/** A bug that changes the input of the healing and the scheduler. The checkers still read the real configuration. */
 function changeInput(name: string, change: (xml: XmlElement) => XmlElement): Bug {
   const edit = (xml: XmlElement): XmlElement =>
     xml.name === name ? change(xml) : withChildren(xml, xml.children.map(edit));

@@ -12,7 +12,7 @@ import { type BadAttempt, FAILOVER_MS, type Measurement } from './bad-attempts.t
 import { TIMEOUT_MS } from './configuration.ts';
 import type { Downtimes } from './downtimes.ts';
 
-/** For the end of a cancelled agent, which may ignore SIGTERM, and for the stop after it. */
+/** The time for the end of a cancelled agent, which may ignore SIGTERM, and for the stop after it. */
 const YIELDING_MS = 10_000;
 
 interface Runs {

@@ -18,11 +18,11 @@ export interface SelfHealSettings {
   readonly ownSettings: readonly string[];
   /** The primitives with a `check-url`. */
   readonly checks?: Readonly<Record<string, CheckSettings>>;
-  /** For the comparison: the same configuration without any `self-heal`. */
+  /** The cluster has the same configuration without any `self-heal`, for the comparison. */
   readonly isOff?: boolean;
 }
 
-/** Of starts and stops. It is longer than each monitor's interval, so that a crash is noticed while a start hangs. */
+/** The timeout of starts and stops. It is longer than each monitor's interval, so that a crash is noticed while a start hangs. */
 export const TIMEOUT_MS = 40_000;
 
 const createMeta = (id: string, name: string, value: string): XmlElement =>

@@ -20,7 +20,7 @@ export class Downtimes extends Checker {
   readonly #victim: string;
   readonly #promotable: readonly string[];
   readonly #nodesWithFailedStop = new Set<string>();
-  /** For another cause. Their next start is no attempt: Pacemaker makes it, too. */
+  /** The nodes that were lost for another cause than a failed stop. Their next start is no attempt: Pacemaker makes it, too. */
   readonly #lostNodes = new Set<string>();
   #isOver = false;
 

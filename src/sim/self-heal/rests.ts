@@ -66,7 +66,7 @@ const hasFailedStop = (failedStops: readonly Failure[], id: string): boolean =>
 export class Rests extends Checker {
   readonly #world: World;
   #rest: Rest | undefined;
-  /** Those of the last rest without a failed stop. */
+  /** The copies at the last rest without a failed stop. */
   #settledCopies: readonly string[] = [];
   #busyAt = 0;
   #inspectedAt = 0;

@@ -29,7 +29,7 @@ import { formatAttributeName } from './configuration.ts';
 
 /** The longest `check-timeout`, and the run of the monitor before the request. */
 const ROUND_MS = 12_000;
-/** For the dampening of an attribute. */
+/** The rounds that the dampening of an attribute can take. */
 const DAMPENING_ROUNDS = 3;
 
 interface Outcome {

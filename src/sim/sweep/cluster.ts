@@ -26,7 +26,7 @@ export const RECONNECT_SECONDS = 30;
 export type MemberName = (typeof MEMBERS)[number];
 
 export interface Layout {
-  /** Of the delays, for a scenario that needs one outcome of a race. */
+  /** The seed of the delays, for a scenario that needs one outcome of a race. */
   readonly seed?: number;
   /** In the syntax of `crm configure`. */
   readonly configuration: string;

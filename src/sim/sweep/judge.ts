@@ -61,9 +61,9 @@ export class Judge extends Checker {
   /** By `CONNECTION MEMBER`: the end of the ban after a failed start. */
   readonly #banEnds = new Map<string, number>();
   readonly #remotesWithLostHolder = new Set<string>();
-  /** Those for which a transition has had no member. */
+  /** The remote nodes for whose connection a transition has had no member. */
   readonly #strandedRemotes = new Set<string>();
-  /** Those whose fencing was requested then. It can end after their next connection. */
+  /** The stranded remote nodes whose fencing was requested. It can end after their next connection. */
   readonly #remotesToFence = new Set<string>();
   readonly #nodesWithoutQuorum = new Set<string>();
   readonly #stoppable = new Map<string, Allowance>();

@@ -29,7 +29,7 @@ export interface TrialResult {
   readonly steps: readonly string[];
   /** The injections whose step has not occurred. */
   readonly missed: readonly Injection[];
-  /** Of the stops and fencings, and the excuses of the checker `healing`. */
+  /** The justifications of the stops and fencings, and the excuses of the checker `healing`. */
   readonly allowances: readonly string[];
   readonly violation: string | undefined;
 }

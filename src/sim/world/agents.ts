@@ -21,7 +21,7 @@ export interface AgentBehaviour {
   readonly migrateFailureShare: number;
   /** False on a node that is cut off from its storage: no run has an effect. */
   readonly hasStorage?: boolean;
-  /** Of the starts and promotions that fail or hang: they have their effect nevertheless. Default: half. */
+  /** The share of the failing or hanging starts and promotions that have their effect nevertheless. Default: half. */
   readonly failedEffectShare?: number;
   /** The exit status of a failure. Default: the generic error. */
   readonly failureStatus?: number;

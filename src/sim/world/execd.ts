@@ -23,7 +23,7 @@ interface Performer<Effect> {
   perform(effect: Effect): void;
 }
 
-/** For an effect that a cluster does not model. To drop it would hide a difference from a real host. */
+/** Fails for an effect that a cluster does not model. To drop it would hide a difference from a real host. */
 export function refuseEffect({ kind }: { readonly kind: string }): never {
   throw new Error(`this simulated cluster cannot perform the effect ${kind}`);
 }

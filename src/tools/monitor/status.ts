@@ -55,7 +55,7 @@ export interface StatusOptions {
   readonly sections: ReadonlySet<Section>;
   readonly now: Instant;
   readonly fencing: readonly FencingEvent[];
-  /** For the section Health. */
+  /** Finds the failovers that would fail, for the section Health. */
   readonly judgeFailovers?: ((status: ClusterStatus) => readonly Finding[]) | undefined;
   /** Whether the text shows all events, not only the latest of equal ones. XML always has all. */
   readonly isFullFencingHistory: boolean;

@@ -61,9 +61,9 @@ const KNOWN_PROGRAM = /^(?:pacemaker|corosync|crm|sbd$|kernel$|systemd$|\S+\(\S+
 
 interface Maskers {
   readonly log: Masker;
-  /** For the lines of the other programs of the host. */
+  /** Masks the lines of the other programs of the host. */
   readonly service: Masker;
-  /** For a configuration. A stored value can be a word that its syntax needs, so it is masked only beside the name of its parameter. */
+  /** Masks a configuration. A stored value can be a word that its syntax needs, so it is masked only beside the name of its parameter. */
   readonly data: (text: string, surroundings?: string) => string;
 }
 

@@ -5,7 +5,7 @@ import type { Session } from '../shared/session.ts';
 import { type Invocation, type Report, ToolError } from '../shared/tool.ts';
 import type { Values } from './definition.ts';
 
-/** For commands that only concern this host. */
+/** The context for commands that only concern this host. */
 export interface HostContext {
   readonly report: Report;
   readonly values: Values;

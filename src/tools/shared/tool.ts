@@ -28,7 +28,7 @@ export interface Invocation {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Connection to the cluster, if the tool runs inside `pacemakerd`. */
   readonly connection?: Connection;
-  /** For a query inside `pacemakerd`. */
+  /** The services of `pacemakerd`, if a query runs inside it. */
   readonly daemon?: DaemonServices;
   /** The end of `--timeout`, by `performance.now`: see `withDeadline`. */
   readonly deadline?: number;

@@ -39,7 +39,7 @@ export interface Step {
   readonly expected: readonly number[];
   /** Updates `Trial.parts`, which needs a search of all processes. */
   readonly listsParts?: true;
-  /** For a wrong exit status. */
+  /** The advice for a wrong exit status. */
   readonly remedy: string;
 }
 

@@ -247,7 +247,7 @@ function isNamedOperation(operation: XmlElement, text: string): boolean {
   );
 }
 
-/** Those of the given resources that are active, each with a node. */
+/** The active resources among the given ones, each with a node. */
 async function findActiveResources(
   session: Session,
   ids: readonly string[],

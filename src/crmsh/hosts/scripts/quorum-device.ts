@@ -4,7 +4,7 @@ import { quoteForShell } from '../../../system/ssh/host-command.ts';
 import { allowLongRun } from './nodes.ts';
 import { callScript } from './script-files.ts';
 
-/** Of the client of a quorum device. */
+/** The certificate database of the quorum device's client. */
 export const CERTIFICATE_FOLDER = '/etc/corosync/qdevice/net/nssdb';
 
 const CLIENT = 'corosync-qdevice';

@@ -134,7 +134,7 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
   return isDone;
 }
 
-/** That of this host. */
+/** The set-up of `sbd` on this host. */
 export async function readPresentSetup(session: Session, cluster: SbdCluster): Promise<SbdSetup | Failure> {
   const [host] = cluster.hosts;
   if (!host.isActive) return failWith('sbd does not run on this host; "crm cluster init sbd" configures it');

@@ -35,7 +35,7 @@ export async function listMisfits(
     });
 }
 
-/** For a cluster that exists. The failure names the command that makes room for the device. */
+/** Refuses a device that does not fit the existing cluster. The failure names the command that makes room for the device. */
 export async function refuseMisfit(
   session: Session,
   { hosts, status }: Facts,

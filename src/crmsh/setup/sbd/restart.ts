@@ -15,7 +15,7 @@ import { prepareRestart, runRestart } from '../maintenance-restart.ts';
 import type { SbdCluster } from './cluster.ts';
 
 interface Changes extends Omit<SbdChange, 'kind' | 'timeouts'> {
-  /** For the health. */
+  /** The command that the health shows. */
   readonly command: string;
   /** The user must confirm them. */
   readonly warnings: readonly string[];

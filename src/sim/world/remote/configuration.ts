@@ -85,7 +85,7 @@ export const createRemoteConstraints = (settings: RemoteSettings | undefined): r
 export interface HostSpec {
   readonly name: string;
   readonly address: string;
-  /** For a guest node: the service that it runs in. */
+  /** The service in which a guest node runs. */
   readonly launcher?: string;
 }
 

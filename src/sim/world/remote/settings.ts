@@ -38,13 +38,13 @@ export interface RemoteSettings {
   readonly hasGuest: boolean;
   /** The guest's virtual machine migrates. */
   readonly isGuestMigratable: boolean;
-  /** Of a bundle with a promotable resource; 0: there is none. */
+  /** The number of replicas of a bundle with a promotable resource; 0: there is no such bundle. */
   readonly replicas: number;
   /** In seconds; 0: none. */
   readonly reconnectInterval: number;
-  /** Of the daemon. Pacemaker's `2.1.5` reports no uptime, and exits right after its request for a shutdown. */
+  /** The release of the daemon. Pacemaker's `2.1.5` reports no uptime, and exits right after its request for a shutdown. */
   readonly release: '2.1.5' | '3.0' | 'own';
-  /** Of the remote hosts' clocks, in seconds. */
+  /** The offset of the remote hosts' clocks, in seconds. */
   readonly clockOffset: number;
   /** The only faults are `HARMLESS_REMOTE_FAULTS`. */
   readonly isHarmless: boolean;
