@@ -1,7 +1,7 @@
 import { type FormEvent, type ReactNode, useState } from 'react';
 import { connect, server } from './data/server.ts';
 
-/** For members of the group haclient. */
+/** The login for members of the group haclient. */
 export function LoginPage({ reason = '' }): ReactNode {
   const [message, setMessage] = useState(reason);
   const [isWaiting, setWaiting] = useState(false);

@@ -51,7 +51,7 @@ export const resolveStep = (cib: XmlElement, step: Step): Step => ({
   ...(step.node !== undefined && { node: resolveNodeNameInCib(cib, step.node) }),
 });
 
-/** For a request, only checks the names. */
+/** Applies a step to the CIB. If the step is a request, only its names are checked. */
 export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): ChangeResult {
   const step = resolveStep(cib, givenStep);
   const { verb, subject, node } = step;

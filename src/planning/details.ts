@@ -56,7 +56,7 @@ export function describeNode(status: ClusterStatus, name: string) {
 export interface ObjectSummary {
   readonly id: string;
   readonly kind: ObjectKind;
-  /** Of a primitive, otherwise empty. */
+  /** The agent of a primitive; otherwise empty. */
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly meta: Readonly<Record<string, string>>;
@@ -93,7 +93,7 @@ const readPairs = (sets: readonly XmlElement[]): Readonly<Record<string, string>
       .map(pair => [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? '']),
   );
 
-/** Of an option with two names, only the entry in effect. */
+/** Reads the options of one kind. An option with two names has only the entry in effect. */
 export function readOptions(cib: XmlElement, kind: OptionKind): Readonly<Record<string, string>> {
   const sets = listOptionSets(cib, kind).map(({ element }) => element);
   const pairs = readPairs(sets);

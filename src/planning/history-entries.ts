@@ -33,7 +33,7 @@ export interface JournalEntry {
   readonly text: string;
   readonly details: string;
   readonly isProblem: boolean;
-  /** For the counts of faults. */
+  /** The outcome, for the counts of faults. */
   readonly outcome?: (typeof ENTRY_OUTCOMES)[number];
   /** A promotion score, or a note of an agent or of the cluster in the configuration. */
   readonly isBackground?: true;

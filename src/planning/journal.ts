@@ -53,7 +53,7 @@ export class Journal {
     return this.#incidents;
   }
 
-  /** Those of administrators. */
+  /** The changes of administrators. */
   get changes(): readonly RecordedChange[] {
     return listChanges(this.#record.events).filter(({ isByAdministrator }) => isByAdministrator);
   }

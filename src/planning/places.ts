@@ -12,7 +12,7 @@ import type { Resource } from '../core/scheduler/model/resource.ts';
 /** Names of nodes, by the id of the resource. */
 export type Places = Readonly<Record<string, readonly string[]>>;
 
-/** Those of the primitives. */
+/** The nodes of each primitive. */
 type NodeSets = ReadonlyMap<Resource, Set<Node>>;
 
 /**

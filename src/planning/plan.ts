@@ -45,7 +45,7 @@ import { formatStep, isRequest, isTicketVerb, type Step } from './steps.ts';
 import { explainStops } from './stop-reasons.ts';
 
 export interface Plan {
-  /** Of the configuration before the change: `admin_epoch.epoch`. */
+  /** The version of the configuration before the change: `admin_epoch.epoch`. */
   readonly version: string;
   /** Errors of the change. With any of them, the plan is empty. */
   readonly problems: readonly ChangeProblem[];

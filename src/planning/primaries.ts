@@ -15,7 +15,7 @@ export interface Uncertainty {
   readonly text: string;
 }
 
-/** For each promotable clone that the change alters, names in a constraint, or causes an action for. */
+/** The uncertainties for each promotable clone that the change alters, names in a constraint, or causes an action for. */
 export function listUncertainties(
   { cluster, status }: Schedule,
   {

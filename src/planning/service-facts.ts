@@ -14,7 +14,7 @@ import type { Places } from './places.ts';
 import { judgeReadiness, type Readiness } from './service-readiness.ts';
 
 export interface ServiceFacts {
-  /** Of its main resource. */
+  /** The id of its main resource. */
   readonly id: string;
   readonly state: ServiceState['state'];
   /** In milliseconds since 1970, like all times here. */
@@ -41,7 +41,7 @@ export interface ServiceCheck {
 export interface CheckResult {
   readonly node: string;
   readonly state: CheckNote['state'] | 'unchecked';
-  /** For `not-serving`: the last answer, and the time of the first bad one. */
+  /** The last answer of a service that is `not-serving`, and the time of the first bad one. */
   readonly reason: string | undefined;
   readonly since: number | undefined;
 }

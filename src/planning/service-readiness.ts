@@ -33,9 +33,9 @@ export interface Readiness {
     | 'allowed'
     | 'unchecked'
     | 'ready';
-  /** For `unready` the obstacles, for `ready` the findings that prevent no start. */
+  /** The obstacles of a node that is `unready`, or the findings of a `ready` one, which prevent no start. */
   readonly findings: readonly string[];
-  /** Of the check of the host, in milliseconds since 1970. */
+  /** The time of the check of the host, in milliseconds since 1970. */
   readonly checkedAt?: number;
 }
 

@@ -1,4 +1,4 @@
-/** For a command that shows no plan: its risks, and the interruptions of services that it does not name. */
+/** The risks of a command that shows no plan, and the interruptions of services that it does not name. */
 
 import { listObjects } from '../core/crm-language/objects.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';

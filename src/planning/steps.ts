@@ -25,11 +25,11 @@ export interface Step {
   readonly verb: Verb;
   /** Id of the resource or ticket, or name of the node. `delete` accepts any object. */
   readonly subject: string;
-  /** For `move`, `ban`, `restart`, `cleanup` and `refresh`. */
+  /** The node for `move`, `ban`, `restart`, `cleanup` and `refresh`. */
   readonly node?: string | undefined;
   /** Restricts a `move` or `ban` to the primary of a promotable clone. */
   readonly role?: 'Promoted' | undefined;
-  /** For `move` and `ban`; 0: without an end. */
+  /** The lifetime for `move` and `ban`; 0: without an end. */
   readonly lifetimeMs?: number | undefined;
 }
 

@@ -143,7 +143,7 @@ export function readState(caller: Caller): ClusterState {
   return caller.cluster.readState(caller.user) ?? deny(caller, 'read the configuration');
 }
 
-/** For replies that ACLs cannot filter. */
+/** Requires access to the whole configuration, for replies that ACLs cannot filter. */
 export function readWholeState(caller: Caller): ClusterState {
   const state = readState(caller);
   return state.cib === caller.cluster.cib ? state : deny(caller, 'read the whole configuration');
@@ -164,7 +164,7 @@ export function readPlanningCib(caller: Caller): XmlElement {
   return mayUseSecrets(caller) ? cib : hideFrom(caller, cib);
 }
 
-/** For programs that the server runs itself. */
+/** Requires write access to a section, for programs that the server runs itself. */
 export function requireWriteAccess(caller: Caller, section: string): void {
   const { user: name, groups } = caller.user;
   if (!canWriteSection(requireCib(caller), section, { name, groups }, caller.cluster.clock().now))

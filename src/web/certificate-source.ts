@@ -52,7 +52,7 @@ export function issueCertificates(secret: Buffer, listNames: () => readonly stri
 interface RenewalOptions {
   readonly source: CertificateSource;
   readonly first: Certificate;
-  /** Those of the server. A new certificate would reset them to the defaults of Node.js. */
+  /** The TLS settings of the server. A new certificate would reset them to the defaults of Node.js. */
   readonly settings?: SecureContextOptions;
   readonly reportProblem: (text: string) => void;
 }

@@ -101,7 +101,7 @@ export class Cluster extends EventEmitter<ClusterEvents> {
     return this.#fencing;
   }
 
-  /** Of the last sweep, which can be older than the CIB. */
+  /** The result of the last sweep, which can be older than the CIB. */
   get losses(): readonly NodeLoss[] {
     return this.#losses;
   }
@@ -124,7 +124,7 @@ export class Cluster extends EventEmitter<ClusterEvents> {
     return this.#state;
   }
 
-  /** For monitoring: a `pacemakerd` that hangs keeps its connection open, so `state` stays as it was. */
+  /** The state for monitoring, if the daemon answers. A `pacemakerd` that hangs keeps its connection open, so `state` stays as it was. */
   async readConfirmedState(): Promise<ClusterState | undefined> {
     // The fencer notifies only of the end of a fencing, and one that a person has requested is not in the CIB.
     const fencing = Promise.race([

@@ -6,7 +6,7 @@ import type { Cluster, ClusterState } from './cluster.ts';
 import type { QueryPlanner } from './services.ts';
 
 const MIN_PAUSE_MS = 1000;
-/** For each unit of `estimateRehearsal`, so that sweeps take about 5 % of a processor while the cluster keeps changing. */
+/** The pause for each unit of `estimateRehearsal`, so that sweeps take about 5 % of a processor while the cluster keeps changing. */
 const PAUSE_MS_PER_UNIT = 0.5;
 /** Rules can depend on the time. */
 const MAX_AGE_MS = 10 * 60_000;

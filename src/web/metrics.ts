@@ -17,7 +17,7 @@ export class Metrics {
   readonly #fencings = createCounter('pacemaker_fencing');
   readonly #interruptions = createCounter('pacemaker_interrupted_seconds');
   readonly #nearMisses = createCounter('pacemaker_near_misses');
-  /** Those in the record. The events of a node that was away arrive behind later ones. */
+  /** The counted near misses in the record. The events of a node that was away arrive behind later ones. */
   #countedNearMisses: ReadonlySet<string> = new Set();
   /** Earlier events are not counted. */
   readonly #startedAt: number;

@@ -10,7 +10,7 @@ const ATTRIBUTE = { kind: 'attribute', name: 'pacemaker-web' } as const;
 const MAX_ENDED_SESSIONS = 100;
 
 export class Peers {
-  /** Of this server; empty until it listens. */
+  /** The origin of this server; empty until it listens. */
   origin = '';
   readonly #cluster: Cluster;
   readonly #sessions: Sessions;

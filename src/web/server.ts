@@ -34,7 +34,7 @@ export interface ServerOptions {
   readonly paths: NodePaths;
   readonly address: string;
   readonly port: number;
-  /** For load balancers and monitoring, without encryption. */
+  /** The port for load balancers and monitoring, without encryption. */
   readonly plainPort?: number | undefined;
   /** The host in the address of the page. Default: the address, or the host name for a server on all addresses. */
   readonly name?: string | undefined;
@@ -46,7 +46,7 @@ export interface ServerOptions {
   readonly minTlsVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined;
 }
 
-/** For TLS 1.2, only ciphers with forward secrecy and authenticated encryption. All of TLS 1.3 have both. */
+/** TLS 1.2 gets only ciphers with forward secrecy and authenticated encryption. All of TLS 1.3 have both. */
 const CIPHERS = 'ECDHE+AESGCM:ECDHE+CHACHA20';
 const LOOPBACK = /^(?:127\.\d+\.\d+\.\d+|::1|localhost)$/;
 const PEER_INTERVAL_MS = 5000;

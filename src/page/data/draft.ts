@@ -15,7 +15,7 @@ import { select } from './selection.ts';
 import { Store } from './store.ts';
 
 export interface Draft extends DraftText {
-  /** Of `base`. */
+  /** The version of `base`. */
   readonly version: string;
   /** Requests to the daemons. All other steps are part of the text. */
   readonly steps: readonly Step[];

@@ -29,7 +29,7 @@ export function UndoButton({ differences }: Differences): ReactNode {
   );
 }
 
-/** For a draft that ends a move, a ban or a standby. */
+/** Offers to bring the services back, if a draft ends a move, a ban or a standby. */
 export function Returns({ differences, change }: Differences & { readonly change: Change }): ReactNode {
   const departures = listDepartures(useHistory().answer ?? [], differences.filter(isRelease));
   const { answer: steps = [] } = usePlanner(

@@ -33,7 +33,7 @@ interface TimeLineProps {
   readonly spanMs: number;
 }
 
-/** For the pointer only: the list has the same events. Of the events at one position, a problem is shown. */
+/** The time line serves the pointer only: the list has the same events. Of the events at one position, a problem is shown. */
 export function TimeLine({ lanes, spanMs }: TimeLineProps): ReactNode {
   const begin = useLive().time - spanMs;
   const locate = ({ time }: JournalEntry): number =>

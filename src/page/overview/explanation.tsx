@@ -21,7 +21,7 @@ const MAX_ANSWERS = 3;
 export function Explanation({ isActive, ...place }: Place & { readonly isActive: boolean }): ReactNode {
   const { answer, error } = usePlanner('why', { subject: { about: 'resource', ...place } });
   const { answer: general } = usePlanner('why', { subject: { about: 'resource', resource: place.resource } });
-  // Of the instances of a clone, that on the node is the subject.
+  // The subject in a clone is the instance on this node.
   const running = answer?.filter(part => part.running) ?? [];
   const parts = (running.length > 0 ? running : (answer ?? [])).slice(0, MAX_ANSWERS);
   const scored = general?.find(({ subject }) => subject === parts[0]?.subject);

@@ -21,7 +21,7 @@ const findFirstSuspect = (entries: readonly JournalEntry[], ids: readonly string
   )?.id ??
   0;
 
-/** For a service that is down: the last change of an administrator to it, or to anything that keeps it from running. */
+/** The last change of an administrator to a service that is down, or to anything that keeps it from running. */
 export function LastChange({ resource }: { readonly resource: string }): ReactNode {
   const { answer: ids = [] } = usePlanner('involved', resource);
   const entries = useHistory().answer ?? [];

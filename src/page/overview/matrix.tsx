@@ -138,7 +138,7 @@ interface KeyInput {
   readonly key: string;
   readonly rows: readonly MatrixRow[];
   readonly nodes: readonly Column[];
-  /** Of the selected row; -1: none. */
+  /** The index of the selected row; -1: none. */
   readonly index: number;
   readonly node: string;
 }

@@ -2,7 +2,7 @@
 
 import { useEffect } from 'react';
 
-/** For an element that is no control, such as a section. The key Tab continues at its first control. */
+/** Focuses an element that is no control, such as a section. The key Tab continues at its first control. */
 function focusContainer(element: HTMLElement): void {
   if (element.tabIndex < 0) element.tabIndex = -1;
   element.focus({ preventScroll: true });

@@ -23,7 +23,7 @@ type Downtime = Interruption & { readonly text?: string };
 
 interface WaterfallProps {
   readonly actions: readonly TimedAction[];
-  /** Those of a plan. Without them, each resource counts as one copy. */
+  /** The downtimes of a plan. Without them, each resource counts as one copy. */
   readonly planned?: readonly Downtime[];
   readonly onSelect?: ((resource: string) => void) | undefined;
 }

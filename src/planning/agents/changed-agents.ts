@@ -16,7 +16,7 @@ export interface ChangedPrimitive {
   readonly old: Primitive | undefined;
   /** It runs, and gets new parameters or another OCF agent. */
   readonly needsValidation: boolean;
-  /** For a new one that its agent can judge. */
+  /** The first start of a new primitive that its agent can judge. */
   readonly firstStart: FirstStart | undefined;
 }
 

@@ -49,7 +49,7 @@ interface Outlook {
   readonly confined: ReadonlySet<string>;
 }
 
-/** For the changed CIB. Has only the new primitives that would start, and that their agents can judge before the change. */
+/** The first starts in the changed CIB. The map has only the new primitives that would start, and that their agents can judge before the change. */
 export function findFirstStarts(
   input: ScheduleInput,
   added: readonly Primitive[],

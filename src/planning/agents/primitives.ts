@@ -17,7 +17,7 @@ export interface Primitive {
   /** All values that these parameters can have, with their names. */
   readonly values: readonly NamedValue[];
   readonly operations: readonly XmlElement[];
-  /** For operations without a timeout of their own. */
+  /** The timeout for operations without a timeout of their own. */
   readonly defaultTimeout: string;
 }
 

@@ -156,7 +156,7 @@ function checkSeed(seed: number): boolean {
   return true;
 }
 
-/** For each statement, regardless of its order and its ids. */
+/** The words of each statement, regardless of its order and its ids. */
 const listWords = (text: string) =>
   new Map(
     [...splitStatements(text)].map(([id, statement]) => [

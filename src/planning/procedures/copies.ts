@@ -11,7 +11,7 @@ import { getPlaceId } from '../../core/status/healing-settings.ts';
 /** A primitive on a node. */
 interface Copy {
   readonly resource: string;
-  /** For a replica of a bundle, the host of its container. */
+  /** The node of the copy. For a replica of a bundle, that is the host of its container. */
   readonly node: string;
   readonly isPromoted: boolean;
   readonly isHealthy: boolean;
@@ -153,7 +153,7 @@ export const listBadPromotions = (before: readonly Service[], after: readonly Se
 export const nameService = ({ id, kind }: Pick<Service, 'id' | 'kind'>): string =>
   kind === 'primary' ? `the primary of ${id}` : id;
 
-/** For each primary that has no replica without the node. The cluster cannot see whether it still accepts writes. */
+/** A warning for each primary that has no replica without the node. The cluster cannot see whether it still accepts writes. */
 export const describeLastReplicas = (services: readonly Service[], node: string): readonly string[] =>
   services.flatMap(service => {
     const nodes = new Set(service.copies.map(copy => copy.node));

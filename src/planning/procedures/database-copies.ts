@@ -6,7 +6,7 @@ import { findRestoredNode, formatScript, nameRestoreBan } from '../../core/postg
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 
 export interface RestoreGoal {
-  /** Of the clone. */
+  /** The id of the clone. */
   readonly id: string;
   readonly node: string;
   readonly step: 'begin' | 'finish';
@@ -47,7 +47,7 @@ export const describeUnusableCopy = ({ name, hasData, problems }: Copy): readonl
 export interface RestoreFacts {
   readonly status: ClusterStatus;
   readonly record: DatabaseRecord | undefined;
-  /** Those of the online nodes. */
+  /** The copies of the online nodes. */
   readonly copies: readonly Copy[];
 }
 

@@ -36,7 +36,7 @@ export interface DrillGoal {
 
 export interface DrillFacts {
   readonly input: ScheduleInput;
-  /** Those since the confirmation. */
+  /** The events since the confirmation. */
   readonly events: readonly ClusterEvent[];
   readonly keepsQuorum: DrillContext['keepsQuorum'];
   /** Present if the node is offline, and its host answers. */

@@ -25,7 +25,7 @@ export const DAEMONS = ['pacemakerd', 'corosync', 'sbd'] as const;
 
 export interface DrillRequest {
   readonly kind: DrillKind;
-  /** For `service` the resource, for `daemon` one of `DAEMONS`. */
+  /** The resource for the kind `service`, or one of `DAEMONS` for `daemon`. */
   readonly subject?: string | undefined;
   /** For `service`, the default is the node of the resource, or of its primary. */
   readonly node?: string | undefined;

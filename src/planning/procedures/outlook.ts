@@ -70,7 +70,7 @@ export const listFailureKeys = (status: ClusterStatus): readonly string[] => [
   ...listNotServing(status).map(identifyNotServing),
 ];
 
-/** That resource was down before. */
+/** Whether a failure belongs to an attempt of `self-heal`. Its resource was down before. */
 function isOfAttempt(status: ClusterStatus, { resource: id, node, record }: FailedOperation): boolean {
   const resource = status.resourceById.get(id);
   return resource !== undefined && isConfined(status, { resource, node, record });

@@ -16,7 +16,7 @@ const IDLE = new ProcedureSite(3).readStatus();
 const SERVICE = { kind: 'service', subject: 'web', node: undefined };
 const ONLY_ON_B = 'location only-b web rule -inf: #uname ne b';
 
-/** Of the drill `fence b`, after the cluster has dealt with `text` and `faults`. */
+/** The refusals of the drill `fence b`, after the cluster has dealt with `text` and `faults`. */
 function listRefusals({ text = '', faults = {}, isSettled = true, keepsQuorum = true, ...request }) {
   const draft = new Draft(applyAssumptions(IDLE, faults));
   assert.deepEqual(draft.load(text, 'update'), []);

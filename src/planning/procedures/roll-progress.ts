@@ -40,7 +40,7 @@ export type Runner = NonNullable<Progress['runner']>;
 export const formatRunner = (runner: Runner | undefined): string =>
   runner ? `${runner.node}:${runner.pid}:${runner.start}` : '';
 
-/** Those on which the command has run to its end. */
+/** The nodes on which the command has run to its end. */
 export const listChangedNodes = ({ nodes, position, step }: Progress): readonly string[] =>
   nodes.slice(0, position + Number(step === 'reboot' || step === 'join'));
 

@@ -104,7 +104,7 @@ export interface RollPlan {
     readonly steps: readonly string[];
     readonly warnings: readonly string[];
   }[];
-  /** Of the services that move at the end, when their constraints are deleted. */
+  /** The sentences on the services that move at the end, when their constraints are deleted. */
   readonly returns: readonly string[];
   readonly plans: readonly Plan[];
   /** A drain can interrupt a service without an action, as by the stop of its last replica. */

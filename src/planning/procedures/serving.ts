@@ -4,7 +4,7 @@ import type { ClusterStatus, NodeStatus } from '../../core/status/cluster-status
 import { formatNames } from '../names.ts';
 import { type Decision, stop, waitFor } from './decision.ts';
 
-/** For a guest, the node that runs it. */
+/** The name of a node, or of the node that runs a guest. */
 export const getHostName = (node: NodeStatus): string =>
   (node.connection?.launcher?.activeOn[0] ?? node).name;
 

@@ -23,7 +23,7 @@ import { act, type Decision, type Past, waitAtMost } from './decision.ts';
 import { createMonitorRequest } from './monitor-request.ts';
 
 export const ROLL_WATCH_MS = 30_000;
-/** Of a switchover, a drain and a drill. They only report, and a person waits for them. */
+/** How long a switchover, a drain and a drill watch the services. They only report, and a person waits for them. */
 export const MOVE_WATCH_MS = 5000;
 const MONITOR_MARGIN_MS = 2000;
 
@@ -58,7 +58,7 @@ export const listRuns = (status: ClusterStatus): readonly Run[] =>
       ),
   );
 
-/** Those of the services that have had no such copy on their node before. */
+/** The runs of the services that have had no such copy on their node before. */
 export const listArrivals = (status: ClusterStatus, before: readonly Service[]): readonly Run[] =>
   listRuns(status).filter(({ service, node, isPromoted }) =>
     before

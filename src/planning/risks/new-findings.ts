@@ -27,7 +27,7 @@ function listNewUnsafeSettings({ before, after }: Comparison): readonly Flaw[] {
   return flaws.flatMap(({ object, message }) => (old.has(message) ? [] : { object, message }));
 }
 
-/** Of the resources that had their monitors, or of new ones. */
+/** The missing monitors of the resources that had their monitors, or of new ones. */
 export function listUnwatched(comparison: Comparison, which: 'existing' | 'new'): readonly Flaw[] {
   const { before, after, isInUse } = comparison;
   if (!isInUse) return [];

@@ -26,7 +26,7 @@ export interface Route<
   readonly summary: string;
   /** `anybody`: no login. `idle`: also a session that can only read. `active`: no such session. Default: `idle` for GET, otherwise `active`. */
   readonly access?: 'anybody' | 'idle' | 'active';
-  /** Of the path and of the query. */
+  /** The parameters of the path and of the query. */
   readonly parameters?: Parameters;
   /** A string is plain text, anything else JSON. */
   readonly body?: Body;

@@ -13,7 +13,7 @@ export interface ConnectedHost extends ClusterHost {
 
 export type QuorumServer = QuorumDevice & { readonly clusterName: string };
 
-/** Those in the header of a disk of sbd, in seconds. */
+/** The timeouts in the header of a disk of sbd, in seconds. */
 export type DiskTimeouts = Readonly<Record<'watchdog' | 'allocate' | 'loop' | 'msgwait', number>>;
 
 /** `yes` lets `sbd` choose: msgwait, or without disks twice the watchdog timeout. A number is seconds, and 0 is no delay. */
@@ -85,6 +85,6 @@ export type Action = HostAction | Task;
 export interface RestartBegin {
   readonly first: Facts;
   readonly recordFile: string;
-  /** That of an interrupted run. */
+  /** The record of an interrupted run. */
   readonly record: TakeoverRecord | undefined;
 }

@@ -97,7 +97,7 @@ export type CibEdit =
     }
   | { readonly kind: 'tickets'; readonly xml: string }
   | { readonly kind: 'create-disk-device' | 'delete-resource'; readonly id: string }
-  /** That of a restart, which is out of date after the edits before this one. */
+  /** Deletes the record of a restart, which is out of date after the edits before this one. */
   | { readonly kind: 'delete-record'; readonly path: string }
   | { readonly kind: 'release-holds' }
   /** Waits until the cluster is idle. */

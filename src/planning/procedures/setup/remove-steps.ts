@@ -19,7 +19,7 @@ export interface RemovalOptions {
 
 interface Removal extends RemovalOptions {
   readonly node: ClusterHost;
-  /** Of the nodes that stay. */
+  /** The new corosync.conf, and the remaining hosts that get it. */
   readonly change: Change;
 }
 

@@ -39,7 +39,7 @@ export function hasTried({ attempts }: Past<Action>, pattern: Partial<Action>): 
   return attempts.some(({ action }) => fields.every(([key, value]) => Reflect.get(action, key) === value));
 }
 
-/** For an action whose effect is not among the facts. */
+/** Performs an action only once, because its effect is not among the facts. */
 export const performOnce = (past: Past<Action>, action: Action): Next =>
   hasTried(past, action) ? undefined : act(action);
 
