@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ProcedureSite } from '../../../test/support/hosts/procedure-site.ts';
+import { findCommand } from '../shell/find-command.ts';
+import { RESOURCE_LEVEL } from './resource.ts';
 
 const readHeading = async (site: ProcedureSite, line: string) => (await site.crm(line)).output.split('\n')[0];
 
@@ -52,4 +54,9 @@ test('a wrong operand or an offline node is named', async () => {
       output: '',
       errors: `ERROR: ${message}\n`,
     });
+});
+
+test('`lo` still abbreviates `locate`', () => {
+  const names = ['lo', 'log'].map(word => findCommand(RESOURCE_LEVEL, word).name);
+  assert.deepEqual(names, ['locate', 'log']);
 });

@@ -308,6 +308,7 @@ if that fails. --force restarts all copies at once.`,
       ].join('\n'),
       hasPlan: false,
       disturbsProcedures: false,
+      yieldsAbbreviations: true,
       run: async (session, { words: [, id, node] }) =>
         id === undefined
           ? session.error('usage: log RSC [NODE]')

@@ -24,6 +24,8 @@ export interface Command {
    * itself. An abbreviation that also fits another command means that one.
    */
   readonly isProcedure?: boolean;
+  /** An abbreviation that also fits another command means that one, as it did before this command existed. */
+  readonly yieldsAbbreviations?: boolean;
   /** With one of these as its first operand, the command also prints its plan itself. */
   readonly operandsWithOwnPlan?: readonly string[];
   /** More paragraphs for `help COMMAND`. */

@@ -18,8 +18,11 @@ export function findCommand(level: Level, word: string): CommandMatch {
   for (const name of sublevels)
     for (const alias of lookUp(LEVELS, name)?.aliases ?? []) aliases.set(alias, name);
   const names = [...Object.keys(level.commands), ...sublevels];
-  // Scripts from before the procedures abbreviate `restart` as `rest`.
-  const others = names.filter(name => name === word || !lookUp(level.commands, name)?.isProcedure);
+  // Scripts for earlier releases abbreviate `restart` as `rest`, and `locate` as `lo`.
+  const others = names.filter(name => {
+    const { isProcedure, yieldsAbbreviations } = lookUp(level.commands, name) ?? {};
+    return name === word || !(isProcedure || yieldsAbbreviations);
+  });
   const usual = findNames(word, others, aliases);
   const candidates = usual.length > 0 ? usual : findNames(word, names, aliases);
   const [name] = candidates;
