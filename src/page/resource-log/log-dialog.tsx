@@ -82,7 +82,7 @@ export function LogDialog(requested: Place): ReactNode {
 
 function describeAnswer(log: ResourceLogReply): string {
   const unit = log.unit ?? undefined;
-  const remark = log.lines.length === 0 ? describeEmptyLog(unit) : 'Secrets are masked.';
+  const remark = log.lines.length === 0 ? describeEmptyLog(unit) : 'Known secrets are masked.';
   return `${describeLog({ ...log, unit })}. ${remark}`;
 }
 
