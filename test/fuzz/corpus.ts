@@ -70,6 +70,7 @@ export const REQUESTS: readonly object[] = [
   fencer('query-device', { device: 'fence' }),
   fencer('list-targets', { device: 'fence' }),
   fencer('power-status', { device: 'fence', target: 'a' }),
+  { kind: 'log', resource: 'web', node: 'b' },
   fencer('register-device', { device: xml('<primitive id="f2" class="stonith" type="fence_dummy"/>') }),
   fencer('remove-device', { device: 'f2' }),
   fencer('register-level', { level: xml('<fencing-level id="t2" target="c" index="1" devices="fence"/>') }),
