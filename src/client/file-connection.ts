@@ -33,7 +33,7 @@ const NO_CLUSTER: ClientReply = {
   message: 'Transport endpoint is not connected',
 };
 
-/** As a path: reads the CIB from standard input and writes changes to standard output. */
+/** A tool with this path reads the CIB from standard input and writes changes to standard output. */
 const STANDARD_INPUT = '-';
 
 export type FileReading =

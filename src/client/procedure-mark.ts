@@ -6,7 +6,7 @@ import { element } from '../core/xml/element.ts';
 import type { RunContext } from './procedure-runner.ts';
 
 const RENEWAL_MS = 10_000;
-/** Also covers a difference between the clocks of the hosts. */
+/** This time also covers a difference between the clocks of the hosts. */
 const LIFETIME_MS = 45_000;
 
 interface MarkOptions {

@@ -49,7 +49,7 @@ export interface RestartClient {
   readonly readStatus: () => Promise<ClusterStatus>;
   /** Throws after a refusal. */
   readonly send: (request: ClientRequest) => Promise<unknown>;
-  /** On the clock of `performance.now()`. */
+  /** The deadline, on the clock of `performance.now()`. */
   readonly deadline: number;
 }
 

@@ -117,7 +117,10 @@ export const listRunningDatabases = (status: ClusterStatus, ids: readonly string
 export const describeSettingErrors = ({ id, primary }: RunningDatabase, errors: readonly string[]): string =>
   [`${id} was not restarted, because the settings on ${primary} have an error`, ...errors].join(': ');
 
-/** Fails if the primary has reported an error in its settings, for a caller that cannot read the host. Such a primary cannot reload, so its commits would wait for the stopped standby. */
+/**
+ * Fails if the primary has reported an error in its settings, for a caller that cannot read the host.
+ * Such a primary cannot reload, so its commits would wait for the stopped standby.
+ */
 export async function checkReportedSettings(
   client: ProcedureClient,
   database: RunningDatabase,

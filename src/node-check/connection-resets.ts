@@ -10,7 +10,7 @@ import { type Check, type Service, type ServiceResult, warnOf } from './services
 const NO_RESET = 'leaves its clients waiting despite reset-connections';
 const NO_PAUSE = 'cannot hold back new clients for reset-connections';
 
-/** By the words of the script. Each text follows "the stop of ADDRESS". */
+/** The texts by the words of the script. Each text follows "the stop of ADDRESS". */
 const LACKS: Readonly<Record<string, string>> = {
   ss: `${NO_RESET}, because ss is missing; install iproute2 (on Red Hat: iproute)`,
   destroy: `${NO_RESET}, because the kernel lacks CONFIG_INET_DIAG_DESTROY; use another kernel, or delete the option`,

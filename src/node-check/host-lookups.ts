@@ -11,7 +11,7 @@ import { normalizeFolder } from './services.ts';
 
 export interface Location {
   readonly kind: 'file' | 'folder' | 'other' | 'missing';
-  /** Without links. */
+  /** The path without links. */
   readonly path: string;
 }
 
@@ -85,7 +85,7 @@ export interface Mount {
   readonly options: readonly string[];
 }
 
-/** In the order in which they were mounted. */
+/** The mounts in the order in which they were mounted. */
 export const listMounts = async (inquiry: Inquiry): Promise<readonly Mount[]> =>
   splitLines(await inquiry.ask('mounts')).map(line => {
     const [, folder, , options = ''] = line.split(' ');

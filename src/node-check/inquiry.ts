@@ -151,7 +151,10 @@ export class Inquiry {
   }
 }
 
-/** Names the subject of a question in a message that is stored. A word of a command can be a password, so only the questions about known paths name theirs. */
+/**
+ * Names the subject of a question in a message that is stored.
+ * A word of a command can be a password, so only the questions about known paths name theirs.
+ */
 function nameSubject(question: string, words: readonly string[]): string {
   if (question === 'bus' || question === 'load_states') return 'the units of systemd';
   const path = words.find(word => word.startsWith('/'));

@@ -71,7 +71,7 @@ const PROBES = {
   units,
   sbd,
   hasDlm: probeTest('pidof dlm_controld'),
-  /** In the CIB on its disk. */
+  /** Whether the CIB on the host's disk has resources. */
   hasResources: probeTest(`grep -Eqs '<(primitive|bundle) ' /var/lib/pacemaker/cib/cib.xml`),
   /** Absent if Corosync does not answer. */
   votes: { script: 'timeout 10 corosync-quorumtool -s -i', read: parseVotes },
@@ -86,7 +86,7 @@ const PROBES = {
   },
   /** The input of `describeAgentSettings`. */
   agentSettings: probeLines(formatAgentSettingScript()),
-  /** In /usr. */
+  /** The free space in /usr. */
   freeMegabytes: probeNumber(`df -Pm /usr | awk 'NR == 2 { print $4 }'`),
 };
 

@@ -23,7 +23,7 @@ import { count, Time } from './parts/text.tsx';
 import { WhatIfPage } from './what-if.tsx';
 
 export interface PageEntry {
-  /** In the address. */
+  /** The name of the page in the address. */
   readonly name: string;
   readonly title: string;
   /** Opens the page after `g`. */

@@ -24,7 +24,7 @@ const toQuery = (from: number, to: number) => ({
   to: new Date(to).toISOString(),
 });
 
-/** From a minute before the event to a minute after its last action. */
+/** The time from a minute before the event to a minute after its last action. */
 function findSpan({ time, actions }: EventTime): readonly [from: number, to: number] {
   const lengthMs = Math.max(0, ...actions.map(({ startMs, durationMs }) => startMs + durationMs));
   return [Date.parse(time) - MINUTE_MS, Date.parse(time) + lengthMs + MINUTE_MS];

@@ -12,7 +12,7 @@ import { attribute, walk, withChildren, type XmlElement } from '../core/xml/elem
 
 /** An object that is new, changed or deleted. */
 export interface ChangedObject {
-  /** As in a `Difference`. */
+  /** The id, as in a `Difference`. */
   readonly id: string;
   readonly before: CrmObject | undefined;
   readonly after: CrmObject | undefined;

@@ -55,7 +55,7 @@ export interface Plan {
   /** Including those that are due without the change. */
   readonly effects: readonly Effect[];
   readonly actions: readonly PlannedAction[];
-  /** Only those that the change causes or alters. */
+  /** Only the interruptions that the change causes or alters. */
   readonly interruptions: readonly Forecast[];
   readonly uncertainties: readonly Uncertainty[];
   readonly token: string;

@@ -17,7 +17,7 @@ export interface StepAdvice {
   readonly steps: readonly Step[];
   /** Work on the hosts that must precede the steps; absent if there is none. */
   readonly repairs?: readonly string[];
-  /** Without steps: the protections of data that keep the resource off the node. */
+  /** The protections of data that keep the resource off the node, if there are no steps. */
   readonly warnings: readonly string[];
 }
 

@@ -32,7 +32,7 @@ export interface ServiceFacts {
 
 export interface ServiceCheck {
   readonly resource: string;
-  /** Without its secrets. */
+  /** The URL without its secrets. */
   readonly url: string;
   /** One for each node on which the resource works. */
   readonly results: readonly CheckResult[];

@@ -41,7 +41,7 @@ function encodeLogin({ host, port, dbname, ...parameters }: Login): Buffer {
   return encodeMessage('', `${PROTOCOL_3_0}${words.join('\0')}\0\0`);
 }
 
-/** As `psql -At` prints it. */
+/** A row as `psql -At` prints it. */
 function formatRow(body: Buffer): string {
   const values: string[] = [];
   for (let offset = 2; offset < body.length; ) {

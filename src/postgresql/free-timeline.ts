@@ -129,7 +129,7 @@ export async function borrowTimelines(context: Context): Promise<void> {
   if (later.length > 0) await startServer(context, readControl(instance), { timeline: own });
 }
 
-/** After the promotion. */
+/** Runs after the promotion. */
 export function endBorrowing(instance: Instance): void {
   // Another timeline can have left the old one in the same segment. The archive would then refuse this rest of it for ever, and the
   // archiver would send no later file. No recovery reads it.

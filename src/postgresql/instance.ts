@@ -14,7 +14,7 @@ export interface Parameters {
 
 export interface Instance {
   readonly account: Account;
-  /** Without links. */
+  /** The path of the data folder, without links. */
   readonly data: string;
   /** Beside the data, where neither a rewind nor a copy reaches it: the mark, the password and the kept folders. */
   readonly side: string;

@@ -33,7 +33,7 @@ export const getDataStage = ({ data, side }: Instance, { canRename }: Layout): s
 export const listOfPart = ({ folder, prefix }: Part): readonly string[] =>
   listContents(folder).filter(name => name.startsWith(prefix));
 
-/** Without a mount point pg_wal. */
+/** The contents of the data folder, without a mount point pg_wal. */
 export const listOfData = ({ data }: Instance, { parts }: Layout): readonly string[] =>
   listContents(data).filter(name => !parts.some(({ folder }) => folder === join(data, name)));
 

@@ -126,7 +126,7 @@ function findWalStarts(instance: Instance, { position, segmentBytes }: ServerFac
   return { oldestLsn: Math.min(gaplessLsn, starts.at(-1) ?? gaplessLsn), gaplessLsn };
 }
 
-/** Also moves the mark. */
+/** The report of a primary. This function also moves the mark. */
 export function reportPrimary(context: Context, facts: ServerFacts): Report {
   const { instance, node } = context;
   const { position, standbyNames, pageBytes, port } = facts;

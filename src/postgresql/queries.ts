@@ -89,7 +89,7 @@ interface Sender {
 export interface IdleSlot {
   readonly name: string;
   readonly holdsWal: boolean;
-  /** On a standby: its feedback makes the primary keep dead rows. */
+  /** The slot is on a standby, and its feedback makes the primary keep dead rows. */
   readonly holdsRows: boolean;
 }
 

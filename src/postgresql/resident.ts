@@ -22,7 +22,7 @@ import { killAll } from './server.ts';
 
 /** Limits a leak, and the age of settings that Node.js reads only once, such as the time zone. */
 const MAX_MONITORS = 1000;
-/** In addition to the interval. */
+/** The time to wait in addition to the interval. */
 const PATIENCE_MS = 30_000;
 /** With a shorter timeout, the script's wait for a silent resident could fail the monitor. */
 const MIN_TIMEOUT_MS = 10_000;
@@ -49,7 +49,7 @@ const identifyInstallation = (root: string): string =>
     .map(entry => `${entry?.ino}-${entry?.ctimeMs}`)
     .join();
 
-/** Only after `endResident`. */
+/** Call this only after `endResident`. */
 export function startResident(runFolder: string, root = findProjectFolder()): void {
   const folder = locateFolder(runFolder);
   mkdirSync(folder, { mode: 0o700 });

@@ -23,7 +23,7 @@ async function isSilence({ instance }: Context, error: unknown): Promise<boolean
   return postmaster !== undefined && hasFullQueue({ host: postmaster.socketFolder, port: postmaster.port });
 }
 
-/** After an error of the work that began at the uptime `begin`. Returns whether the server was silent. */
+/** Runs after an error of the work that began at the uptime `begin`. Returns whether the server was silent. */
 export async function recordSilence(context: Context, error: unknown, begin: number): Promise<boolean> {
   const { run } = context;
   // The server was not queried. A host that is overloaded by its hung server must not begin the minute again and again.

@@ -125,7 +125,7 @@ export function findVariables(instance: Instance, starters: readonly Starter[]):
   return Object.assign({}, ...units.map(readUnitVariables));
 }
 
-/** Also stops them. */
+/** Disables the server's own units, and stops them. */
 export function disableOwnUnits(instance: Instance, starters: readonly Starter[]): void {
   const names = starters.filter(({ isOwn }) => isOwn).map(({ name }) => name);
   if (instance.debianName !== undefined)

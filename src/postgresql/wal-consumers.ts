@@ -86,7 +86,7 @@ function findDebt(
   return lsn < end ? { node, timeline, end } : undefined;
 }
 
-/** After a promotion. */
+/** Runs after a promotion. */
 export function takeOverArchive(context: Context, facts: ServerFacts): void {
   const { instance } = context;
   const archived = readSideJson<Archived>(instance, 'archived');

@@ -54,7 +54,7 @@ export class Clients {
     for (const request of restoreRequests(this.#world.settings)) this.sendUntilAccepted(request);
   }
 
-  /** While a lasting fault keeps a node out of the cluster. */
+  /** Ends the maintenance mode while a lasting fault keeps a node out of the cluster. */
   endMaintenance(): void {
     this.send(setMaintenance(false), () => {});
   }

@@ -14,7 +14,7 @@ function createOutage(...ids) {
   return { cluster, repair: () => repairs.map(repair => repair()) };
 }
 
-/** From the request to the start: the probes take 200 ms. */
+/** The times from the request to the start: the probes take 200 ms. */
 const DELAYS_MS = Array.from({ length: 40 }, (_, i) => i * 10);
 
 for (const victim of ['the DC', 'a member'])

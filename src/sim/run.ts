@@ -81,7 +81,7 @@ const REJOIN_MS = 30_000;
 const CLEAN_UP_AFTER_MS = 90_000;
 /** Shorter than `cluster-recheck-interval`, which would hide a missing transition. */
 const MAX_SETTLE_MS = 12 * 60_000;
-/** From the end of all other faults until the recovery from a lasting one. */
+/** The time from the end of all other faults until the recovery from a lasting one. */
 const MAX_RECOVERY_MS = 8 * 60_000;
 const QUERY_INTERVAL_MS = 5000;
 /** The cluster must stay unchanged for this time. */

@@ -199,11 +199,11 @@ export interface Settings {
   readonly longActions?: readonly LongAction[];
   /** The experiment on the settled cluster, see `drills.ts`. */
   readonly drill?: Drill | undefined;
-  /** Only with `--remotes`. */
+  /** These settings exist only with `--remotes`. */
   readonly remotes?: RemoteSettings;
-  /** Only with `--executor-options`. */
+  /** These settings exist only with `--executor-options`. */
   readonly executorOptions?: ExecutorOptionSettings;
-  /** Only with `--self-heal`. */
+  /** These settings exist only with `--self-heal`. */
   readonly selfHeal?: SelfHealSettings;
 }
 

@@ -18,7 +18,7 @@ export class FailoverWatch {
   readonly #queryPlanner: QueryPlanner;
   #last: { readonly version: string; readonly time: number } | undefined;
   #readAt = Number.NEGATIVE_INFINITY;
-  /** During a sweep and its pause. */
+  /** This is set during a sweep and its pause. */
   #isBusy = false;
 
   constructor(cluster: Cluster, queryPlanner: QueryPlanner) {

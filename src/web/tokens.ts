@@ -35,7 +35,7 @@ export function createToken({ name, role, expires, networks }: Token) {
   return { secret, statement: formatRole(role, { id: getRoleId(name), description }) };
 }
 
-/** By the digest of the secret. */
+/** The tokens by the digest of their secret. */
 export function readTokens(cib: XmlElement): ReadonlyMap<string, Token> {
   const tokens = new Map<string, Token>();
   for (const element of childrenNamed(sectionOf(cib, 'acls') ?? cib, 'acl_role')) {

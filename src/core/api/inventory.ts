@@ -34,7 +34,7 @@ export interface Agent extends AgentDescription {
 
 export interface Fencing {
   readonly isEnabled: boolean;
-  /** With the results of the periodic tests on the node of the server. */
+  /** The devices, with the results of the periodic tests on the node of the server. */
   readonly devices: readonly {
     readonly id: string;
     readonly agent: string;

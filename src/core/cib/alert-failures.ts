@@ -20,7 +20,7 @@ export function identifyAlert({ id, path, recipient, timeout, parameters }: Aler
 
 export interface AlertPlace {
   readonly node: string;
-  /** From `identifyAlert`. */
+  /** The key from `identifyAlert`. */
   readonly key: string;
 }
 

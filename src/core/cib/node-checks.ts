@@ -95,7 +95,7 @@ const NODE_CHECK = record(
     /** Only digests with the same key can be compared. This is the key of `value`, and the next one that of `content`. */
     keyId: TEXT,
     contentKeyId: optional(TEXT),
-    /** Only of a cluster node. */
+    /** Only a cluster node has these times. */
     times: optional(NODE_TIMES),
     findings: list(FINDING),
     services: list(SERVICE),

@@ -10,7 +10,7 @@ export const NODE_TIMES = record(
     consensusMs: COUNT,
     quorumDeviceMs: COUNT,
     deviceTimeoutMs: COUNT,
-    /** Only of a running `sbd` without disks. */
+    /** The watchdog timeout, only of a running `sbd` without disks. */
     watchdogMs: optional(COUNT),
   },
   { isOpen: true },

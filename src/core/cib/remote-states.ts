@@ -26,7 +26,7 @@ export interface RemoteState {
 
 const NO_STATES: ReadonlyMap<string, RemoteState> = new Map();
 
-/** By name. */
+/** The states of the remote nodes, by name. */
 export function readRemoteStates(cib: XmlElement | undefined): ReadonlyMap<string, RemoteState> {
   const status = cib && sectionOf(cib, 'status');
   return status === undefined ? NO_STATES : readStatus(status);

@@ -42,7 +42,7 @@ export interface Probation extends Place {
   readonly until: number;
 }
 
-/** By the ids of top-level resources. */
+/** The notes name services by the ids of their top-level resources. */
 export interface ServiceNotes {
   /** The node that has written them. A DC of 0.5.0 leaves the notes of its predecessor as they are. */
   readonly dc: string;
@@ -135,7 +135,7 @@ export function findBrokenProbation(
   );
 }
 
-/** By the start or promotion with which it began. The calls begin again after a reboot. */
+/** Identifies a run by the start or promotion with which it began. The calls begin again after a reboot. */
 export const identifyRun = (
   node: string,
   start: { readonly call: number; readonly lastChange: number | undefined },

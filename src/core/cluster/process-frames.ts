@@ -30,7 +30,7 @@ export const CONTROL_FRAME = variants('kind', {
       protocol: PROTOCOL,
       /** Set by the receiver: the sender has release 0.1.0, which only its frames tell from 0.2.0. */
       isUnsupported: optional(BOOLEAN),
-      /** As configured on the sender's node. */
+      /** The nodes as configured on the sender's node. */
       configuredNodes: list(CONFIGURED_NODE),
       /** Number of the current ring. A greeting that arrives in a later ring has no effect. */
       ring: COUNT,

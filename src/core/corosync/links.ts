@@ -33,13 +33,13 @@ export const readLinkOptions = (document: Section, link: number): ReadonlyMap<st
   );
 
 export interface LinkChange {
-  /** By the index of the node in the result of `readNodes`. */
+  /** The addresses by the index of the node in the result of `readNodes`. */
   readonly addresses: ReadonlyMap<number, string>;
   /** An empty value removes the option. */
   readonly options: ReadonlyMap<string, string>;
 }
 
-/** Also adds a link. */
+/** Changes the addresses and options of a link, or adds that link. */
 export function changeLink(document: Section, link: number, { addresses, options }: LinkChange): Section {
   const changed = changeSections(document, 'nodelist.node', (node, index) =>
     addresses.has(index) ? changeSetting(node, `ring${link}_addr`, addresses.get(index)) : node,

@@ -6,7 +6,7 @@ import { hasQuorumDevice } from './quorum-device.ts';
 
 export interface CorosyncTimes {
   readonly nodeCount: number;
-  /** With the coefficient for the number of nodes. */
+  /** The token timeout, with the coefficient for the number of nodes. */
   readonly tokenMs: number;
   readonly consensusMs: number;
   /** `sync_timeout` of the quorum device; 0 without one. */

@@ -15,7 +15,7 @@ const DEFAULT_JOIN_MS = 50;
 /** While a ring is formed, each node sends a packet to each other one at this interval. */
 const JOIN_MS_PER_NODE = 10;
 
-/** By key in the section `totem`. */
+/** The values by key in the section `totem`. */
 const computeTuning = (nodeCount: number) => ({
   token_coefficient: Math.min(
     DEFAULT_COEFFICIENT_MS,

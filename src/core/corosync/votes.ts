@@ -14,7 +14,7 @@ export interface Votes {
   readonly quorum: number;
   /** The votes of the members and the quorum device. */
   readonly total: number;
-  /** By their ids. */
+  /** The members by their ids. */
   readonly members: ReadonlyMap<number, Member>;
   /** The votes that the quorum device gives to this node now. */
   readonly device: number;

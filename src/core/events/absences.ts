@@ -40,7 +40,7 @@ interface OpenAbsence {
   /** Present until it is certain that the service has ended. */
   loss?: EventOfKind<'lost'> | undefined;
   hasRejoined?: boolean;
-  /** By any of its events: a slow stop begins the absence before its result. */
+  /** Any event of the absence can set this: a slow stop begins the absence before its result. */
   readonly isCutOff: boolean;
   /** A node without quorum has ended its own copy, and could not see the others. */
   readonly isOfMinority: boolean;

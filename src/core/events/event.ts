@@ -59,7 +59,7 @@ const ORIGIN = open({ user: TEXT, client: TEXT, node: TEXT });
 const FACT = variants('kind', {
   /** `restart`: only `pacemakerd` is new, and the node has been a member all the time. */
   joined: open({ node: TEXT, how: oneOf('start', 'restart', 'connection') }),
-  /** After an orderly shutdown. */
+  /** A node has left after an orderly shutdown. */
   left: open({ node: TEXT, isRemote: FLAG }),
   lost: open({
     node: TEXT,
@@ -207,7 +207,7 @@ export const CLUSTER_EVENT = FACT.extend({
   id: TEXT,
   /** The place in the record: microseconds since 1970, but above that of each event that the author had. */
   order: COUNT,
-  /** By the clock of the author. */
+  /** The time by the clock of the author. */
   time: TIME,
   author: TEXT,
 });

@@ -117,7 +117,10 @@ function isStillTroubled(incident: RecordedIncident, events: readonly ClusterEve
   return lastGood !== ends.at(-1) && (lastGood?.order ?? 0) < (lastOwn?.order ?? 0);
 }
 
-/** Whether an incident is resolved, for the alerts, the page and the API: the cluster has nothing more to do for the incident, and all that it has taken away is back. */
+/**
+ * Whether an incident is resolved, for the alerts, the page and the API:
+ * the cluster has nothing more to do for the incident, and all that it has taken away is back.
+ */
 export const isResolved = (
   incident: RecordedIncident,
   events: readonly ClusterEvent[],

@@ -56,7 +56,10 @@ const listClearingsOfRunning = memoize((plan: Schedule): readonly Clearing[] =>
     .flatMap(service => listClearings(plan, service, { kind: 'cluster' }, UNASKED)),
 );
 
-/** The failures that an attempt clears. The scope `family` adds those of the relatives that are down, and `cluster` also those of the running services. */
+/**
+ * The failures that an attempt clears. The scope `family` adds those of the relatives that are down, and `cluster` also those
+ * of the running services.
+ */
 export function listAttemptClearings(
   plan: Schedule,
   service: Service,

@@ -28,7 +28,7 @@ const FILES = 'primitive files ocf:heartbeat:Filesystem\n';
 const DATABASE = 'primitive app ocf:heartbeat:mysql';
 const bringDown = (text, id = 'app', cib = RUNNING) => step(failStarts(run(load(cib, text)), id));
 
-/** After the rehearsals of all scopes. */
+/** Returns the state after the rehearsals of all scopes. */
 function decide(cib) {
   const next = step(cib, PAUSE_MS);
   const [retry] = readHealingNotes(next).retries;

@@ -216,7 +216,10 @@ function rehearseMove(
   return { ...next, moved, spares: listUntouchedNodes(status, moved) };
 }
 
-/** Whether a failed start moves the resource on. Otherwise a broken target would keep the service down, although the node that it has left may be well again. */
+/**
+ * Whether a failed start moves the resource on.
+ * Otherwise a broken target would keep the service down, although the node that it has left may be well again.
+ */
 function leavesAfterFailedStart(status: ClusterStatus, place: Place): boolean {
   const resource = findPlacedResource(status, place.resource);
   if (resource === undefined || !status.options.startFailureIsFatal || resource.migrationThreshold === 0)

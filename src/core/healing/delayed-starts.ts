@@ -19,7 +19,10 @@ import { listExecutedActions } from './services.ts';
 const runsOn = (node: NodeStatus | undefined, id: string): boolean =>
   node !== undefined && !node.unclean && node.activeResources.some(part => getPlaceId(part) === id);
 
-/** The number of copies up to which a start needs current probes. With an instance for each node, no further start can exceed `clone-max`, so only the first one counts. */
+/**
+ * The number of copies up to which a start needs current probes.
+ * With an instance for each node, no further start can exceed `clone-max`, so only the first one counts.
+ */
 function countGuardedCopies({ nodes }: ClusterStatus, resource: ResourceStatus): number {
   const { clone } = getTopResource(resource);
   return clone !== undefined && !resource.flags.unique && clone.max < nodes.length ? clone.max : 1;

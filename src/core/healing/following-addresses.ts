@@ -28,7 +28,10 @@ export function listFollowingAddresses(
   return isInUse(status, addresses) ? [] : addresses;
 }
 
-/** Whether another resource still needs these addresses. An unmanaged one counts, too: a rehearsal shows no interruption of it, although it loses its address. */
+/**
+ * Whether another resource still needs these addresses. An unmanaged one counts, too:
+ * a rehearsal shows no interruption of it, although it loses its address.
+ */
 function isInUse(status: ClusterStatus, addresses: readonly ResourceStatus[]): boolean {
   const dependents = traceDependents(listTies(status))(addresses.map(({ id }) => id));
   return [...dependents]

@@ -30,7 +30,10 @@ export interface Consent {
   readonly isRequested: boolean;
 }
 
-/** `findHold` for an attempt, which also needs the setting for a failed resource. Its rehearsal checks the resources that would start after that one. */
+/**
+ * `findHold` for an attempt, which also needs the setting for a failed resource.
+ * Its rehearsal checks the resources that would start after that one.
+ */
 export function findAttemptHold(
   plan: Schedule,
   service: Service,

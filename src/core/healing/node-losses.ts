@@ -46,7 +46,10 @@ function omitAcceptedRetries(status: ClusterStatus, { retried = [], ...loss }: N
   return open.length === 0 ? loss : { ...loss, retried: open };
 }
 
-/** The status after the first monitors of the clones that report an attribute, also of the instances whose start is due. `null` if they would change nothing. */
+/**
+ * The status after the first monitors of the clones that report an attribute, also of the instances whose start is due.
+ * `null` if they would change nothing.
+ */
 const findWarmStatus = memoize((status: ClusterStatus): ClusterStatus | null => {
   if (listReportingClones(status).length === 0) return null;
   return assumeFirstMonitors(settle(toInput(status, status.cib)).status) ?? null;

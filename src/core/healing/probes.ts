@@ -252,7 +252,10 @@ export function startsBesideStandIn(plan: Schedule, standIns: readonly Place[]):
   );
 }
 
-/** The clearings that adopt the copies which probes have found. The scheduler would stop a copy on a barred node, so the failures that bar it are cleared. */
+/**
+ * The clearings that adopt the copies which probes have found.
+ * The scheduler would stop a copy on a barred node, so the failures that bar it are cleared.
+ */
 export function keepFoundCopies(plan: Schedule): readonly Clearing[] {
   const { retries } = readHealingNotes(plan.status.cib);
   const clearings = listFailedServices(plan).flatMap(service => {

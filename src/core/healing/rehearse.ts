@@ -42,7 +42,10 @@ export const toInput = ({ now, timeZone, nodeHistories }: ClusterStatus, cib: Xm
   previousHistories: nodeHistories,
 });
 
-/** A clearing ends the fail count that a note on a fencing stands for. Release 0.5.0 has noted a first fencing in that way. The brake still counts such a fencing. */
+/**
+ * A clearing ends the fail count that a note on a fencing stands for.
+ * Release 0.5.0 has noted a first fencing in that way. The brake still counts such a fencing.
+ */
 export const clearFencedCounts = (
   fenced: readonly FencedFailure[],
   clearings: readonly Clearing[],
@@ -103,7 +106,10 @@ function assumePromotionScores(
   return draft.toCib();
 }
 
-/** The highest score of the unpromoted instances, or else that of the primaries, or else 1. It is 0 if the primaries run without a score: their agent sets none. */
+/**
+ * The highest score of the unpromoted instances, or else that of the primaries, or else 1.
+ * It is 0 if the primaries run without a score: their agent sets none.
+ */
 function guessScore(instances: readonly ResourceStatus[], name: string): number {
   const findHighest = (parts: readonly ResourceStatus[]): number => {
     const nodes = parts

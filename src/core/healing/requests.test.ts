@@ -31,7 +31,7 @@ const describe = cib => formatUnmetRequest(readRetry(cib), 0);
 const endObstacle = cib => withHealingNotes(HELD, readHealingNotes(cib));
 const loseNode = cib => inject(cib, { nodesFailed: ['c'] }, now);
 
-/** After the rehearsals of all scopes. */
+/** Returns the CIB after the rehearsals of all scopes. */
 function decide(cib, delayMs = 0) {
   const next = step(cib, delayMs);
   const { state, isRequested } = readRetry(next);

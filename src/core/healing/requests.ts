@@ -88,7 +88,10 @@ function findObstacle(plan: Schedule, service: Service, retry: OpenRetry): Obsta
   return findHoldingObstacle(plan, service) ?? join ?? { reason, isKept: false };
 }
 
-/** Runs after a step of healing, which has led from `before` to `after`. If that step has ended a request without a start, the note gets the reason. */
+/**
+ * Runs after a step of healing, which has led from `before` to `after`.
+ * If that step has ended a request without a start, the note gets the reason.
+ */
 export function noteUnmetRequest(plan: Schedule, before: Retry | undefined, after: Retry): Retry {
   const wasRequested = before !== undefined && isOpenRetry(before) && before.isRequested;
   if (!wasRequested || !isOpenRetry(after)) return after;
@@ -110,7 +113,10 @@ export function noteUnmetRequest(plan: Schedule, before: Retry | undefined, afte
   return { ...retry, unmet: withObstacle(unmet, findObstacle(plan, service, retry), now) };
 }
 
-/** The services whose requested attempt is due or running. `--wait` needs them: between a request, its probes and the clearing, the CIB alone gives no action. */
+/**
+ * The services whose requested attempt is due or running. `--wait` needs them:
+ * between a request, its probes and the clearing, the CIB alone gives no action.
+ */
 export const listOpenRequests = (plan: Schedule): readonly string[] =>
   readHealingNotes(plan.status.cib)
     .retries.map(retry => reviewRequest(plan, retry))

@@ -39,7 +39,10 @@ interface Notes {
   readonly notes: readonly ConfinedFailure[];
 }
 
-/** Compares two futures, in which all other stops succeed: this one succeeds, too, or it stays blocked. An action that only the first has is a need. */
+/**
+ * Compares two futures, in which all other stops succeed:
+ * this one succeeds, too, or it stays blocked. An action that only the first has is a need.
+ */
 export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, notes }: Notes): boolean {
   const { status } = plan;
   const { resource, node } = failure;
@@ -124,7 +127,10 @@ function holdsUp(
   return actions.some(action => !possible.has(nameEffect(action)));
 }
 
-/** Whether the action starts or promotes a service on a node without the fault. A node that has not probed the blocked resource yet may have the same fault. */
+/**
+ * Whether the action starts or promotes a service on a node without the fault.
+ * A node that has not probed the blocked resource yet may have the same fault.
+ */
 function isArrivalOnGoodNode(status: ClusterStatus, action: GraphAction, { resource }: Place): boolean {
   if (!ARRIVALS.includes(action.operation) || action.resource?.class === 'stonith') return false;
   const last = findLastRecord(status, { resource, node: toPlace(action).node });

@@ -68,7 +68,10 @@ function hasForeignWork(plan: Schedule, id: string, places: readonly Omit<Attemp
 const isStarting = ({ status }: Schedule, place: Place): boolean =>
   findActiveAt(status, place)?.flags.startPending === true;
 
-/** Whether a resource with barred nodes is starting at this place. The first failure of a service that only follows the retried one would itself cause a move. */
+/**
+ * Whether a resource with barred nodes is starting at this place.
+ * The first failure of a service that only follows the retried one would itself cause a move.
+ */
 const mayPin = (plan: Schedule, place: Place): boolean =>
   isStarting(plan, place) &&
   listFailedServices(plan).some(({ failures }) =>
@@ -105,7 +108,10 @@ const mustYield = (plan: Schedule, attempt: Attempt): boolean =>
   hasForeignWork(plan, attempt.id, attempt.places) ||
   pinsFamily(plan, attempt);
 
-/** The nodes that must cancel the starts of the attempt. No node is added later: the start on the node to which the group moves is an ordinary one. */
+/**
+ * The nodes that must cancel the starts of the attempt. No node is added later:
+ * the start on the node to which the group moves is an ordinary one.
+ */
 export function listYieldingNodes(plan: Schedule, attempt: Trying): readonly string[] {
   const { yieldsOn, places, scope } = attempt;
   if (yieldsOn.length > 0 || !mustYield(plan, attempt)) return yieldsOn;

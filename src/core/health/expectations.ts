@@ -91,7 +91,10 @@ export function needsPrimary(status: ClusterStatus, resource: ResourceStatus): b
   );
 }
 
-/** Whether the scheduler has no primary for a resource, not even one that is being promoted. This serves forecasts; `service-states.ts` judges the present. */
+/**
+ * Whether the scheduler has no primary for a resource, not even one that is being promoted.
+ * This serves forecasts; `service-states.ts` judges the present.
+ */
 export function lacksPrimary(status: ClusterStatus, resource: ResourceStatus): boolean {
   const isPrimary = ({ role, flags, pendingAction }: ResourceStatus): boolean =>
     (role === 'Promoted' && !flags.failed) || pendingAction === 'promote';

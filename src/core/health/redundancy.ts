@@ -92,7 +92,7 @@ function describeFailedInstance({ now }: ClusterStatus, clone: ResourceStatus, n
   };
 }
 
-/** By the location constraints without rules. */
+/** Whether a clone is meant for a node, by the location constraints without rules. */
 function isMeantFor({ cib, options }: ClusterStatus, clone: ResourceStatus, { name }: NodeStatus): boolean {
   const scores = childrenNamed(sectionOf(cib, 'constraints') ?? cib, 'rsc_location')
     .filter(location => attribute(location, 'node') === name)

@@ -51,7 +51,7 @@ export interface ResourceRow {
 }
 
 export interface RowService extends Pick<ServiceState, 'state' | 'parts' | 'lacksPrimary'> {
-  /** In ISO 8601. */
+  /** The time in ISO 8601. */
   readonly since: string | null;
 }
 

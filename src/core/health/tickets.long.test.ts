@@ -19,7 +19,7 @@ const BOOTH = `primitive booth-ip IPaddr2 params ip=10.1.0.9
 primitive booth-site ocf:pacemaker:booth-site
 group booth booth-ip booth-site\n`;
 
-/** As booth writes it. */
+/** A lease as booth writes it. */
 const createLease = (address: string, seconds: number) => ({
   owner: crc32(Uint8Array.from(address.split('.'), Number)) & 0x7fffffff,
   expires: now / 1000 + seconds,

@@ -62,7 +62,7 @@ function readInstance(status: ClusterStatus, instance: ResourceStatus, node: Nod
   };
 }
 
-/** By a location constraint without a rule. */
+/** Whether a location constraint without a rule forbids the promotion on this node. */
 const isNeverPromoted = ({ cib }: ClusterStatus, { id }: ResourceStatus, node: string): boolean =>
   childrenNamed(sectionOf(cib, 'constraints') ?? cib, 'rsc_location').some(
     location =>

@@ -14,7 +14,7 @@ export interface Context {
   readonly remoteNode: NodeName | undefined;
   /** Identifies the channel in messages. */
   readonly id: string;
-  /** On the host's clock. */
+  /** The time on the host's clock. */
   readonly now: Instant;
 }
 

@@ -205,7 +205,7 @@ const decodeParameters = (xml: XmlElement): ResourceOrder['attributes'] =>
     ...xml.children.map(param => [attribute(param, 'name') ?? '', attribute(param, 'value') ?? '']),
   ]);
 
-/** Also a part of the saved status. */
+/** This element is also a part of the saved status. */
 export const encodeServiceParameters = (services: readonly ServiceParameters[]): XmlElement =>
   element(
     'remote_services',

@@ -35,7 +35,7 @@ export interface ExecutorAction {
   readonly userData?: string;
   /** Only in `pacemaker-remoted`, which has no table of options. */
   readonly options?: ExecutorOptions;
-  /** Only in `pacemaker-remoted`; see `RemoteAction`. */
+  /** This is set only in `pacemaker-remoted`; see `RemoteAction`. */
   readonly isFirstProbe?: true;
   /** Only in the record of an active resource: an operation that has started and not ended. */
   readonly unfinished?: string;
@@ -214,7 +214,7 @@ export type StopProof =
 export interface NodeListing {
   readonly running: readonly ExecutorAction[];
   readonly recurring: readonly ExecutorAction[];
-  /** Also the last result of each recurring operation. */
+  /** The list also has the last result of each recurring operation. */
   readonly unacknowledged: readonly ExecutorResult[];
   /**
    * One action for each resource that the controller has used since the start of the executor: the last successful

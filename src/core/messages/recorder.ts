@@ -13,7 +13,7 @@ export const RECORDER_MESSAGE = variants('kind', {
 });
 export type RecorderMessage = TypeOf<typeof RECORDER_MESSAGE>;
 
-/** Also the reply to a client. */
+/** This element is also the reply to a client. */
 export const encodeEvents = (events: readonly ClusterEvent[]): XmlElement => ({
   ...element('events'),
   ...(events.length > 0 && { text: formatEventLines(events) }),

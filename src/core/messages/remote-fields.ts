@@ -96,7 +96,7 @@ export const readOperation = (source: XmlElement): RemoteOperation => ({
   interval: readDuration(source, 'lrmd_rsc_interval'),
 });
 
-/** Without the parameters. */
+/** The attributes of an action, without the parameters. */
 export const encodeAction = (action: RemoteAction): AttributeValues => ({
   ...encodeOperation(action),
   lrmd_rsc_userdata_str: action.userData,

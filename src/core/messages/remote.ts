@@ -80,7 +80,7 @@ export type RemoteCommand =
        */
       readonly resumes?: string;
     }
-  /** Only for a daemon that keeps results. */
+  /** This command is only for a daemon that keeps results. */
   | { readonly kind: 'acknowledge'; readonly resultId: number }
   /** `dropsRecurring`: the resource's recurring operations end with the last connection. */
   | {
@@ -172,7 +172,7 @@ export interface RemoteResult {
   readonly changedAtSeconds: number;
   readonly runTime: Duration;
   readonly queueTime: Duration;
-  /** From a daemon that keeps results. */
+  /** The id of the result, if the daemon keeps results. */
   readonly resultId?: number;
   readonly isResent?: true;
   /** Not in Pacemaker; see `ExecutorResult`. */

@@ -4,9 +4,9 @@
 export const QUORUM_RULES = '#quorum';
 
 export interface QuorumRules {
-  /** By the id of the node. */
+  /** The votes by the id of the node. */
   readonly votes: ReadonlyMap<string, number>;
-  /** With those of the device. */
+  /** The expected votes, with those of the device. */
   readonly expectedVotes: number;
   readonly deviceVotes: number;
   readonly isTwoNode: boolean;
@@ -15,7 +15,7 @@ export interface QuorumRules {
   readonly tieBreakers: readonly string[];
 }
 
-/** As `crm cluster init` writes them. */
+/** The rules as `crm cluster init` writes them. */
 export const createUsualRules = (ids: readonly string[], deviceVotes = 0): QuorumRules => ({
   votes: new Map(ids.map(id => [id, 1])),
   expectedVotes: ids.length + deviceVotes,

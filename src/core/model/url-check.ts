@@ -65,7 +65,7 @@ export interface CheckTarget {
   readonly host: string;
   readonly isAddress: boolean;
   readonly port: number;
-  /** With the query; empty for `tcp`. */
+  /** The path with the query; empty for `tcp`. */
   readonly path: string;
 }
 

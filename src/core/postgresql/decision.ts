@@ -33,7 +33,7 @@ export interface Report {
   readonly state: 'stopped' | 'empty' | 'repairing' | 'starting' | 'standby' | 'primary';
   /** The copy has at least this WAL, and has applied it. */
   readonly position?: Position | undefined;
-  /** In place of a position. */
+  /** A backup, in place of a position. */
   readonly backup?: BareBackup;
   /** The server has applied all its WAL, and gets no more. */
   readonly isAtEnd?: boolean;

@@ -12,7 +12,7 @@ export interface SettledCluster {
   readonly transitions: readonly [Schedule, ...Schedule[]];
   /** The effects of all transitions. A blocked change is part of each, and is listed once. */
   readonly effects: readonly Effect[];
-  /** After the last transition. */
+  /** The status after the last transition. */
   readonly status: ClusterStatus;
   /** The schedule for that status. It has only changes that cannot be made, unless the simulation has ended early. */
   readonly scheduleEnd: () => Schedule;

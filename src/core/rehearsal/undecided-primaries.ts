@@ -7,7 +7,7 @@ import type { Resource } from '../scheduler/model/resource.ts';
 import { getRootResource, getTopResource, getXmlId } from '../scheduler/model/tree.ts';
 import type { SettledCluster } from './settle.ts';
 
-/** Only the clones that matter to the primitive `subject`. */
+/** Lists only the clones that matter to the primitive `subject`. */
 export function listUndecidedPrimaries(
   settled: SettledCluster,
   changes: readonly Edit[],

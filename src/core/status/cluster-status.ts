@@ -62,7 +62,7 @@ export interface ClusterStatus {
   readonly digestCache: DigestCache;
   /** Private parameters were removed from the CIB, so only digests without them can be compared. */
   readonly sanitized: boolean;
-  /** By node name. */
+  /** The operation histories by node name. */
   readonly nodeHistories: ReadonlyMap<string, NodeHistory>;
   /** Failed operations, in the order of the histories. */
   readonly failures: readonly FailedOperation[];
@@ -189,7 +189,7 @@ export type MetaAttributes = Pick<ReadonlyMap<string, string>, 'get' | 'has'> &
   Iterable<readonly [name: string, value: string]>;
 
 export interface ResourceStatus {
-  /** With the instance number if it belongs to a clone (`web:1`). */
+  /** The id, with the instance number if it belongs to a clone (`web:1`). */
   readonly id: string;
   /** Id in the node's history, if it is another one: histories of anonymous clones have no instance numbers. */
   readonly historyId?: string | undefined;

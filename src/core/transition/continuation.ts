@@ -52,7 +52,7 @@ export function listOpenSynapses(transition: ActiveTransition): readonly Synapse
 export const listActions = (synapses: readonly Synapse[]): readonly GraphAction[] =>
   synapses.flatMap(({ actions }) => actions);
 
-/** Also those of inputs that the graph lacks. */
+/** The ids of the actions, and those of inputs that the graph lacks. */
 const listIds = (synapses: readonly Synapse[]): readonly number[] =>
   synapses.flatMap(({ actions, inputs }) => [...actions, ...inputs].map(({ id }) => id));
 

@@ -18,7 +18,7 @@ export interface IndexedSynapse {
 }
 
 export interface GraphIndex {
-  /** By the id of the action. */
+  /** The positions by the id of the action. */
   readonly positions: ReadonlyMap<number, number>;
   readonly actions: readonly GraphAction[];
   readonly synapses: readonly IndexedSynapse[];

@@ -28,7 +28,7 @@ export interface Progress {
   readonly endedInputs: SparseArray<number>;
   /** By lane and place: the synapses that fire as soon as the limits allow it. */
   readonly ready: readonly SparseArray<IndexedSynapse>[];
-  /** By position. */
+  /** The running actions by position. */
   readonly running: SparseArray<GraphAction>;
   readonly runningExceptMonitors: SparseArray<GraphAction>;
   readonly runningCount: number;

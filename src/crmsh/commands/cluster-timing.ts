@@ -59,7 +59,7 @@ const describeDrills = (events: readonly ClusterEvent[]): readonly string[] =>
     return `${kind}: ${drill === undefined ? 'not in the history' : `${formatLocalTime(drill.time)} (${drill.operands})`}`;
   });
 
-/** Only for the services with an option that changes these times. */
+/** Describes the times of a restart, only for the services with an option that changes these times. */
 function describeRestarts(status: ClusterStatus, durations: Durations): readonly string[] {
   return status.nodes.flatMap(({ name, activeResources }) =>
     activeResources.flatMap(resource => {

@@ -13,7 +13,7 @@ interface Situation {
   /** These have no option `--power-status`. */
   readonly oldHosts?: readonly string[];
   readonly cluster?: ClusterFacts;
-  /** After the first query. */
+  /** The cluster after the first query. */
   readonly laterCluster?: ClusterFacts;
   readonly nodes?: readonly string[];
 }

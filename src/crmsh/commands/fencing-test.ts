@@ -46,7 +46,7 @@ interface FencingTest {
   readonly queryStatus: () => Promise<ClusterStatus | undefined>;
 }
 
-/** As `stonith_admin --power-status` prints it. */
+/** A power state, as `stonith_admin --power-status` prints it. */
 interface Power {
   readonly state: string;
   readonly reason?: string | undefined;

@@ -156,7 +156,7 @@ export interface AuditedPrimary extends RunningDatabase {
   readonly facts: (Audited & HostFacts) | Failure;
 }
 
-/** Before a command that stops these resources: the primaries of the databases among them. */
+/** Audits the primaries of the databases among these resources, before a command stops them. */
 export async function auditPrimaries(
   session: Session,
   ids: readonly string[],

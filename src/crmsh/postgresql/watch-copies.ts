@@ -19,7 +19,7 @@ const LOGIN_CHECK_SECONDS = 5;
 /** Longer than the checkpoint with which a copy begins. */
 const PROGRESS_SECONDS = 60;
 
-/** By the name of the node. */
+/** The states by the name of the node. */
 type States = Map<string, string>;
 
 const findPrimary = (states: States): string | undefined =>
@@ -112,7 +112,7 @@ function makesProgress(checks: Checks, name: string): boolean {
   return signs.size > 1 && !signs.has(undefined);
 }
 
-/** At the end of the watch. */
+/** Fails for each copy that has made no progress, at the end of the watch. */
 function judgeProgress(session: Session, checks: Checks, states: States): true | Failure {
   const failure = failWithAny(
     (checks.at(-1) ?? [])

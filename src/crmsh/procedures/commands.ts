@@ -148,7 +148,7 @@ ${DRILL_OPTIONS_HELP}`,
   run: async (session, { words }) => (await import('./drill.ts')).runCrashTest(session, words.slice(1)),
 };
 
-/** By the name of their level. */
+/** The procedures by the name of their level. */
 export const PROCEDURES: Readonly<Record<string, Level['commands']>> = {
   configure: { changes: CHANGES, undo: UNDO },
   resource: { switchover: SWITCHOVER },

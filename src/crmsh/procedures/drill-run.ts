@@ -43,7 +43,7 @@ export interface DrillSetting extends DrillGoal {
   readonly host: ClusterHost | undefined;
 }
 
-/** Also leaves a host the time to start the cluster by itself. */
+/** This interval also leaves a host the time to start the cluster by itself. */
 const HOST_POLL_MS = 10_000;
 
 interface Recovery {

@@ -23,7 +23,7 @@ import { type Backup, selectHost } from './backup-file.ts';
 
 export interface Installation {
   readonly backup: Backup;
-  /** In the order of corosync.conf. */
+  /** The hosts in the order of corosync.conf. */
   readonly hosts: readonly CandidateHost[];
   readonly corosync: Section;
   /** The new address for each old one that its host does not have. */

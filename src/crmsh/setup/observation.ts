@@ -50,7 +50,10 @@ export async function observeCluster(
   };
 }
 
-/** Observes the cluster again if a host is silent. The command would continue without that host and judge it by the CIB, and one lost answer must not decide that. */
+/**
+ * Observes the cluster again if a host is silent.
+ * The command would continue without that host and judge it by the CIB, and one lost answer must not decide that.
+ */
 export async function observeWithRetry(
   session: Session,
   places: readonly ClusterHost[],

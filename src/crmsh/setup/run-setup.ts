@@ -37,7 +37,7 @@ export interface Setup {
   readonly command: string;
   /** The facts before the confirmation. Hosts that were silent then are not observed again. */
   readonly first: Facts;
-  /** As for `observeCluster`. */
+  /** The `outsider` of `observeCluster`. */
   readonly outsider?: string | undefined;
   /** The hosts that can write and delete the mark of the procedure. Default: all but the outsider. */
   readonly markHosts?: readonly ClusterHost[];

@@ -50,7 +50,7 @@ async function create(line) {
   return cluster;
 }
 
-/** As after the installation of Debian's package. */
+/** Leaves the hosts as after the installation of Debian's package. */
 function installSbd(cluster) {
   for (const { name, enabled } of cluster.hosts.slice(0, 2)) {
     enabled.add('sbd');

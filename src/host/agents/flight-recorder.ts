@@ -29,7 +29,7 @@ const FILE_NAME = /^timeout-\d{8}T[\d.]+Z-.*\.txt$/;
 export interface RecordedAction {
   readonly resource: string;
   readonly action: string;
-  /** By `performance.now()`. */
+  /** The time of the begin, by `performance.now()`. */
   readonly startedAt: number;
   readonly hideSecrets: SecretFilter;
 }

@@ -22,7 +22,7 @@ export interface TreeProcess {
   /** The function of the kernel in which the process sleeps; empty if it runs, or if the kernel hides the name. */
   readonly waitChannel: string;
   readonly ageSeconds: number;
-  /** At most 15 characters. */
+  /** The name has at most 15 characters. */
   readonly name: string;
 }
 

@@ -2,7 +2,7 @@ import { AgentProcess } from './agent-process.ts';
 
 interface Output {
   readonly stdout: string;
-  /** In English. */
+  /** The messages are in English. */
   readonly stderr: string;
 }
 

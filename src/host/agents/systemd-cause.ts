@@ -11,7 +11,7 @@ const SHORT_RUN_MS = 5000;
 
 const ERROR =
   /error|exception|fatal|panic|emerg|alert|fail|cannot|can't|could not|unable|invalid|unknown|missing|not found|not set|denied|refused|expired|^u?mount\b/i;
-/** Also the indented lines of a stack trace. */
+/** The lines that report no error. They include the indented lines of a stack trace. */
 const HARMLESS = /^\s|\b(?:warn|warning|notice|info|debug|ignoring)\b/i;
 
 /** The first error counts, because the later ones are its consequences. */

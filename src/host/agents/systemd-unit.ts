@@ -53,7 +53,7 @@ export class Unit {
     this.#signal = signal;
   }
 
-  /** With the same connection and signal. */
+  /** Another unit, with the same connection and signal. */
   selectOther(name: string): Unit {
     return new Unit(this.#systemd, name, this.#signal);
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { instant } from '../../core/base/time.ts';
 import { formatTime } from './time-format.ts';
 
-/** In the time zone of the host. */
+/** A time in the time zone of the host. */
 const TIME = instant(new Date('2026-01-04T10:20:30.045').getTime());
 
 test('timestamps have the formats of the command date, and fractions of the second', () => {

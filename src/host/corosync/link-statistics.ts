@@ -17,7 +17,7 @@ const formatKey = ({ peer, link }: Link): string => `stats.knet.node${peer}.link
 export class LinkStatistics {
   readonly #handle: unknown;
   readonly #callback: bigint;
-  /** By the key. */
+  /** The trackers by the key. */
   readonly #trackers = new Map<string, Link & { readonly tracker: unknown }>();
 
   /** `handle` is that of the map of the statistics. `callback` must pass each change to `readChange`. */

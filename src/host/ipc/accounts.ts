@@ -91,7 +91,7 @@ export class Accounts {
   readonly #reads = new SharedReads<void>();
   /** Root, hacluster and the account of this process. Agents use them, so they need no look-up after the start. */
   readonly #daemons = new Map<number, User>([[0, { user: 'root', groups: [] }]]);
-  /** By the last answer for each. */
+  /** The members, by the last answer for each account. */
   readonly #members = new Map<string, User>();
   #clusterGroup: number | undefined;
 

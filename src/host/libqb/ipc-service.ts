@@ -34,7 +34,7 @@ export interface IpcClient {
    */
   readonly respond: (request: Pick<Request, 'id' | 'form'>, text: string) => Promise<boolean>;
   readonly sendEvent: (text: string) => Promise<void>;
-  /** After the pending response. */
+  /** Closes the connection after the pending response. */
   readonly disconnect: () => void;
 }
 

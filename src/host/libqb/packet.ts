@@ -18,7 +18,7 @@ const VERSION = 1;
 /** The receive buffer of a client with the header `multipart`. It does not depend on that of the connection. */
 const MAX_PART_SIZE = 128 * 1024;
 
-/** After decompression. */
+/** The size limit after decompression. */
 const MAX_REQUEST_SIZE = 8 * 1024 * 1024;
 
 const FLAGS = {

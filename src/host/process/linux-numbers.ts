@@ -55,7 +55,7 @@ const COMMON_NUMBERS = {
 
 type LinuxNumbers = Readonly<typeof COMMON_NUMBERS>;
 
-/** By the name of the processor in Node.js. */
+/** The numbers by the name of the processor in Node.js. */
 export const NUMBERS_BY_PROCESSOR: Readonly<Record<string, LinuxNumbers>> = {
   x64: COMMON_NUMBERS,
   arm64: COMMON_NUMBERS,

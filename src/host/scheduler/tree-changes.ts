@@ -8,7 +8,7 @@ import { idOf, withChildren, type XmlElement } from '../../core/xml/element.ts';
 export type TreeChanges = XmlElement | ChangedElement;
 
 interface ChangedElement {
-  /** Without its children. */
+  /** The element without its children. */
   readonly head: XmlElement;
   /** A number is the position of an unchanged child in the previous version. */
   readonly parts: readonly (

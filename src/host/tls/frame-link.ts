@@ -60,7 +60,7 @@ export class FrameLink {
       );
   }
 
-  /** Only after `opened`. */
+  /** Sends a frame. Call it only after `opened`. */
   send(text: string): void {
     if (this.#isEnded) return;
     this.#frameCount += 1;

@@ -124,7 +124,10 @@ const isOrphanedFork = (
 /** PAM gives each login a number of its own, but not a call of `su`. */
 const readLogin = (pid: number): string => readProcessFile(pid, 'sessionid') ?? NO_LOGIN;
 
-/** Recognizes a session of ssh with `UsePAM no`. Unlike the listener, the sshd of a session has another sshd as its parent, or a command as its child. */
+/**
+ * Recognizes a session of ssh with `UsePAM no`.
+ * Unlike the listener, the sshd of a session has another sshd as its parent, or a command as its child.
+ */
 function isSshSession(family: readonly ProcessEntry[], entry: ProcessEntry): boolean {
   const isSshd = ({ name }: ProcessEntry): boolean => /^sshd(?:-|$)/.test(name);
   return (

@@ -24,7 +24,7 @@ export function describeProcess({ pid, name }: Pick<ProcessEntry, 'pid' | 'name'
   return `${pid} (${name.replace(/[\p{Cc}\u{FFFE}\u{FFFF}]/gu, '?')})`;
 }
 
-/** In the unit of `startTime`. */
+/** The uptime in the unit of `startTime`. */
 export function readUptimeTicks(): number {
   return Math.round(Number.parseFloat(readFileSync('/proc/uptime', 'utf8')) * TICKS_PER_SECOND);
 }

@@ -39,7 +39,7 @@ export interface Start {
   readonly service: Service;
   /** The service was stopped before, unlike at a promotion or a reload. */
   readonly isFirst: boolean;
-  /** By `readUptimeTicks`. */
+  /** The begin of the start, by `readUptimeTicks`. */
   readonly beganAt: number;
   /** The other services whose start has overlapped with this one. */
   readonly neighbours: readonly Service[];
@@ -68,7 +68,7 @@ export class ServiceProcesses {
     return computeMark(this.#stateFolder, resource);
   }
 
-  /** At the end of the agent. */
+  /** Records the processes of a start, at the end of its agent. */
   async recordStart({ service, isFirst, beganAt, neighbours }: Start): Promise<void> {
     const { resource } = service;
     const endedAt = readUptimeTicks();

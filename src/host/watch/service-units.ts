@@ -18,7 +18,7 @@ const QUERY_TIMEOUT_MS = 5000;
 
 export class ServiceUnits {
   readonly #connection: SystemdConnection | undefined;
-  /** By the name of a link. */
+  /** The listeners by the name of a link. */
   readonly #listeners = new Map<string, Set<() => void>>();
   #folder: FSWatcher | undefined;
 

@@ -101,7 +101,7 @@ async function isFromStart(
   return mountedAt <= startEnd + START_MARGIN_MICROSECONDS;
 }
 
-/** As `systemd-escape --path --suffix=mount`. */
+/** The name of a mount unit, as `systemd-escape --path --suffix=mount` prints it. */
 function toMountUnitName(path: string): string {
   const escaped = path
     .slice(1)

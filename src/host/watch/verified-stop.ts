@@ -54,7 +54,7 @@ export class VerifiedStop {
       this.#timer = setTimeout(() => void this.#kill(), this.#timeUntilKill()).unref();
   }
 
-  /** At any end of the agent. */
+  /** Runs at any end of the agent. */
   endAgent(): void {
     clearTimeout(this.#timer);
   }

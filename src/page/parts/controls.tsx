@@ -54,7 +54,7 @@ interface SheetProps extends Parent {
   readonly title: string;
   /** Beside the title. */
   readonly tools?: ReactNode;
-  /** At the right end of the heading. */
+  /** A hint at the right end of the heading. */
   readonly hint?: ReactNode;
 }
 

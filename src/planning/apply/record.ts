@@ -13,7 +13,7 @@ export type ApplyRecord = ReadonlyMap<string, readonly string[]>;
 
 /** crmsh warns of a comment in any section but those of the defaults. */
 const SECTION = 'op_defaults';
-/** With the version of the format. */
+/** The begin of the record, with the version of its format. */
 const HEAD = 'set by crm apply, format 1: ';
 const CONTENT = list(pair(TEXT, list(TEXT)));
 

@@ -36,7 +36,7 @@ export function writeChange(
 }
 
 interface Expectation {
-  /** From the begin of the procedure. */
+  /** The census from the begin of the procedure. */
   readonly census: Census;
   readonly mayStop?: readonly string[] | undefined;
 }

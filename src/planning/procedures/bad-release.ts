@@ -59,7 +59,7 @@ function isStorage(status: ClusterStatus, part: ResourceStatus): boolean {
   });
 }
 
-/** With those that a constraint connects to them: an application also migrates the tables of its database. */
+/** The services with data, and those that a constraint connects to them: an application also migrates the tables of its database. */
 export function listServicesWithData(status: ClusterStatus): readonly Service[] {
   const holdsData = (top: ResourceStatus): boolean =>
     ((top.clone ?? top.bundle)?.promotedMax ?? 0) > 0 ||

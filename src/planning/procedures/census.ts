@@ -12,7 +12,7 @@ export type Census = TypeOf<typeof CENSUS>;
 interface Counts {
   readonly healthy: number;
   readonly promoted: number;
-  /** With a positive promotion score. */
+  /** The number of copies with a positive promotion score. */
   readonly ready: number;
 }
 

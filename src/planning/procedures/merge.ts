@@ -65,7 +65,7 @@ function revertAttributes(versions: WholeVersions, place: string, conflicts: str
   return values;
 }
 
-/** By a key that stays the same when a value changes. */
+/** The children by a key that stays the same when a value changes. */
 function indexChildren({ children }: XmlElement): ReadonlyMap<string, XmlElement> {
   const index = new Map<string, XmlElement>();
   for (const part of children) {

@@ -18,7 +18,7 @@ import { identifyNotServing } from './serving.ts';
 
 export interface Outlook {
   readonly transitions: readonly Schedule[];
-  /** After all transitions. */
+  /** The services after all transitions. */
   readonly services: readonly Service[];
   readonly status: ClusterStatus;
 }

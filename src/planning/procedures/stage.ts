@@ -17,7 +17,7 @@ export interface DrainRequest {
   readonly node: string;
   /** Resources that may lose their last copy. */
   readonly mayStop?: readonly string[] | undefined;
-  /** From Corosync's votes. Default: an estimate with one vote for each node. */
+  /** Whether the quorum stays, by Corosync's votes. Default: an estimate with one vote for each node. */
   readonly keepsQuorum?: boolean | undefined;
   /** In a roll: services go to these nodes if they can, and the constraints stay until its end. */
   readonly finishedNodes?: readonly string[] | undefined;
@@ -47,7 +47,7 @@ export interface Procedure {
   readonly stages: readonly Stage[];
   /** The number of stages that are written. */
   readonly position: number;
-  /** At the begin. */
+  /** The services at the begin. */
   readonly services: readonly Service[];
   readonly knownFailures: readonly string[];
   /** The node that the procedure has put into standby. */

@@ -39,7 +39,7 @@ export interface RecordedChange {
   readonly node: string;
   readonly subjects: readonly string[];
   readonly summaries: readonly string[];
-  /** Without passwords. Empty if the change was too large for the record. */
+  /** The differences without passwords. Empty if the change was too large for the record. */
   readonly differences: readonly Difference[];
   /** Otherwise the change has only notes of agents or of the cluster, or the constraints of a procedure. */
   readonly isByAdministrator: boolean;

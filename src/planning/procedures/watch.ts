@@ -38,7 +38,7 @@ export interface Run {
   readonly monitor: OperationRecord | undefined;
 }
 
-/** Without the parts of the cluster itself. */
+/** The running copies of the services, without the parts of the cluster itself. */
 export const listRuns = (status: ClusterStatus): readonly Run[] =>
   status.resources.flatMap(top =>
     listPrimitives(top)

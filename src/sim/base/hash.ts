@@ -17,7 +17,7 @@ export class Hash {
     this.#high = high ^ (low >>> 13);
   }
 
-  /** In hexadecimal. */
+  /** The hash in hexadecimal. */
   digest(): string {
     const hexadecimal = (word: number) => (word >>> 0).toString(16).padStart(8, '0');
     return hexadecimal(this.#high) + hexadecimal(this.#low);

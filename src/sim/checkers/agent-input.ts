@@ -13,7 +13,7 @@ const NOTIFICATION = /^(pre|post) (start|stop|promote|demote)$/;
  */
 export class AgentInputChecker extends Checker {
   readonly #world: World;
-  /** By service and node. */
+  /** The settings by service and node. */
   readonly #settings = new Map<string, string | undefined>();
   /** Until the stop, which gets the parameters of that start and not those of a probe. */
   readonly #interruptedStarts: InterruptedStarts;

@@ -95,7 +95,7 @@ interface FailCount {
 export class ExactFailCountChecker extends Checker {
   readonly #world: World;
   readonly #countedResources: ReadonlySet<string>;
-  /** By node and name of the attribute. */
+  /** The fail counts by node and name of the attribute. */
   readonly #counts = new Map<string, FailCount>();
   #lastCleanup = Number.NEGATIVE_INFINITY;
 

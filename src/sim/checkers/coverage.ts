@@ -36,7 +36,7 @@ export function needsTicket(status: ClusterStatus, service: string): boolean {
   return false;
 }
 
-/** With `self-heal=true` in `rsc_defaults`. */
+/** Whether `self-heal=true` in `rsc_defaults` lets the cluster try the service again. */
 export function isCovered(status: ClusterStatus, service: string): boolean {
   const primitive = findPrimitive(status, service);
   if (listWithParents(primitive).some(hasOwnSetting)) return true;

@@ -4,7 +4,7 @@ import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-st
 import { attribute } from '../../core/xml/element.ts';
 
 export interface Failure {
-  /** Without an instance number. */
+  /** The id of the resource, without an instance number. */
   readonly resource: string;
   readonly node: string;
 }

@@ -25,7 +25,7 @@ function findLeader(id: string): string {
 }
 
 export class Families {
-  /** By id of a resource or primitive. */
+  /** The families by id of a resource or primitive. */
   readonly #families = new Map<string, Family>();
 
   constructor({ resources, constraints, nodes: members, remotes }: Settings) {

@@ -29,7 +29,7 @@ import { isFailedResult } from './operations.ts';
 /** How long a fault can hold messages back. */
 const MAX_FAULT_MS = 60_000;
 
-/** In virtual time. */
+/** An outage, in virtual time. */
 interface Outage {
   readonly begin: number;
   end?: number;
@@ -41,7 +41,7 @@ interface ReportedResult {
   readonly result: ExecutorResult;
 }
 
-/** In virtual time. */
+/** The begin of an operation, in virtual time. */
 function findBegin({ time, result }: ReportedResult): number {
   return time - (result.endedAt - result.startedAt);
 }

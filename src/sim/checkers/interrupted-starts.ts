@@ -5,7 +5,7 @@ import type { World } from '../world/world.ts';
 /** Starts whose executor has ended while the host continued. Each can take effect until a stop succeeds or the host ends. */
 export class InterruptedStarts {
   readonly #world: World;
-  /** With the time of the interruption. */
+  /** The interrupted starts, each with the time of its interruption. */
   readonly #starts = new Map<string, number>();
 
   constructor(world: World) {

@@ -72,7 +72,7 @@ export class Outages extends Checker {
   /** Called after each sample, with the time since the previous one. */
   readonly observers = new Set<(elapsedMs: number) => void>();
   readonly #world: World;
-  /** By index of the node. */
+  /** The periods of the outages, by index of the node. */
   readonly #periods: readonly Map<Outage, Period>[];
   /** When two nodes were last on different sides of a partition, by their indexes. */
   readonly #separations: readonly number[][];

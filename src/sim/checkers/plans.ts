@@ -8,7 +8,7 @@ import type { World } from '../world/world.ts';
 
 /** A transition, with the facts that its DC had. */
 export interface Plan {
-  /** By the clock of the world. */
+  /** The time, by the clock of the world. */
   readonly computedAt: number;
   readonly cib: XmlElement;
   readonly membership: EventOf<'membership'>;

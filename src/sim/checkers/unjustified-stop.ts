@@ -23,7 +23,7 @@ import type { Plans } from './plans.ts';
 
 /** A cause ends when the cluster has been idle for this time. Until then, the cluster may have been unable to act on it. */
 const IDLE_MS = 10_000;
-/** Until the probes of the next attempt of `self-heal`. */
+/** The longest time until the probes of the next attempt of `self-heal`. */
 const LONGEST_PAUSE_MS = 300_000;
 
 /** The largest difference of two clocks after the fault `step-clock`. */

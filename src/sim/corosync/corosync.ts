@@ -43,7 +43,7 @@ export class Corosync {
   readonly #processes = new Set<ProcessKey>();
   #client: Client | undefined;
   #hasClientJoined = false;
-  /** After the last synchronization. */
+  /** The ring after the last synchronization. */
   #ring: { readonly ring: number; readonly members: readonly Node[] } = { ring: 0, members: [] };
 
   constructor(node: Node) {

@@ -20,7 +20,7 @@ export interface Partition {
 
 /** Decides like Corosync's `votequorum`. */
 export class Quorum {
-  /** By index of the node. Undefined for a node that was removed. */
+  /** The nodes by index of the node. Undefined for a node that was removed. */
   readonly #nodes: (ConfiguredNode | undefined)[] = [];
   #configuredNodes: readonly ConfiguredNode[] = [];
   readonly #votes: readonly number[];

@@ -30,7 +30,7 @@ export class RemoteScenario extends Checker {
   readonly #random: Random;
   #busyAt = 0;
   #hasInjected = false;
-  /** By service and node. */
+  /** The last runs by service and node. */
   readonly #lastRuns = new Map<string, number>();
 
   constructor(world: World, settings: RemoteSettings, clients: Clients) {

@@ -22,13 +22,13 @@ export interface BadAttempt {
   /** Absent: the stop works. */
   readonly stop?: Symptom | undefined;
   readonly need: Need;
-  /** From the beginning of the attempt's start until the need. */
+  /** The time from the beginning of the attempt's start until the need. */
   readonly delayMs: number;
 }
 
 export interface Measurement {
   readonly downtimes: Downtimes;
-  /** From the beginning of the measurement. */
+  /** The time of the need, from the beginning of the measurement. */
   readonly needAfterMs: number;
   /** The index of the node that had the service of the need then. */
   readonly needNode: number | undefined;

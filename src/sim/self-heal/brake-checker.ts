@@ -34,7 +34,7 @@ interface FatalFailure {
 export class BrakeChecker extends Checker {
   readonly #world: World;
   #failures: readonly FatalFailure[] = [];
-  /** By `SERVICE NODE BOOT`. */
+  /** The number of probes by `SERVICE NODE BOOT`. */
   readonly #probeCounts = new Map<string, number>();
   readonly #hasMissedFirstProbes: boolean;
 

@@ -36,7 +36,7 @@ const listCopies = ({ truth }: World) =>
 const listDevices = ({ initialCib }: World): readonly string[] =>
   [...walk(initialCib)].flatMap(xml => (attribute(xml, 'class') === 'stonith' ? (idOf(xml) ?? []) : []));
 
-/** By kind. */
+/** The passing faults, in one list for each kind. */
 function listPassingFaults(stage: Stage, random: Random): readonly (readonly Accident[])[] {
   const { world } = stage;
   const durationMs = random.pick(DURATIONS_MS);

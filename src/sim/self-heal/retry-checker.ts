@@ -29,7 +29,7 @@ const isProbe = ({ action, parameters }: AgentRun): boolean =>
 export class RetryChecker extends Checker {
   readonly #world: World;
   readonly #rests: Rests;
-  /** By `SERVICE NODE`. */
+  /** The time of the probe by `SERVICE NODE`. */
   readonly #probedAt = new Map<string, number>();
 
   constructor(world: World, rests: Rests) {

@@ -28,7 +28,7 @@ export type MemberName = (typeof MEMBERS)[number];
 export interface Layout {
   /** The seed of the delays, for a scenario that needs one outcome of a race. */
   readonly seed?: number;
-  /** In the syntax of `crm configure`. */
+  /** The configuration in the syntax of `crm configure`. */
   readonly configuration: string;
   /** The node without Corosync, if there is one: a remote node, a guest, or the first of a bundle's two nodes. */
   readonly remote?: 'r1' | 'guest' | 'cell-0';

@@ -10,7 +10,7 @@ import type { Judge } from './judge.ts';
 export interface Scene {
   readonly cluster: SweptCluster;
   readonly judge: Judge;
-  /** Only with `self-heal`. */
+  /** This judge exists only with `self-heal`. */
   readonly healing: HealingJudge | undefined;
 }
 

@@ -23,7 +23,7 @@ export class GroundTruth {
   readonly #beforePowerLoss = new Map<NodeName, Set<string>>();
   readonly #powerLosses = new Map<NodeName, number>();
 
-  /** By `SERVICE NODE`. */
+  /** The starts by `SERVICE NODE`. */
   readonly #starts = new Map<string, number>();
 
   /** Identifies the process of the service on the node. */

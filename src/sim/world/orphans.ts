@@ -14,7 +14,7 @@ const MIGRATION_MS = 10_000;
  */
 export class Orphans {
   readonly #node: Host;
-  /** By service. */
+  /** The starts by service. */
   readonly #starts = new Map<string, ScheduledEvent>();
   readonly #migrations = new Map<string, { readonly boots: number; readonly applyEffect: () => void }>();
   #agents: ScheduledEvent[] = [];

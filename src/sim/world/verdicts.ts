@@ -195,7 +195,7 @@ export function addVerdicts(total: VerdictCounts, counts: VerdictCounts): void {
 const countEvents = (verdicts: Readonly<Record<string, number>>): number =>
   Object.values(verdicts).reduce((sum, count) => sum + count, 0);
 
-/** From 0 to 1. */
+/** The share of the judged events, from 0 to 1. */
 export const computeJudgedShare = (verdicts: Readonly<Record<string, number>>): number =>
   (verdicts.judged ?? 0) / countEvents(verdicts);
 

@@ -3,7 +3,7 @@ import { NODE_PROCESS_VARIABLE } from '../../core/model/node-paths.ts';
 import { listProcessIds, readProcessFile } from '../process-table.ts';
 import type { Platform } from './contract.ts';
 
-/** With glibc or musl. */
+/** Linux with glibc or musl. */
 export const linux: Platform = {
   isLinux: true,
   socketPathBytes: 108,

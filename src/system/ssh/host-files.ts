@@ -14,7 +14,7 @@ export interface FileContent {
   readonly content: string | Uint8Array;
   /** Without it, the file keeps its permissions. */
   readonly mode?: string;
-  /** By name. The writer stands in for one that the host lacks. */
+  /** The owner by name. The writer stands in for one that the host lacks. */
   readonly owner?: { readonly user: string; readonly group: string };
   /** The owners and modes for the missing folders above the file, outermost first. */
   readonly folders?: readonly FileEntry[];

@@ -37,7 +37,7 @@ export class UnitProperties {
     this.#values = new Map(values);
   }
 
-  /** Also for a number. */
+  /** Returns a property as text, also a number. */
   getText(name: string): string {
     return String(this.#values.get(name) ?? '');
   }
@@ -62,7 +62,7 @@ export class UnitProperties {
     });
   }
 
-  /** With the assertions. */
+  /** The conditions and the assertions of the unit. */
   listConditions(): readonly UnitCondition[] {
     return ['Conditions', 'Asserts']
       .flatMap(name => this.list<readonly [string, boolean, boolean, string]>(name))

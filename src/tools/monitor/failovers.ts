@@ -23,7 +23,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Set for the `crm_mon` in the background. */
 const REHEARSAL_VARIABLE = 'PCMK_crm_mon_rehearsal';
-/** In the units of `estimateRehearsal`. */
+/** The limit, in the units of `estimateRehearsal`. */
 const MAX_WORK_AT_ONCE = 4000;
 const PAUSE_MS = 60_000;
 /** Rules can depend on the time. A rehearsal that has not ended by then has died. */

@@ -127,7 +127,7 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
   ];
 }
 
-/** Only the services that the list of resources shows as started or starting. */
+/** The section has only the services that the list of resources shows as started or starting. */
 function troubleOutline({ status, view }: StatusOptions): readonly Outline[] {
   const lines = listHiddenTroubles(status).flatMap(({ id, text }) =>
     isRequested(status, id, view) ? text : [],

@@ -21,7 +21,7 @@ export interface Route<
   Reply extends z.ZodType | string = z.ZodType | string,
 > {
   readonly method: 'get' | 'post' | 'put' | 'patch' | 'delete';
-  /** With parameters as `:name`. */
+  /** The path, with parameters as `:name`. */
   readonly path: string;
   readonly summary: string;
   /** `anybody`: no login. `idle`: also a session that can only read. `active`: no such session. Default: `idle` for GET, otherwise `active`. */
@@ -73,7 +73,7 @@ async function admit(context: Context, services: Services, { access, method }: R
   throw new ApiError(401, 'idle', `After 30 minutes without input, ${subject} needs a new login`);
 }
 
-/** Also the limit of a compressed configuration after its decompression. */
+/** The limit of a request's body, and of a compressed configuration after its decompression. */
 export const MAX_BODY_BYTES = 16 * 1024 * 1024;
 
 async function readBody({ req: request }: Context, schema: z.ZodType): Promise<unknown> {

@@ -24,7 +24,7 @@ export const PLAIN_STYLE: TextStyle = {
   score: keepUnchanged,
 };
 
-/** In the order of their numbers in the escape sequences of terminals. */
+/** The colors in the order of their numbers in the escape sequences of terminals. */
 export const COLORS = ['black', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', 'white'];
 
 function createColorStyle(scheme: string): TextStyle {

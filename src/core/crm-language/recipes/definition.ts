@@ -91,7 +91,7 @@ export const optional = (type: types.ParameterType, label: string, help: string)
   isOptional: true,
 });
 
-/** As in "optional" or "default: 3". */
+/** A phrase such as "optional" or "default: 3". */
 export function describeNeed({ isOptional, default: value }: TemplateParameter): string {
   if (isOptional) return 'optional';
   return value === undefined ? 'required' : `default: ${value}`;

@@ -70,7 +70,7 @@ function hasWatchdog({ env }: Turn, cib: XmlElement, target: NodeName): boolean 
     : targets.some(name => isSameNodeName(name, target));
 }
 
-/** On the target: resets the host without waiting for the watchdog. */
+/** Resets the target's own host without waiting for the watchdog. */
 export function resetHost(turn: Turn, { id }: FenceRun): void {
   const origin = turn.state.operations.get(id)?.origin ?? 'the cluster';
   turn.effects.push({ kind: 'panic', reason: `${origin} requested the fencing of this node` });

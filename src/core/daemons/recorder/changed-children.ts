@@ -2,7 +2,10 @@ import { idOf, type XmlElement } from '../../xml/element.ts';
 
 export type ChangedChild = readonly [before: XmlElement | undefined, after: XmlElement | undefined];
 
-/** The children that differ between two versions of an element, paired by name and id. An unchanged child is the same object in both, and costs one comparison. */
+/**
+ * The children that differ between two versions of an element, paired by name and id.
+ * An unchanged child is the same object in both, and costs one comparison.
+ */
 export function listChangedChildren(
   before: XmlElement | undefined,
   after: XmlElement | undefined,

@@ -2,7 +2,8 @@
  * Events of the DC: the decisions of each transition that it starts. A transition that replaces an
  * aborted one repeats most decisions, and each recheck repeats the blocked ones: only the changes are events.
  *
- * A *subject* is a resource or a node of a decision. `decided` has the *open* decisions of each subject: those that the record has, and that still hold.
+ * A *subject* is a resource or a node of a decision.
+ * `decided` has the *open* decisions of each subject: those that the record has, and that still hold.
  */
 
 import { withEntry } from '../../base/map-edits.ts';

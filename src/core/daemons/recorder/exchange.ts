@@ -5,7 +5,8 @@
  * peer drops its own event when that one arrives, and sends it only if that takes too long: so the times are usually those
  * of one clock, and no event is lost with the DC. Until then, its events wait in the *outbox*.
  *
- * Peers that meet send a summary of their record. Each then puts the events that the sender may lack into its *backlog*, and sends them as *late* events.
+ * Peers that meet send a summary of their record.
+ * Each then puts the events that the sender may lack into its *backlog*, and sends them as *late* events.
  */
 
 import { memoize } from '../../base/memoize.ts';

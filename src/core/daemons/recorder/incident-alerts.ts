@@ -176,7 +176,10 @@ function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident):
   return { incident, troubles, losses: omitOnlineNodes(losses, cib), isSettled, isWell };
 }
 
-/** Resolves the open alerts of the record that this node has not `followed`: those of another partition, or from before a restart. Returns whether it must check again. */
+/**
+ * Resolves the open alerts of the record that this node has not `followed`:
+ * those of another partition, or from before a restart. Returns whether it must check again.
+ */
 function resolveOtherAlerts(
   turn: Turn,
   cib: XmlElement,

@@ -88,7 +88,10 @@ function observeQuorum(turn: Turn, membership: EventOf<'membership'>): void {
   observeFact(turn, key, { kind: 'quorum', hasQuorum: membership.quorate, members, missing });
 }
 
-/** When the node was last seen, by the clock of the host. Without a note, that was one detection time ago: otherwise the membership would have changed. */
+/**
+ * When the node was last seen, by the clock of the host.
+ * Without a note, that was one detection time ago: otherwise the membership would have changed.
+ */
 function findLastSeen({ state, env }: Turn, node: string): Instant {
   const time = hostNow(env);
   const lastSeen = state.lastSeen.get(node) ?? env.now - (state.membership?.detectionTime ?? 0);
@@ -166,7 +169,10 @@ export function noteFencingRequest(turn: Turn, target: string): void {
 /** After so many failed fencings without another event, the same failure is recorded once in the interval. */
 const REPEATED_FAILURES = { count: 10, intervalMs: 3_600_000 };
 
-/** Whether the last events are all failed fencings, and a recent one equals this one. The DC never stops trying, and its attempts must not push other events out of the record. */
+/**
+ * Whether the last events are all failed fencings, and a recent one equals this one.
+ * The DC never stops trying, and its attempts must not push other events out of the record.
+ */
 function isRepeatedFailure(
   turn: Turn,
   { target, client }: FencingEnded,
@@ -351,7 +357,8 @@ function observeAttributes(
     const value = after.get(fullName);
     if (value === before.get(fullName)) continue;
 
-    // Each operation has its own fail count, and a decision names the one that it is based on. So only the deletion of a resource's last one is an event.
+    // Each operation has its own fail count, and a decision names the one that it is based on.
+    // So only the deletion of a resource's last one is an event.
     const isFailCount = fullName.startsWith('fail-count-');
     const name = isFailCount ? fullName.replace(/#.*/, '') : fullName;
     if (isFailCount && [...after.keys()].some(other => other.split('#')[0] === name)) continue;

@@ -44,7 +44,8 @@ export function answerRequest(turn: Turn, identity: ClientIdentity, body: Events
     ({ order, kind }) => order >= from && (seesOutputs || kind !== 'output'),
   );
 
-  // The reply lacks the events of the outbox. The DC adds these two kinds after its work, and a client that reports a downtime need not wait for them.
+  // The reply lacks the events of the outbox.
+  // The DC adds these two kinds after its work, and a client that reports a downtime need not wait for them.
   const isComplete = (outbox?.events ?? []).every(({ kind }) => kind === 'input' || kind === 'settled');
   return { ok: true, output: withAttribute(encodeEvents(events), 'complete', String(isComplete)) };
 }

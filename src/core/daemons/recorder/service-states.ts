@@ -76,7 +76,10 @@ function listTroubled({ cib, foundDown }: Turn['state'], events: readonly Cluste
     .sort();
 }
 
-/** Whether a clone has served again since the begin of its outage. Its alert has reported the whole clone as down, so the attempts for further instances must not keep that open. */
+/**
+ * Whether a clone has served again since the begin of its outage.
+ * Its alert has reported the whole clone as down, so the attempts for further instances must not keep that open.
+ */
 const hasCloneReturned = (cib: XmlElement, { id, since }: Retry, events: readonly ClusterEvent[]): boolean =>
   listAllAbsences(events).some(
     ({ resource, to = 0 }) => to >= since && findService(cib, resource) === id && isCloned(cib, resource),
@@ -101,7 +104,10 @@ export function describeTroubles(state: Turn['state'], events: readonly ClusterE
 
 const listDown = (cib: XmlElement): readonly string[] => [...readServiceNotes(cib).down.keys()];
 
-/** Whether the last event `settled` is outdated. The notes can arrive after the end of their transition, and no other event marks the end of a probation. */
+/**
+ * Whether the last event `settled` is outdated.
+ * The notes can arrive after the end of their transition, and no other event marks the end of a probation.
+ */
 export const haveTroublesChanged = ({
   before,
   after,

@@ -1,5 +1,6 @@
 /**
- * The DC records the begin and the end of each *weakness*, a problem that alerts. An *assessment* lists the weaknesses that are present, and the open ones
+ * The DC records the begin and the end of each *weakness*, a problem that alerts.
+ * An *assessment* lists the weaknesses that are present, and the open ones
  * that are absent; any other is unknown, and stays as it is. The health judges them in the scheduler's thread; the recorder only
  * keeps the time. It compares with the record, so a new DC continues without a message.
  */

@@ -185,7 +185,7 @@ export interface Facts {
   'not-promotable': OfResource & { readonly lacks: 'promotable' | 'promoted-max' | 'clone' };
   'failure-policy': OfResource;
   unmanaged: OfResource;
-  /** Without a resource: of the whole cluster. */
+  /** A maintenance without a resource is that of the whole cluster. */
   maintenance: { readonly resource?: string | undefined };
   blocked: OfResource & {
     readonly node?: string | undefined;

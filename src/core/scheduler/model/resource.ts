@@ -64,7 +64,7 @@ export interface Resource {
   readonly withThisColocations: Colocation[];
   readonly locations: Location[];
   readonly tickets: Ticket[];
-  /** In the order of creation. */
+  /** The actions in the order of creation. */
   readonly actions: Action[];
   /** Actions without interval, by task. The keys are the task in lower case and in its original spelling. */
   readonly actionsByTask: Map<string, TaskActions>;

@@ -4,7 +4,7 @@ import { pathsOf } from '../../../core/model/node-paths.ts';
 import { callScript, readScript } from './script-files.ts';
 
 interface FileEntry extends Readonly<Record<'path' | 'mode' | 'user' | 'group', string>> {
-  /** In base64. Absent for a folder. */
+  /** The content in base64. Absent for a folder. */
   readonly content?: string | undefined;
 }
 

@@ -23,7 +23,7 @@ export const SBD_SCRIPTS = {
   'read-driver': ({ number }: { number: number }) => ({
     script: `cat /sys/class/watchdog/watchdog${number}/identity`,
   }),
-  /** Also after each boot. */
+  /** Loads the driver now, and after each boot. */
   'load-driver': ({ name }: { name: string }) =>
     allowLongRun(`modprobe ${name} && mkdir -p /etc/modules-load.d && echo ${name} >${DRIVER_FILE}`),
   'load-saved-driver': () => allowLongRun(`[ ! -e ${DRIVER_FILE} ] || modprobe -a $(cat ${DRIVER_FILE})`),

@@ -107,11 +107,11 @@ function getFencingDuration({ disks, timeouts, crashdumpTimeout }: SbdSetup): nu
   return timeouts.watchdog + margin + crashdumpTimeout;
 }
 
-/** At least as long as the delay that `sbd` chooses. */
+/** The start delay. It is at least as long as the delay that `sbd` chooses. */
 export const getDelaySeconds = (setup: SbdSetup): number =>
   setup.startDelay === 'yes' ? getFencingDuration(setup) : setup.startDelay;
 
-/** From the failure of a node to the end of its fencing. A node with this delay returns only afterwards. */
+/** The time from the failure of a node to the end of its fencing. A node with this delay returns only afterwards. */
 export function getFullDelay(cluster: SbdCluster, setup: SbdSetup): number {
   const devices = cluster.primitives.filter(primitive => attribute(primitive, 'type') === 'fence_sbd');
   const delays = devices

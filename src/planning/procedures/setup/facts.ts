@@ -68,7 +68,7 @@ export const listServices = ({ status }: Facts, hosts?: readonly ClusterHost[]):
 export const listUnmanaged = (facts: Facts, hosts: readonly ClusterHost[]): readonly ResourceStatus[] =>
   listServices(facts, hosts).filter(({ flags }) => !flags.managed || flags.blocked);
 
-/** Without the numbers of instances. */
+/** The ids without the numbers of instances. */
 export const listIds = (resources: readonly ResourceStatus[]): readonly string[] => [
   ...new Set(resources.map(({ id }) => id.replace(/:\d+$/, ''))),
 ];

@@ -24,7 +24,7 @@ import { type Next, performOnce, pursue, refuseIf, type Situation, waitOrStop } 
 import { findLossByChange } from './votes.ts';
 
 export interface Change {
-  /** As they were when the change was computed. */
+  /** The hosts as they were when the change was computed. */
   readonly hosts: readonly HostState[];
   readonly document: Section;
   /** A running Corosync cannot load it. */

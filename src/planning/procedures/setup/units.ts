@@ -73,7 +73,7 @@ export const awaitVotes = (now: Situation, places: readonly ClusterHost[]): Next
 export const describeUnvoted = (hosts: readonly HostState[]): string =>
   `the quorum device does not vote for ${listNames(hosts)}; see "journalctl -u corosync-qdevice" there`;
 
-/** After a failure: starts those of the nodes again that ran at the begin. */
+/** After a failure, starts the nodes again that ran at the begin. */
 export function restoreNodes(now: Situation, first: Facts, places: readonly ClusterHost[]): Next {
   const hosts = selectStates(
     now,

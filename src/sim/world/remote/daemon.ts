@@ -33,7 +33,7 @@ export abstract class RemoteDaemon {
   /** The newest last, each with its place among all connections. */
   protected readonly clients = new Map<Client, number>();
   protected readonly tools: AgentTools;
-  /** By resource. The first call runs. */
+  /** The calls by resource. The first call runs. */
   readonly #queues = new Map<string, Call[]>();
   #lastClient = 0;
   /** The newest connection that has given an order. */
@@ -52,7 +52,7 @@ export abstract class RemoteDaemon {
   abstract terminate(): void;
   protected abstract report(call: EndedCall): void;
 
-  /** Before the agent of a call starts. */
+  /** Runs before the agent of a call starts. */
   protected recordStart(_call: number): void {}
 
   protected get clock(): Instant {

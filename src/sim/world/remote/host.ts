@@ -20,7 +20,7 @@ export class RemoteHost {
   readonly address: string;
   readonly launcher: string | undefined;
   readonly orphans = new Orphans(this);
-  /** Until these virtual times. */
+  /** Each of these faults lasts until its virtual time. */
   frozenUntil = 0;
   wrongKeyUntil = 0;
   /** No status of the cluster has the events of this host before this time; see `status-age.ts`. */

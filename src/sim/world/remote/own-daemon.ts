@@ -19,7 +19,7 @@ import type { RemoteHost } from './host.ts';
 export class OwnDaemon extends RemoteDaemon {
   #state = remoted.initial;
   readonly #incarnation = String(this.host.world.now);
-  /** By call. */
+  /** The actions by call. */
   readonly #actions = new Map<number, ExecutorAction>();
   readonly #toolSocket: Pick<Client, 'receive'> = {
     receive: sent => {

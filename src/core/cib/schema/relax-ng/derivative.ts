@@ -36,7 +36,7 @@ function mapFollowing(pattern: Pattern, map: (following: Pattern) => Pattern): P
   return NOT_ALLOWED;
 }
 
-/** After `<NAME`. */
+/** The pattern that remains after `<NAME`. */
 export const openElement = (pattern: Pattern, name: string): Pattern =>
   cache(pattern, `<${name}`, () => computeOpenElement(pattern, name));
 
@@ -75,7 +75,7 @@ function computeOpenElement(pattern: Pattern, name: string): Pattern {
   }
 }
 
-/** After an attribute. */
+/** The pattern that remains after an attribute. */
 export function takeAttribute(pattern: Pattern, name: string, value: string): Pattern {
   if (pattern.kind === 'after') return after(takeAttribute(pattern.left, name, value), pattern.right);
   // The derivative depends only on which of the possible contents match the value.
@@ -192,7 +192,7 @@ export function takeText(pattern: Pattern, text: string): Pattern {
 const matchesText = (pattern: Pattern, text: string): boolean =>
   (pattern.nullable && text.trim() === '') || takeText(pattern, text).nullable;
 
-/** After an end tag. */
+/** The pattern that remains after an end tag. */
 export const endElement = (pattern: Pattern): Pattern => {
   if (pattern.kind === 'choice') return choice(endElement(pattern.left), endElement(pattern.right));
   return pattern.kind === 'after' && pattern.left.nullable ? pattern.right : NOT_ALLOWED;
