@@ -113,6 +113,7 @@ export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry)
       (isFatal && node.online && !node.standby && node.kind !== 'guest'),
   );
 
+  // `family` and `cluster` are the last resorts: some services start only on several nodes at once, or together with a relative.
   return [
     ...(retry?.isRequested ? [{ kind: 'service' } as const] : []),
     ...barredNodes.map(({ name }): Scope => ({ kind: 'node', node: name })),

@@ -106,6 +106,7 @@ export function followServices(plan: Schedule): {
   const down = followDowntimes(status, unintended, situation);
   const probations = keepProbations(plan, situation, off);
 
+  // Two things end by time alone: an instability, and the wait of an idle service for the next primary.
   const probationEnds = probations.flatMap(({ isUnstable, until }) => (isUnstable ? until : []));
   const electionEnds = [...changing].flatMap(([id, since]) =>
     situation.busy.has(id) ? [] : since + ELECTION_MS,

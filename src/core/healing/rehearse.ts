@@ -93,11 +93,13 @@ function assumePromotionScores(
     // In a bundle, the score can be an attribute of the container's node, too.
     const containerNodes = top.bundle?.replicas.flatMap(({ node }) => node?.name ?? []) ?? [];
     for (const [id, instances] of instancesById) {
+      // The containers and addresses of a bundle have no score.
       if (!instances.some(instance => getTopResource(instance).flags.promotable)) continue;
 
       const name = `${PROMOTION_SCORE_PREFIX}${id}`;
       const score = guessScore(instances, name);
       for (const node of [...clearedNodes, ...containerNodes]) {
+        // A real score stays. And an agent that sets none must not get one on paper.
         const hasScore = status.nodeByName.get(node)?.attributes.has(name);
         if (score > 0 && !hasScore) draft.setTransientAttribute(node, name, String(score));
       }

@@ -125,7 +125,7 @@ function handleEvent(turn: Turn, event: Event): void {
       handleRequest(turn, event);
       return;
     case 'attribute-write':
-      // The table changes only when this message comes back, as do those of the next cases (invariant 1).
+      // Like each local cause, this only sends a message. The table changes when that comes back (invariant 1).
       multicast(turn, createMessage(event.body, turn));
       return;
     case 'check-value':

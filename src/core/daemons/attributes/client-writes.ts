@@ -62,6 +62,7 @@ function listUpdates({ state }: Turn, { before, after }: ClientStatusWrite): rea
         return setName === 'utilization' ? { ...update, utilization: true } : update;
       });
 
+    // A client that deletes all attributes of a node must not end its shutdown, or delete another attribute of the daemons.
     const deletesAll = next.size === 0;
     const deletions = [...previous.keys()]
       .filter(name => !next.has(name) && !(deletesAll && isOfDaemon(name)))

@@ -120,6 +120,8 @@ export function createMessage(
   if (body.operation === 'refresh' || body.operation === 'query') return { kind: 'refresh' };
 
   const { operation, name, pattern, dampening, set, node = env.node.name } = body;
+
+  // An amount with a sign, such as `value+=-2`, is added here: peers of earlier releases would take that text for the new value.
   const presentValue =
     name === undefined || node === 'all' ? undefined : state.table.get(name)?.values.get(node);
   const value = evaluateSignedAmount(body.value, presentValue) ?? body.value;

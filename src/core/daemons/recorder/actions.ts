@@ -73,6 +73,7 @@ export function reportNearMiss(turn: Turn, nearMiss: NearMiss): void {
 /** Records how long a notification has taken, for the times in plans. The CIB has no record of it. */
 function reportNotification(turn: Turn, result: ExecutorResult): void {
   const { action, status: executionStatus, exitStatus, startedAt, endedAt } = result;
+  // A notification that has timed out or has not run says nothing about its usual time.
   if (executionStatus !== EXECUTION.done) return;
 
   const { resource, operation, parameters } = action;

@@ -191,6 +191,8 @@ function resolveOtherAlerts(
   let isWaiting = false;
   for (const [id, { state, time }] of indexLastAlerts(turn)) {
     if (state === 'resolved' || followed.has(id)) continue;
+
+    // The record may lack the events of the incident, and nothing then shows that it is over.
     const incident = incidents.find(({ events }) => events.some(event => event.id === id));
     if (incident === undefined) continue;
 

@@ -96,6 +96,7 @@ function noteChange(turn: Turn, before: State): WeaknessWatch {
 /** Records the begins and the ends that an assessment makes due, and notes when the next one is needed. */
 export function recordAssessment(turn: Turn, assessment: Assessment): void {
   const { weaknesses: watch } = turn.state;
+  // This node has ceased to be the DC since its request.
   if (watch?.request === undefined) return;
 
   const { now } = turn.env;
