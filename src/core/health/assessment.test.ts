@@ -207,6 +207,8 @@ node 2: n2 attributes master-db=100 db-state=standby db-wal-archive="${archive}"
 
   assert.equal(answer(withArchive('', 'pending: 0001'), hole), 'present');
   assert.equal(answer(withArchive(failing, 'pending: 0001'), hole), 'unknown');
+  assert.equal(answer(withArchive('', 'lost: 0001'), hole), 'unknown');
+  assert.equal(answer(withArchive('', 'forked: timeline 7'), hole), 'unknown');
   assert.deepEqual(listIds(withArchive(failing, 'lost: 0001')), [
     'database-copy archiver base',
     'database-copy archive-loss base',

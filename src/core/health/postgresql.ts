@@ -236,11 +236,18 @@ export const findDatabaseProblems = (status: ClusterStatus): readonly Finding[] 
     );
   });
 
+const listDatabasesWith = (status: ClusterStatus, causes: readonly string[]): readonly string[] =>
+  findDatabaseProblems(status).flatMap(({ cause = '', resources = [] }) =>
+    causes.includes(cause) ? resources : [],
+  );
+
 /** The databases whose primary runs, but confirms no write. */
 export const listStalledDatabases = (status: ClusterStatus): readonly string[] =>
-  findDatabaseProblems(status).flatMap(({ cause, resources = [] }) =>
-    cause === WAITING_COMMITS ? resources : [],
-  );
+  listDatabasesWith(status, [WAITING_COMMITS]);
+
+/** A copy reports only the worst fault of the archive, so a hole can last behind these. */
+export const listDamagedArchives = (status: ClusterStatus): readonly string[] =>
+  listDatabasesWith(status, ['archive-fork', 'archive-loss']);
 
 /** The logical slots that a move of these services leaves behind, for its plan. */
 export const describeSlotsLeftBehind = (status: ClusterStatus, moved: readonly string[]): readonly string[] =>

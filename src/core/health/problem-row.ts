@@ -22,7 +22,9 @@ export interface AlertRule {
   /** The problem must last so long. */
   readonly afterSeconds: number;
   /** Other values for the findings with one of these causes. */
-  readonly byCause?: Readonly<Record<string, Pick<AlertRule, 'afterSeconds' | 'isIntermittent'> | NoReport>>;
+  readonly byCause?: Readonly<
+    Record<string, Pick<AlertRule, 'afterSeconds' | 'isIntermittent' | 'listUnknown'> | NoReport>
+  >;
   /** The text of the reference on the findings that alert, if `byCause` or the finder's `noAlert` silences others. */
   readonly only?: string;
   /**

@@ -1,3 +1,4 @@
+import type { ClusterStatus } from '../status/cluster-status.ts';
 import { findClosedGates } from './closed-gates.ts';
 import { findDownLinks, listNodesWithLateLinks } from './down-links.ts';
 import { findFailedAlerts } from './failed-alerts.ts';
@@ -5,7 +6,7 @@ import { findFailedUnfencings } from './fencing-attempts.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findCheckProblems, listUncheckedNodes, listUncheckedSubjects } from './node-checks.ts';
 import { findExpiringCertificates } from './node-problems.ts';
-import { findDatabaseProblems } from './postgresql.ts';
+import { findDatabaseProblems, listDamagedArchives } from './postgresql.ts';
 import { findLostCarriers, findLostGateways, findLostRedundancy } from './redundancy.ts';
 import { findRollFailures } from './roll-failures.ts';
 import { findStalledActions } from './stalled-actions.ts';
@@ -23,6 +24,13 @@ import {
 } from './weaknesses.ts';
 
 const ARCHIVE_DELAY = { afterSeconds: 90, isIntermittent: true };
+const HOLE_RULE = {
+  ...ARCHIVE_DELAY,
+  listUnknown: (status: ClusterStatus) => [
+    ...listUnmonitoredSubjects(status),
+    ...listDamagedArchives(status),
+  ],
+};
 
 export const WEAKNESS_KINDS = {
   'lost-carrier': {
@@ -103,7 +111,7 @@ export const WEAKNESS_KINDS = {
     alerts: {
       afterSeconds: 30,
       // PostgreSQL repeats a failed archive_command after a minute. A new primary needs a moment to fail, too.
-      byCause: { archiver: ARCHIVE_DELAY, 'archive-hole': ARCHIVE_DELAY, 'archive-loss': ARCHIVE_DELAY },
+      byCause: { archiver: ARCHIVE_DELAY, 'archive-hole': HOLE_RULE, 'archive-loss': HOLE_RULE },
       only: 'waiting commits, a conflict, an agent that cannot do its work, and a slot that holds WAL back; after 90 s for a WAL archive that fails or has a hole',
       listUnknown: listUnmonitoredSubjects,
     },

@@ -4,7 +4,7 @@ import type { RunContext } from '../../client/procedure-runner.ts';
 import { type Failure, failWith, failWithAny, isExpectedFailure } from '../../core/base/failure.ts';
 import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { nodeName, resourceId, stripInstanceNumber } from '../../core/model/names.ts';
-import { nameAttributes, parseState } from '../../core/postgresql/attributes.ts';
+import { isStreaming, nameAttributes, parseState } from '../../core/postgresql/attributes.ts';
 import { findRestoredNode } from '../../core/postgresql/restore-ban.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { withRunContext } from '../cib/client.ts';
@@ -76,7 +76,7 @@ async function listStragglers(
   if (isExpectedFailure(copies)) return copies;
   return copies.flatMap(copy => {
     const state = states.get(copy.name) ?? '';
-    const streams = isCurrent(copy) ? copy.isStreaming : copy.hasData && /standby(?!: not)/.test(state);
+    const streams = isCurrent(copy) ? copy.isStreaming : copy.hasData && isStreaming(state);
     if (streams && parseState(state).condition.endsWith('standby')) return [];
     const refusal = copy.refusal && `${copy.name} cannot connect to ${primary.name}: ${copy.refusal}`;
     return { name: copy.name, refusal, progress: readProgress(copy, state, primary) };
