@@ -91,6 +91,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/postgresql-backups': { needs: [needPostgresql(17)], minutes: 15 },
   'lab/postgresql-idle-cost': { needs: [PATRONI], runsAlone: true },
   'lab/postgresql-judge': { variables: 'SERVERS=3 RANDOM_FAULTS=20', minutes: 45 },
+  'lab/quiet-day': { minutes: 8 },
   'lab/recipes': { minutes: 12 },
   'lab/repository': { needs: [RPM, BUSYBOX], minutes: 12 },
   'lab/reset-connections': { needs: [needPackages('firewalld')] },
