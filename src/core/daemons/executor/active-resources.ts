@@ -18,14 +18,18 @@ import { isClusterService, isConnectionAction, type Turn } from './state.ts';
 /** Actions whose work can continue without their agent, and end with an active or promoted service. */
 const NEEDS_STOP_IF_INTERRUPTED = new Set(['start', 'promote', 'migrate_from', 'migrate_to']);
 
+const ACTIVE_STATUSES: ReadonlySet<number> = new Set([OCF.ok, OCF.runningPromoted]);
+
 export function recordActionStart(turn: Turn, action: ExecutorAction): void {
   if (!isClusterService(action)) return;
+
   if (NEEDS_STOP_IF_INTERRUPTED.has(action.operation)) {
     // A migration does not change the parameters of the resource.
-    const known =
+    const record =
       action.operation === 'migrate_to' ? turn.state.activeResources.get(action.resource) : undefined;
-    saveActiveResource(turn, { ...(known ?? action), unfinished: action.operation });
+    saveActiveResource(turn, { ...(record ?? action), unfinished: action.operation });
   } else if (action.operation === 'reload' || action.operation === 'reload-agent') {
+    // A later stop needs the new parameters.
     saveActiveResource(turn, action);
   }
 }
@@ -41,27 +45,31 @@ export function distrustProbe({ state }: Turn, action: ExecutorAction, outcome: 
   };
 }
 
+/** Updates the record of a resource after an action: the mark `unfinished` ends, or the record is deleted or created. */
 export function recordActionEnd(turn: Turn, action: ExecutorAction, { status, exitStatus }: Outcome): void {
   if (!isClusterService(action)) return;
-  const record = turn.state.activeResources.get(action.resource);
-  if (record?.unfinished !== undefined && action.operation !== 'stop') {
+  const { operation, resource } = action;
+  const record = turn.state.activeResources.get(resource);
+
+  // Invariant 2: only the marked operation itself, or a stop, removes the mark. A probe may look before the service appears.
+  if (record?.unfinished !== undefined && operation !== 'stop') {
     const { unfinished, ...finished } = record;
-    if (unfinished === action.operation) saveActiveResource(turn, finished);
+    if (unfinished === operation) saveActiveResource(turn, finished);
     return;
   }
+
+  // An agent that has not run to its end proves nothing about the service.
   if (status !== EXECUTION.done) return;
-  const { operation, resource } = action;
-  const isStopped = operation === 'stop' ? exitStatus === OCF.ok : exitStatus === OCF.notRunning;
-  if ((operation === 'stop' || operation === 'monitor') && isStopped) deleteActiveResource(turn, resource);
-  else if (
-    operation === 'monitor' &&
-    ACTIVE_STATUSES.has(exitStatus) &&
-    !turn.state.activeResources.has(resource)
-  ) {
-    saveActiveResource(turn, action);
-  }
+
+  const isStopped =
+    (operation === 'stop' && exitStatus === OCF.ok) ||
+    (operation === 'monitor' && exitStatus === OCF.notRunning);
+  if (isStopped) deleteActiveResource(turn, resource);
+
+  // A service that somebody has started by hand needs a record, too. An existing record has the parameters of the start, and stays.
+  const isFoundActive = operation === 'monitor' && ACTIVE_STATUSES.has(exitStatus);
+  if (isFoundActive && record === undefined) saveActiveResource(turn, action);
 }
-const ACTIVE_STATUSES: ReadonlySet<number> = new Set([OCF.ok, OCF.runningPromoted]);
 
 function deleteActiveResource(turn: Turn, resource: string): void {
   if (!turn.state.activeResources.has(resource)) return;

@@ -18,11 +18,14 @@ type AgentExit = Extract<ExecutorEvent, { readonly kind: 'exited' }>;
 
 export function submitAlert(turn: Turn, alert: AlertCall): void {
   const { waitingAlerts, droppedAlerts } = turn.state;
+
+  // Agents that hang must not use up the memory. Only the first dropped alert is logged now, and their number later.
   if (waitingAlerts.length >= MAX_WAITING) {
     turn.state = { ...turn.state, droppedAlerts: droppedAlerts + 1 };
     if (droppedAlerts === 0) logError(turn, `dropping alerts: ${MAX_WAITING} are waiting for slow agents`);
     return;
   }
+
   turn.state = {
     ...turn.state,
     waitingAlerts: [...waitingAlerts, alert],
@@ -35,6 +38,7 @@ export function startAlerts(turn: Turn): void {
   if (waitingAlerts.length === 0) return;
   const room = MAX_RUNNING - countRunningAlerts(turn);
   if (room <= 0) return;
+
   for (const alert of waitingAlerts.slice(0, room)) startAlert(turn, alert);
   turn.state = { ...turn.state, waitingAlerts: waitingAlerts.slice(room), droppedAlerts: 0 };
   if (droppedAlerts > 0) logError(turn, `dropped ${droppedAlerts} alerts`);
@@ -50,8 +54,10 @@ function startAlert(turn: Turn, alert: AlertCall): void {
   const { nextEffect: effect, lastAlert } = turn.state;
   const sequence = lastAlert + 1;
   turn.state = { ...turn.state, nextEffect: effect + 1, lastAlert: sequence };
+
   const deadline = addDuration(turn.env.now, alert.timeout);
   setRun(turn, { kind: 'alert', effect, alert, startedAt: turn.env.now, deadline });
+
   const { path, time, timestampFormat } = alert;
   const environment = { ...alert.environment, CRM_alert_node_sequence: String(sequence) };
   turn.effects.push({ kind: 'spawn-alert', effect, path, time, timestampFormat, environment });
@@ -76,12 +82,16 @@ interface AlertReport {
 export function reportAlert(turn: Turn, run: AlertRun, report: AlertReport): void {
   const { succeeded, outcome, errorOutput = '' } = report;
   deleteRun(turn, run.effect);
+
+  // The recipient can be a URL with a token.
   const { id, key, environment } = run.alert;
   const recipient = hideInText(environment.CRM_alert_recipient ?? '');
   const subject = recipient === '' ? `alert ${id}` : `alert ${id} to ${recipient}`;
-  const level = succeeded ? (errorOutput === '' ? 'debug' : 'info') : 'warning';
+  const levelOfSuccess = errorOutput === '' ? 'debug' : 'info';
+  const level = succeeded ? levelOfSuccess : 'warning';
   logRun(turn, run, { level, subject, outcome, errorOutput });
 
+  // An unknown reply would end a `pacemakerd` up to 0.7.0, which sends no key.
   if (key !== undefined && turn.state.reportsAlerts)
     turn.effects.push({
       kind: 'reply',

@@ -17,7 +17,7 @@ import { getOptions } from './options.ts';
 import type { Check, Turn } from './state.ts';
 
 const MIN_GOOD_OUTCOMES = 2;
-/** Invariant 5. */
+/** The multiple of `check-timeout` in invariant 5. */
 export const TOLERATED_TIMEOUTS = 2;
 
 /**
@@ -59,22 +59,25 @@ export function recordServiceDown(turn: Turn, action: ExecutorAction): void {
   setVerdict(turn, action.resource, { attribute, serves: false, dampeningMs: 0 });
 }
 
-/** After each outcome of a request. */
+/** Changes the verdict if the last outcomes of the URL check require that. */
 export function updateVerdict(turn: Turn, { action, goodCount, missCount, request }: Check): void {
   const { checkAttribute: attribute, checkTimeoutMs = DEFAULT_CHECK_TIMEOUT } = getOptions(
     turn.state,
     action,
   );
+
+  // Invariants 1 and 2: a single outcome must not move an address.
   const serves = goodCount >= MIN_GOOD_OUTCOMES;
   const fails = missCount >= MAX_BAD_OUTCOMES;
   if (attribute === undefined || !(serves || fails)) return;
 
   if (turn.state.verdicts.get(action.resource)?.serves === serves) {
-    // A reload replaces the record.
+    // A reload replaces the record of the active resource, and a "yes" must be in it for the next executor.
     if (serves) saveServingAttribute(turn, action.resource, attribute);
     return;
   }
 
+  // Invariant 4.
   const intervalsMs = Math.max(MIN_DAMPENING_MS, Math.ceil(DAMPENING_INTERVALS * action.interval));
   // When a shared backend returns, one node can still wait for a request that is lost. The limit keeps a long timeout from delaying each return.
   const lostRequestMs = Math.min(TOLERATED_TIMEOUTS * checkTimeoutMs, 2 * intervalsMs);
@@ -92,7 +95,7 @@ export function awaitsConfirmation({ state }: Turn, { action, goodCount }: Check
   return goodCount === MIN_GOOD_OUTCOMES - 1 && verdict?.serves === false && verdict.dampeningMs > 0;
 }
 
-/** After a change of the options. */
+/** Deletes the verdicts whose `check-attribute` was changed or removed. */
 export function dropObsoleteVerdicts(turn: Turn): void {
   for (const [resource, { attribute }] of turn.state.verdicts) {
     const isObsolete = findExecutorOptions(turn.state.options, resource).checkAttribute !== attribute;

@@ -30,23 +30,32 @@ const MIN_UPTIME = seconds(3);
 /** A failure counts for one interval of its monitor, but not for longer than this. */
 const MAX_FAILURE_WEIGHT = seconds(60);
 
+/** Makes the monitor of a resource due, after a hint that its service has failed. */
 export function handleHint(turn: Turn, resource: string, reason: string): void {
   const monitor = findMonitor(turn.state, resource);
   if (monitor === undefined || !getOptions(turn.state, monitor.action).monitorsEarly) return;
+
   const { now } = turn.env;
   const key = formatRecurringKey(monitor.action);
   const hints = monitor.hints ?? { openSince: undefined, lateSince: undefined, spentUntil: now };
   const running = findActiveRun(turn.state, resource)?.action;
-  const isLate = running !== undefined && formatRecurringKey(running) === key;
-  if ((isLate ? hints.lateSince : hints.openSince) !== undefined) return;
+  const isDuringRun = running !== undefined && formatRecurringKey(running) === key;
+
+  // One run answers all hints before it, and the first of them dates the failure.
+  const earlierHint = isDuringRun ? hints.lateSince : hints.openSince;
+  if (earlierHint !== undefined) return;
+
+  // Invariant 6. The time of the hint is kept, because the downtime counts from it.
   if (keepsFailing(turn, monitor)) {
     const text = `no early monitor of ${resource}, which keeps failing: ${reason}`;
     if (hints.openSince === undefined) turn.effects.push({ kind: 'log', level: 'notice', text });
     setRecurring(turn, resource, key, { ...monitor, hints: { ...hints, openSince: hints.openSince ?? now } });
     return;
   }
+
+  // Invariant 3: a running agent may have looked before the failure, so `carryHints` makes another run due after its end.
   turn.effects.push({ kind: 'log', level: 'notice', text: `early monitor of ${resource}: ${reason}` });
-  const next = isLate
+  const next = isDuringRun
     ? { ...monitor, hints: { ...hints, lateSince: now } }
     : advanceMonitor(now, monitor, { ...hints, openSince: now });
   setRecurring(turn, resource, key, next);
@@ -54,15 +63,18 @@ export function handleHint(turn: Turn, resource: string, reason: string): void {
 
 const weighFailure = ({ interval }: ExecutorAction): number => Math.min(interval, MAX_FAILURE_WEIGHT);
 
+/** Invariant 6. Each failure adds its weight to `failingUntil`, so the time that is left measures the recent failures. */
 function keepsFailing({ state, env }: Turn, { action, reported }: Recurring): boolean {
-  const ahead = (state.failingUntil.get(action.resource) ?? env.now) - env.now;
+  const recentWeight = (state.failingUntil.get(action.resource) ?? env.now) - env.now;
   const uptime = env.now + env.clockOffset - (reported?.endedAt ?? 0);
-  return ahead > (uptime < MIN_UPTIME ? 0 : (MAX_BURST - 1) * weighFailure(action));
+  const toleratedWeight = uptime < MIN_UPTIME ? 0 : (MAX_BURST - 1) * weighFailure(action);
+  return recentWeight > toleratedWeight;
 }
 
-/** For each new result of a recurring operation. */
+/** Counts a new result of a recurring operation for `keepsFailing`, if it is a failure. */
 export function countFailure(turn: Turn, action: ExecutorAction, outcome: Outcome): void {
   if (isActive(outcome) || !getOptions(turn.state, action).monitorsEarly) return;
+
   const { now } = turn.env;
   const failingUntil = new Map([...turn.state.failingUntil].filter(([, time]) => time > now));
   const until = (failingUntil.get(action.resource) ?? now) + weighFailure(action);
@@ -75,35 +87,40 @@ export function clearFailures(turn: Turn, resource: string): void {
   if (failingUntil.delete(resource)) turn.state = { ...turn.state, failingUntil };
 }
 
+/** Moves the next run forward, as far as invariant 4 allows. */
 function advanceMonitor(now: Instant, monitor: Recurring, hints: Hints): Recurring {
   const allowedAt = instant(Math.max(now, hints.spentUntil - (MAX_BURST - 1) * HINT_SPACING));
-  // A repetition keeps its pause.
-  if (monitor.nextAt === undefined || monitor.nextAt <= allowedAt || monitor.misses !== undefined)
-    return { ...monitor, hints };
+  const isSoonEnough = monitor.nextAt === undefined || monitor.nextAt <= allowedAt;
+  // The repetition of a failed monitor keeps its pause, in which a short fault can pass.
+  if (isSoonEnough || monitor.misses !== undefined) return { ...monitor, hints };
+
   const spentUntil = addDuration(instant(Math.max(hints.spentUntil, now)), HINT_SPACING);
   return { ...monitor, nextAt: allowedAt, hints: { ...hints, spentUntil } };
 }
 
-/** `monitor`: after a run whose outcome has counted. `hints`: those from before the end of that run. */
+/** Returns the monitor after a run whose outcome has counted. That run has answered the `hints` from before it, but not those during it. */
 export function carryHints({ env }: Turn, monitor: Recurring, hints: Hints | undefined): Recurring {
   if (hints === undefined) return monitor;
   const next = { ...hints, openSince: hints.lateSince, lateSince: undefined };
   return next.openSince === undefined ? { ...monitor, hints: next } : advanceMonitor(env.now, monitor, next);
 }
 
-/** Also after a monitor without an interval: `pacemaker-remoted` gets an order for each run. */
+/** Begins or ends the watch of a service after a monitor. That can lack an interval: `pacemaker-remoted` gets an order for each run. */
 export function updateWatch(turn: Turn, action: ExecutorAction, outcome: Outcome): void {
+  // The daemon of a remote node watches its services itself.
   if (action.operation !== 'monitor' || action.node !== undefined) return;
+
   const { resource, agent, parameters } = action;
   if (!getOptions(turn.state, action).monitorsEarly) endWatch(turn, resource);
   else if (isActive(outcome)) {
     const { watched } = turn.state;
     if (!watched.has(resource)) turn.state = { ...turn.state, watched: new Set(watched).add(resource) };
+    // The effect follows each monitor, because the processes of the service can have changed.
     turn.effects.push({ kind: 'watch', resource, agent, parameters });
   }
 }
 
-/** After a change of the options: the next monitor may be an hour away. */
+/** Applies changed options to the watches at once, because the next monitor may be an hour away. */
 export function updateAllWatches(turn: Turn): void {
   for (const resource of turn.state.queues.keys()) {
     const { action, reported } = findMonitor(turn.state, resource) ?? {};

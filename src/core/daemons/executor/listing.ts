@@ -11,11 +11,14 @@ export function listUnfinished({ runs, queues }: NodeWork): readonly ExecutorAct
   return [...running, ...waiting.map(({ action }) => action)].filter(({ interval }) => interval === 0);
 }
 
-/** `results`: those of the node that are not acknowledged. */
+/** `results` are the results of the node that are not acknowledged. */
 export function listNode(work: NodeWork, results: readonly ExecutorResult[]): NodeListing {
   const recurring = [...work.queues.values()].flatMap(queue => [...queue.recurring.values()]);
+
+  // The last result of a recurring operation is listed even after its acknowledgement: the CIB with that result may be lost.
   const unacknowledged = new Set(results);
   for (const { reported } of recurring) if (reported !== undefined) unacknowledged.add(reported);
+
   const checks = [...work.checks].flatMap(([resource, { note }]) =>
     note ? [[resource, note] as const] : [],
   );

@@ -4,12 +4,13 @@ import type { ExecutorRequest } from '../../messages/executor.ts';
 import type { AgentReference } from '../contract.ts';
 import { parseMetadata } from './mistakes.ts';
 import { type AgentExit, explainFailedMetadata } from './outcome.ts';
-import { deleteRun, formatAgentKey, type Run, setRun, type Turn } from './state.ts';
+import { deleteRun, formatAgentKey, type Run, setRun, type Turn, takeEffectId } from './state.ts';
 
 const TIMEOUT = seconds(30);
 
 type MetadataRequest = Extract<ExecutorRequest, { readonly kind: 'metadata' }>;
 
+/** One run of the agent answers all requests that arrive before its end. */
 export function handleMetadataRequest(turn: Turn, { asker, request, agent }: MetadataRequest): void {
   const key = formatAgentKey(agent);
   const pendingRequests = turn.state.metadataRequests.get(key) ?? [];
@@ -22,8 +23,7 @@ export function handleMetadataRequest(turn: Turn, { asker, request, agent }: Met
 }
 
 function startMetadataRun(turn: Turn, agent: AgentReference): void {
-  const effect = turn.state.nextEffect;
-  turn.state = { ...turn.state, nextEffect: effect + 1 };
+  const effect = takeEffectId(turn);
   setRun(turn, {
     kind: 'metadata',
     effect,
@@ -31,6 +31,7 @@ function startMetadataRun(turn: Turn, agent: AgentReference): void {
     startedAt: turn.env.now,
     deadline: addDuration(turn.env.now, TIMEOUT),
   });
+
   const action = agent.standard === 'stonith' ? 'metadata' : 'meta-data';
   turn.effects.push({ kind: 'spawn', effect, agent, action, parameters: {}, resource: agent.type });
 }
@@ -46,6 +47,7 @@ export function handleMetadataExit(turn: Turn, run: MetadataRun, exit: AgentExit
     finishMetadataRun(turn, run, undefined, error);
     return;
   }
+
   const reading = parseMetadata(exit.stdout);
   if (!reading.ok) logProblem(turn, agent, reading.message);
   finishMetadataRun(turn, run, exit.stdout);
@@ -56,6 +58,7 @@ function logProblem({ effects }: Turn, agent: AgentReference, problem: string): 
   effects.push({ kind: 'log', level: 'warning', text });
 }
 
+/** Answers all requests for the agent of the run, with its metadata or else with the error. */
 export function finishMetadataRun(
   turn: Turn,
   run: MetadataRun,
@@ -68,10 +71,10 @@ export function finishMetadataRun(
   const pendingRequests = metadataRequests.get(key) ?? [];
   metadataRequests.delete(key);
   turn.state = { ...turn.state, metadataRequests };
+
+  // Unlike a result, the answer is not kept: the next `pacemakerd` sends its own requests.
+  if (!turn.state.connected) return;
   const answer = xml === undefined ? { error: error ?? 'the agent has no metadata' } : { xml };
-  for (const { asker, request } of pendingRequests) {
-    if (turn.state.connected) {
-      turn.effects.push({ kind: 'reply', reply: { kind: 'metadata', asker, request, ...answer } });
-    }
-  }
+  for (const { asker, request } of pendingRequests)
+    turn.effects.push({ kind: 'reply', reply: { kind: 'metadata', asker, request, ...answer } });
 }

@@ -26,11 +26,12 @@ export const findMissingCommand = (errorLines: readonly string[]): string | unde
 export interface FailedRun {
   readonly standard: string;
   readonly operation: string;
-  /** As the agent has returned it. */
+  /** The exit status, as the agent has returned it. */
   readonly status: number;
   readonly errorLines: readonly string[];
 }
 
+/** Returns an exit reason for a failed agent that has printed none, if its exit status or its errors show a common mistake. */
 export function nameMistake({ standard, operation, status, errorLines }: FailedRun): string | undefined {
   if (status === NOT_FOUND) {
     const command = findLast(errorLines, MISSING_PROGRAM) ?? findMissingCommand(errorLines);
@@ -40,8 +41,10 @@ export function nameMistake({ standard, operation, status, errorLines }: FailedR
     const command = findLast(errorLines, DENIED_PROGRAM) ?? 'a command of the agent';
     return `exit status 126: no permission to execute ${command}`;
   }
+
   const command = findMissingCommand(errorLines);
   if (command !== undefined) return `the command ${command} was not found`;
+
   return standard === 'ocf' && operation === 'monitor' && status === OCF.unimplemented
     ? 'monitor exited 3, which means "stopped" only for init scripts: an OCF agent must exit 7'
     : undefined;

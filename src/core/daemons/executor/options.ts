@@ -12,7 +12,7 @@ import { CHECK_OPTION_NAMES } from '../../model/url-check.ts';
 import type { ExecutorEffect } from '../contract.ts';
 import { type ExecutorState, isConnectionAction } from './state.ts';
 
-/** The loss of a connection counts at once. A fence device has no processes. */
+/** A connection has no options, because its loss counts at once. A fence device has no processes, so only `monitor-retries` applies. */
 export function getOptions(state: ExecutorState, action: ExecutorAction): ExecutorOptions {
   const options = action.options ?? findExecutorOptions(state.options, action.resource);
   if (options === NO_OPTIONS || action.asker !== 'controller' || isConnectionAction(action))
@@ -22,6 +22,7 @@ export function getOptions(state: ExecutorState, action: ExecutorAction): Execut
   return action.agent.standard === 'stonith' ? { monitorRetries: usable.monitorRetries ?? 0 } : usable;
 }
 
+/** Drops the options that the daemon of a remote node would ignore. */
 function keepSupportedOptions(state: ExecutorState, node: string, options: ExecutorOptions): ExecutorOptions {
   const daemon = state.remoteNodes.get(node)?.daemon;
   const supported = collectOptions(({ ability }, key) => (daemon?.[ability] ? options[key] : undefined));
@@ -50,18 +51,20 @@ type Tracking = Pick<
   'startsService' | 'stopsService' | 'listsParts'
 >;
 
-/** With `verify-stop`. */
+/** The tracking of an operation with `verify-stop`. */
 export function trackOperation(operation: string): Tracking {
   if (operation === 'stop') return { stopsService: true, listsParts: true };
   if (STARTING.has(operation)) return { startsService: true, listsParts: true };
   return operation === 'monitor' ? { listsParts: true } : {};
 }
 
+/** Selects what the host records about the processes of the service during an action. Only an option needs that work. */
 export function selectTracking(state: ExecutorState, action: ExecutorAction): Tracking {
   const { operation, agent } = action;
   const { monitorsEarly, killsService, verifiesStop } = getOptions(state, action);
   if (verifiesStop) return trackOperation(operation);
   if (operation === 'stop' && killsService) return { stopsService: true };
+
   if (!STARTING.has(operation) || agent.standard === 'stonith') return {};
   // The kill of another resource must be able to spare the processes of this one.
   return monitorsEarly || killsService || hasKills(state.options) ? { startsService: true } : {};

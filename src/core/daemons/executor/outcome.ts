@@ -49,8 +49,11 @@ export function translateOperation({ agent, operation, asker, parameters }: Exec
     : operation;
 }
 
+/** Converts the end of an agent's process to an outcome with an OCF exit status and an exit reason. */
 export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome {
   const output = exit.stdout === '' ? {} : { output: exit.stdout };
+
+  // An agent that a signal has ended has not finished its work, so the action must not count as done.
   if (exit.status === undefined) {
     return {
       status: EXECUTION.error,
@@ -59,6 +62,7 @@ export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome 
       ...output,
     };
   }
+
   const exitStatus = convertExitStatus(action, exit.status);
   const reason = readExitReason(action, exit, exitStatus);
   const exitReason = reason === undefined ? {} : { exitReason: reason };
@@ -71,7 +75,7 @@ export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome 
   };
 }
 
-/** `cause`: the last activity of the agent. */
+/** `cause` names the last activity of the agent. */
 export const createTimeout = (timeout: Duration, cause?: string): Outcome => ({
   status: EXECUTION.timeout,
   exitStatus: OCF.unknownError,
@@ -87,6 +91,7 @@ export const INTERRUPTED_START: Outcome = {
 
 export const CANCELLED: Outcome = { status: EXECUTION.cancelled, exitStatus: OCF.unknown };
 
+/** Returns the outcome for an agent that could not be started. */
 export function createSpawnFailure(
   { agent }: ExecutorAction,
   { reason, error }: { readonly reason: SpawnFailure; readonly error: string },
@@ -116,7 +121,7 @@ function convertExitStatus({ agent, operation, asker }: AgentOperation, status: 
 export const convertServiceStatus = (operation: string, status: number): number =>
   operation === 'monitor' ? convertServiceState(status) : convertServiceExit(status);
 
-/** For `status`, 1 and 2 mean a dead service with leftovers, 3 a stopped one; 150 and 151 are added by Pacemaker. */
+/** The action `status` exits with 1 or 2 for a dead service with leftovers, and with 3 for a stopped one; 150 and 151 are added by Pacemaker. */
 function convertServiceState(status: number): number {
   switch (status) {
     case 0:
@@ -134,7 +139,7 @@ function convertServiceState(status: number): number {
   }
 }
 
-/** For other actions the exit statuses 0 to 7 are the same as in OCF. */
+/** The exit statuses 0 to 7 of other actions are the same as in OCF. */
 const convertServiceExit = (status: number): number => (status <= OCF.notRunning ? status : OCF.unknownError);
 
 const UNDEFINED_STATUS = 'which OCF does not define';
@@ -151,13 +156,13 @@ export function replaceUndefinedStatus({ agent }: AgentOperation, outcome: Outco
   };
 }
 
-/** It can follow the output of a command that has not ended its line. */
+/** The prefix can follow the output of a command that has not ended its line. */
 const OCF_EXIT_REASON = /^.*ocf-exit-reason:(.*)$/gm;
 /** An exit reason is stored in the CIB, and shown in one line. */
 const MAX_LINE_LENGTH = 500;
 const EXAMINED_LINES = 20;
 
-/** Without the sequences that set colors, and without characters that XML forbids. */
+/** Removes the sequences that set colors, and the characters that XML forbids. */
 const cleanLine = (line: string): string =>
   line
     .slice(0, MAX_LINE_LENGTH)
@@ -177,7 +182,7 @@ export const listLastLines = (output: string, count: number): readonly string[] 
 export const findPrintedReason = (stderr: string): string | undefined =>
   cleanLine([...stderr.matchAll(OCF_EXIT_REASON)].at(-1)?.[1] ?? '').trim() || undefined;
 
-/** A monitor with one of these has found the service active. */
+/** A monitor with one of these exit statuses has found the service active. */
 export const REGULAR_STATUSES: readonly number[] = [
   OCF.ok,
   OCF.runningPromoted,
@@ -188,7 +193,7 @@ export const REGULAR_STATUSES: readonly number[] = [
 export const isActive = ({ status, exitStatus }: Outcome): boolean =>
   status === EXECUTION.done && REGULAR_STATUSES.includes(exitStatus);
 
-/** The library of the fence agents prints it after most errors. */
+/** The library of the fence agents prints this line after most errors. */
 const USAGE_HINT = "Please use '-h' for usage";
 
 /** The reason that the agent printed, or else its mistake; for a fence agent that failed, the last line of its errors. */
@@ -216,6 +221,8 @@ const STORAGE_COMMAND = /^(?:u?mount|fsck)(?:\.\w+)?: /;
 function findCommandError(exitReason: string, lines: readonly string[]): string | undefined {
   const journalLine = lines.findLast(line => line.startsWith(JOURNAL_PREFIX));
   if (journalLine !== undefined) return journalLine.slice(JOURNAL_PREFIX.length);
+
+  // An exit reason with an error of the system names its cause already.
   if (findSystemError(exitReason) !== undefined) return undefined;
   return lines
     .filter(line => !NO_ERROR.test(line))
@@ -223,12 +230,16 @@ function findCommandError(exitReason: string, lines: readonly string[]): string 
     .findLast(line => !exitReason.includes(line) && (STORAGE_COMMAND.test(line) || findSystemError(line)));
 }
 
-/** Without an exit reason: the last line that is marked as an error, or else the last that can be one. */
+/**
+ * Returns the line of stderr that explains a failure. Without an exit reason, that is the last line that is marked as an error, or else the
+ * last line that can be one.
+ */
 export function findErrorLine({ exitStatus, exitReason }: Outcome, stderr: string): string | undefined {
   const isExplained = exitReason !== undefined && !exitReason.endsWith(UNDEFINED_STATUS);
   if (REGULAR_STATUSES.includes(exitStatus)) return undefined;
   const lines = listLastLines(stderr, EXAMINED_LINES);
   if (isExplained) return findCommandError(exitReason, lines);
+
   const marked = lines.map(line => LOGGED_ERROR.exec(line)?.[1]).findLast(Boolean);
   return marked ?? lines.findLast(line => /\p{L}/u.test(line) && !NO_ERROR.test(line))?.trim();
 }

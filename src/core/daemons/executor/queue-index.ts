@@ -8,7 +8,7 @@ export interface QueueIndex {
   readonly nextRank: number;
   /** The queues with a waiting action and no running one. */
   readonly ready: readonly string[];
-  /** Sorted by time. */
+  /** The timers of the queues, sorted by time. */
   readonly timers: readonly Timer[];
 }
 
@@ -19,36 +19,44 @@ interface Timer {
 
 export interface QueueWork {
   readonly isReady: boolean;
-  /** When the first recurring operation or delayed action of the queue is due. */
+  /** The time at which the first recurring operation or delayed action of the queue is due. */
   readonly dueAt: Instant | undefined;
 }
 
 export const EMPTY_INDEX: QueueIndex = { ranks: new Map(), nextRank: 0, ready: [], timers: [] };
 
-/** `undefined` stands for a queue that does not exist. */
+/** Returns the index after a change of one queue. `undefined` stands for a queue that does not exist. */
 export function updateIndex(
   index: QueueIndex,
   name: string,
   { before, after }: Readonly<Record<'before' | 'after', QueueWork | undefined>>,
 ): QueueIndex {
   let { ranks, nextRank, ready, timers } = index;
-  if (after === undefined) ranks = withoutEntry(ranks, name);
-  else if (before === undefined) ranks = withEntry(ranks, name, nextRank++);
+
+  if (after === undefined) {
+    ranks = withoutEntry(ranks, name);
+  } else if (before === undefined) {
+    ranks = withEntry(ranks, name, nextRank);
+    nextRank += 1;
+  }
+
   if (after?.isReady && !before?.isReady) ready = [...ready, name];
   if (before?.isReady && !after?.isReady) ready = ready.toSpliced(ready.indexOf(name), 1);
+
+  // A queue has at most one timer, and the timers stay sorted.
   if (before?.dueAt !== after?.dueAt) {
-    if (before?.dueAt !== undefined)
-      timers = timers.toSpliced(
-        timers.findIndex(timer => timer.name === name),
-        1,
-      );
+    if (before?.dueAt !== undefined) {
+      const position = timers.findIndex(timer => timer.name === name);
+      timers = timers.toSpliced(position, 1);
+    }
     if (after?.dueAt !== undefined)
       timers = timers.toSpliced(countDue(timers, after.dueAt), 0, { name, at: after.dueAt });
   }
+
   return { ranks, nextRank, ready, timers };
 }
 
-/** A binary search. */
+/** Counts the timers up to a time, by a binary search. */
 function countDue(timers: readonly Timer[], time: Instant): number {
   let [low, high] = [0, timers.length];
   while (low < high) {

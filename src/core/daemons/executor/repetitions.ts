@@ -22,6 +22,7 @@ import {
   setRecurring,
   setRun,
   type Turn,
+  takeEffectId,
 } from './state.ts';
 
 const MAX_LOGGED_PROCESSES = 20;
@@ -33,14 +34,19 @@ export interface FailedRun {
   readonly errorOutput: string;
 }
 
-/** For a run that has ended and left its queue. Returns whether its action is repeated. */
+/** Returns whether the action of a run is repeated. The run must have ended and left its queue. */
 export function repeatIfAllowed(turn: Turn, failed: FailedRun): boolean {
   const { action } = failed.run;
   const { monitorRetries = 0, killsService } = getOptions(turn.state, action);
+
   // On a remote node, the daemon kills the service and repeats the stop.
   if (action.operation === 'stop') return killsService === true && !action.node && killService(turn, failed);
+
+  // A monitor that has found the service stopped counts at once: a repetition would only delay the recovery.
   if (action.operation !== 'monitor' || monitorRetries === 0 || !isInconclusive(failed.outcome)) return false;
-  return (action.interval > 0 ? repeatRecurring : repeatProbe)(turn, failed, monitorRetries);
+  return action.interval > 0
+    ? repeatRecurring(turn, failed, monitorRetries)
+    : repeatProbe(turn, failed, monitorRetries);
 }
 
 /** The agent has not found out the state of the service. */
@@ -52,10 +58,13 @@ function repeatRecurring(turn: Turn, failed: FailedRun, retries: number): boolea
   const { queue, action, queuedAt } = failed.run;
   const key = formatRecurringKey(action);
   const recurring = getQueue(turn.state, queue).recurring.get(key);
+  if (recurring === undefined) return false;
+
   // A failure that has counted and stays, as with `on-fail=ignore`, is no near miss.
-  if (recurring === undefined || (recurring.reported && isInconclusive(recurring.reported))) return false;
+  if (recurring.reported && isInconclusive(recurring.reported)) return false;
   const { count, since } = recurring.misses ?? { count: 0, since: queuedAt };
   if (count >= retries) return false;
+
   reportNearMiss(turn, failed, `is repeated (${count + 1} of ${retries})`);
   const nextAt = addDuration(turn.env.now, MONITOR_RETRY_PAUSE);
   setRecurring(turn, queue, key, { ...recurring, nextAt, misses: { count: count + 1, since } });
@@ -64,26 +73,32 @@ function repeatRecurring(turn: Turn, failed: FailedRun, retries: number): boolea
 
 function repeatProbe(turn: Turn, failed: FailedRun, retries: number): boolean {
   const { queue: name, action, queuedAt, misses = 0 } = failed.run;
-  // The resource was deleted during the run.
-  if (misses >= retries || !turn.state.resourceActions.has(action.resource)) return false;
+  const wasCleared = !turn.state.resourceActions.has(action.resource);
+  if (misses >= retries || wasCleared) return false;
+
+  // Invariant 2: the repetition is the first in its queue.
   reportNearMiss(turn, failed, `is repeated (${misses + 1} of ${retries})`);
   const queue = getQueue(turn.state, name);
   setQueue(turn, name, { ...queue, waiting: [{ action, queuedAt, misses: misses + 1 }, ...queue.waiting] });
   return true;
 }
 
+/** Kills the processes of a service after its failed stop. Returns whether it does; `endKill` then runs the second stop. */
 function killService(turn: Turn, failed: FailedRun): boolean {
   const { queue, action, queuedAt, startedAt, misses } = failed.run;
   const { status, exitStatus } = failed.outcome;
   const hasSucceeded = status === EXECUTION.done && exitStatus === OCF.ok;
+  const isSecondStop = misses !== undefined;
   // Without an agent, the second stop cannot succeed either.
-  if (hasSucceeded || misses !== undefined || status === EXECUTION.notInstalled) return false;
+  if (hasSucceeded || isSecondStop || status === EXECUTION.notInstalled) return false;
   reportNearMiss(turn, failed, 'is repeated after the processes of the service are killed');
-  const effect = turn.state.nextEffect;
-  turn.state = { ...turn.state, nextEffect: effect + 1 };
+
+  // Invariant 2: the kill occupies the queue like an agent.
+  const effect = takeEffectId(turn);
   const deadline = addDuration(turn.env.now, KILL_TIMEOUT);
   setRun(turn, { kind: 'action', effect, queue, action, queuedAt, startedAt, deadline, isKilling: true });
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
+
   const { resource, agent, parameters } = action;
   turn.effects.push({ kind: 'kill-service', effect, resource, agent, parameters });
   return true;
@@ -110,6 +125,8 @@ function reportNearMiss(turn: Turn, { run, outcome, errorOutput }: FailedRun, co
   logActionRun(turn, run, outcome, errorOutput);
   const text = `${action.operation} of ${action.resource} ${consequence}`;
   turn.effects.push({ kind: 'log', level: 'warning', text });
+
+  // An unknown reply would end a `pacemakerd` of an earlier release.
   if (!turn.state.reportsNearMisses) return;
   const { output: _, ...details } = addErrorOutput(run, outcome, errorOutput);
   const duration = durationBetween(startedAt, turn.env.now);

@@ -29,13 +29,13 @@ export function reportResult(turn: Turn, { action, outcome, ...times }: Finished
     ...(times.hintedAt === undefined ? {} : { hintedAt: toHostTime(times.hintedAt) }),
     endedAt: toHostTime(turn.env.now),
   };
+
   const unacknowledged = [...turn.state.unacknowledged, result];
   turn.state = {
     ...turn.state,
     nextResult: result.result + 1,
     unacknowledged: unacknowledged.slice(-MAX_UNACKNOWLEDGED),
   };
-  if (setsParameters(result)) recordResourceAction(turn, action);
   if (unacknowledged.length > MAX_UNACKNOWLEDGED) {
     turn.effects.push({
       kind: 'log',
@@ -43,6 +43,11 @@ export function reportResult(turn: Turn, { action, outcome, ...times }: Finished
       text: `dropped the oldest result: more than ${MAX_UNACKNOWLEDGED} are not acknowledged by pacemakerd`,
     });
   }
+
+  // A later stop needs the parameters with which the service runs.
+  if (setsParameters(result)) recordResourceAction(turn, action);
+
+  // A `pacemakerd` that connects later gets the result in the reply `listed`.
   if (turn.state.connected) turn.effects.push({ kind: 'reply', reply: { kind: 'result', result } });
   return result;
 }

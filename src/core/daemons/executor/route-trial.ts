@@ -9,7 +9,7 @@ import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { Outcome } from './outcome.ts';
 import type { ExecutorState } from './state.ts';
 
-/** Also on a remote node with Pacemaker's daemon. After a change of the agent, the table can be that of the other one. */
+/** The trial also runs on a remote node with Pacemaker's daemon. The agent is checked, because the options can be those of a new agent. */
 export const triesStop = ({ options }: ExecutorState, { resource, agent }: ExecutorAction): boolean =>
   findExecutorOptions(options, resource).triesStop === true && classifyAgent(agent) === 'route';
 

@@ -14,7 +14,7 @@ const MAX_RESULT_CHARACTERS = 4096;
 
 interface RunReport {
   readonly level: LogLevel;
-  /** For example `start of web`. */
+  /** The run, for example `start of web`. */
   readonly subject: string;
   readonly outcome: string;
   readonly errorOutput: string;
@@ -30,6 +30,7 @@ export function logRun({ effects, env: { now } }: Turn, { startedAt }: Run, repo
   const { level, subject, outcome } = report;
   const duration = durationBetween(startedAt, now);
   effects.push({ kind: 'log', level, text: `${subject}: ${outcome} after ${duration} ms` });
+
   for (const output of [report.output ?? '', report.errorOutput]) {
     const lines = listLastLines(output, Number.POSITIVE_INFINITY);
     if (lines.length > MAX_LINES) {
@@ -78,6 +79,7 @@ export function addErrorOutput(run: ActionRun, outcome: Outcome, stderr: string)
 
 const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(['monitor', 'notify', 'list', 'status']);
 
+/** Whether the outcome is the one that the DC has planned with. `userData` is the transition key, which has that exit status. */
 export function isExpected({ userData }: ExecutorAction, { status, exitStatus }: Outcome): boolean {
   const expected = parseExpectedExitStatus(userData ?? '') ?? OCF.ok;
   return status === EXECUTION.cancelled || (status === EXECUTION.done && exitStatus === expected);
@@ -85,7 +87,7 @@ export function isExpected({ userData }: ExecutorAction, { status, exitStatus }:
 
 function selectLevel(action: ExecutorAction, outcome: Outcome): LogLevel {
   if (!isExpected(action, outcome)) return 'warning';
-  // In `pacemaker-remoted`: our holder orders each run of a recurring monitor separately.
+  // Our holder orders each run of a recurring monitor separately, which would fill the log of `pacemaker-remoted`.
   if (action.interval === 0 && Number(action.parameters.CRM_meta_interval) > 0) return 'debug';
   return READ_ONLY_OPERATIONS.has(action.operation) ? 'info' : 'notice';
 }

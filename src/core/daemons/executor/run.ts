@@ -53,12 +53,13 @@ import {
   setRecurring,
   setRun,
   type Turn,
+  takeEffectId,
 } from './state.ts';
 import { acceptNeedlessStop, isNeedlessStop, updateStopProof } from './stopped-resources.ts';
 import { endCheckForAction, findOutageStart, followRun } from './url-checks.ts';
 import { addWaitReason, describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
-/** For an action without a timeout. */
+/** The timeout of an action that has none. */
 const DEFAULT_TIMEOUT = seconds(20);
 /** Time between TERM and KILL, and between KILL and the end of waiting for the process. */
 const SIGNAL_TIMEOUT = seconds(2);
@@ -67,6 +68,7 @@ const SIGNAL_TIMEOUT = seconds(2);
 const isDeviceMonitor = ({ agent, asker }: ExecutorAction): boolean =>
   agent.standard === 'stonith' && asker !== 'fencer';
 
+/** The parameter `pcmk_monitor_timeout` of a fence device takes precedence over the timeout of the operation. */
 const getTimeout = (action: ExecutorAction): Duration =>
   (isDeviceMonitor(action) && readActionTimeout(action.parameters, 'monitor')) ||
   action.timeout ||
@@ -76,25 +78,33 @@ export function startRun(turn: Turn, queue: string, queued: QueuedAction): void 
   const { action } = queued;
   assert(getQueue(turn.state, queue).running === undefined, 'one action of a resource runs at a time');
   recordActionStart(turn, action);
-  if (action.asker === 'controller' && action.operation !== 'monitor' && action.operation !== 'notify') {
+
+  // The watch and the URL check would report the intended change of the service as a failure.
+  const changesService =
+    action.asker === 'controller' && action.operation !== 'monitor' && action.operation !== 'notify';
+  if (changesService) {
     endWatch(turn, action.resource);
     endCheckForAction(turn, action);
   }
+
   const deadline = addDuration(turn.env.now, getTimeout(action));
   const isRouteTrial = needsRouteTrial(turn.state, action);
   spawnAgent(turn, { kind: 'action', queue, ...queued, startedAt: turn.env.now, deadline, isRouteTrial });
 }
 
+/** Starts the process for a run, which occupies its queue from now on. Each further attempt of an action is such a process, too. */
 function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   const { queue, action } = run;
-  const effect = turn.state.nextEffect;
-  turn.state = { ...turn.state, nextEffect: effect + 1 };
+  const effect = takeEffectId(turn);
   setRun(turn, { ...run, effect });
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
+
+  // The trial before the start of a route is only a query, so it leaves no part of a service that the host would have to track.
   const tracking = run.isRouteTrial ? {} : selectTracking(turn.state, action);
   const isVerifiedStop = tracking.stopsService && tracking.listsParts;
   const isStartOrStop = action.operation === 'start' || action.operation === 'stop';
   const resetsConnections = isStartOrStop && getOptions(turn.state, action).resetsConnections;
+  // The host waits for late processes, and resets connections, within the timeout of the action.
   const timeLeftMs = run.deadline - turn.env.now;
 
   turn.effects.push({
@@ -107,11 +117,14 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     ...tracking,
     ...(isVerifiedStop && { timeLeftMs }),
     ...(resetsConnections && { resetsConnections: { timeoutMs: timeLeftMs } }),
+    // The host ends the parts of the service that an earlier run of this stop has left.
     ...(isVerifiedStop && run.remains !== undefined && { repeatsStop: true }),
+    // Without its secrets the agent could fail this stop, and the node would be fenced for a service that has never started.
     ...(isNeedlessStop(turn.state, run) && { needsSecrets: true }),
   });
 }
 
+/** A fence agent gets none of the cluster's own parameters. A repeated stop gets its share of the time that is left. */
 function selectParameters({ env }: Turn, run: Omit<ActionRun, 'effect'>): ExecutorAction['parameters'] {
   const { agent, parameters } = run.action;
   if (agent.standard === 'stonith') return selectAgentParameters(parameters);
@@ -126,33 +139,45 @@ export function handleExit(
 ): void {
   const { parts, stderr: errorOutput } = exit;
   const outcome = judgeParts(turn, run, { outcome: interpretExit(run.action, exit), parts, errorOutput });
+  // `verify-stop` has found a part of the service, and repeats the stop.
   if (outcome === undefined) return;
-  // Each part is a sign of a copy that runs.
+
+  // A process, address or mount of the service needs a real stop, even if this agent has not run.
   const ended = exit.executedNothing && !parts?.length ? { ...run, executedNothing: true } : run;
   endRun(turn, ended, addWaitReason(run, outcome, exit), errorOutput);
 }
 
-/** Runs the second stop, if all killed processes have ended. */
+/** Continues a failed stop after `stop-escalation` has killed the service. With `misses`, no second kill follows. */
 export function endKill(turn: Turn, { isKilling: _, ...run }: ActionRun, kill: Kill): void {
   logKill(turn, run, kill);
+
+  // Most agents look only at the main process, so a second stop could succeed beside a survivor.
   if (kill.problem !== undefined) {
     const exitReason = `the service may have survived its kill: ${kill.problem}`;
     endRun(turn, { ...run, misses: 1 }, { status: EXECUTION.done, exitStatus: OCF.unknownError, exitReason });
     return;
   }
+
   deleteRun(turn, run.effect);
   spawnAgent(turn, { ...run, misses: 1, deadline: addDuration(turn.env.now, getTimeout(run.action)) });
 }
 
-/** `errorOutput`: the standard error of the agent. */
+/** Ends a run, and either continues its action with another one or records the outcome. `errorOutput` is the agent's stderr. */
 export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput = ''): void {
-  if (run.isRouteTrial)
-    return void endRouteTrial(turn, { ...run, isRouteTrial: false }, agentOutcome, errorOutput);
+  if (run.isRouteTrial) {
+    endRouteTrial(turn, { ...run, isRouteTrial: false }, agentOutcome, errorOutput);
+    return;
+  }
   if (pauseForRetry(turn, run, agentOutcome, errorOutput)) return;
+
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
+
+  // A recurring operation that a stop has dropped gets no result.
   const outcome = getFinalOutcome(run, acceptNeedlessStop(turn, run, agentOutcome), errorOutput);
-  if (outcome === undefined || repeatIfAllowed(turn, { run, outcome, errorOutput })) return;
+  if (outcome === undefined) return;
+  if (repeatIfAllowed(turn, { run, outcome, errorOutput })) return;
+
   const trusted = distrustProbe(turn, run.action, outcome);
   recordOutcome(turn, run, addErrorOutput(run, trusted, errorOutput), errorOutput);
 }
@@ -162,25 +187,27 @@ function endRouteTrial(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput
   if (run.ending === undefined && hasPassedTrial(outcome)) {
     deleteRun(turn, run.effect);
     spawnAgent(turn, run);
-  } else
-    endRun(turn, { ...run, executedNothing: true }, describeFailedTrial(run.action, outcome), errorOutput);
+    return;
+  }
+
+  // The start itself has not run, so it needs no stop.
+  endRun(turn, { ...run, executedNothing: true }, describeFailedTrial(run.action, outcome), errorOutput);
 }
 
-/** Returns whether the failed monitor of a fence device gets another attempt. */
+/** Returns whether the failed monitor of a fence device gets another attempt. Such a device is often busy with another session. */
 function pauseForRetry(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): boolean {
   const { action, ending, tries = 1 } = run;
-  if (!isDeviceMonitor(action) || ending !== undefined || outcome.exitStatus === OCF.ok) return false;
+  if (!isDeviceMonitor(action) || outcome.exitStatus === OCF.ok) return false;
+  // The run has used up its timeout, or its result is no longer needed.
+  if (ending !== undefined) return false;
+
+  // The parameter `pcmk_monitor_retries` and the timeout limit the attempts.
   const timeout = getTimeout(action);
   const timeLeft = durationBetween(turn.env.now, run.deadline);
-  if (
-    !shouldRetry(action.parameters, 'monitor', {
-      tries,
-      status: outcome.status,
-      elapsed: timeout - timeLeft,
-      timeout,
-    })
-  )
-    return false;
+  const attempt = { tries, status: outcome.status, elapsed: timeout - timeLeft, timeout };
+  if (!shouldRetry(action.parameters, 'monitor', attempt)) return false;
+
+  // The run keeps its queue during the pause. At the new deadline, `enforceTimeouts` starts the next attempt.
   logActionRun(turn, run, outcome, errorOutput);
   setRun(turn, {
     ...run,
@@ -193,6 +220,7 @@ function pauseForRetry(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput
 
 type PausedRun = ActionRun & { readonly retryTimeout: Duration };
 
+/** Starts the next attempt, unless the run was ended during its pause. */
 function endPause(turn: Turn, { retryTimeout, ...run }: PausedRun): void {
   if (run.ending !== undefined) {
     endRun(turn, run, CANCELLED);
@@ -209,14 +237,19 @@ function releaseQueue(turn: Turn, name: string, effect: EffectId): void {
   if (running === effect) setQueue(turn, name, queue);
 }
 
-/** If the executor ended the run, the outcome is a timeout or a cancellation, regardless of the exit status. */
+/**
+ * If the executor has ended the run, the outcome is a timeout or a cancellation, regardless of the exit status: an agent can exit with 0
+ * after a signal. Returns undefined for a dropped run.
+ */
 function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string): Outcome | undefined {
   const { action, ending, flightRecord, remains = [] } = run;
   switch (ending?.reason) {
     case undefined:
       return replaceUndefinedStatus(action, outcome);
     case 'timeout': {
+      // `interruptStart` has shortened the deadline, so the agent has not exceeded its timeout.
       if (run.isInterrupted) return INTERRUPTED_START;
+
       const left = remains.length === 0 ? undefined : describeRemains(remains);
       const causes = [left, flightRecord?.summary, findPrintedReason(errorOutput)].filter(
         cause => cause !== undefined,
@@ -231,37 +264,59 @@ function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string):
   }
 }
 
+/** Updates the records of the resource with the outcome that counts, and reports it. */
 function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput: string): void {
   const { action, queuedAt, startedAt } = run;
+  const isCancelled = run.ending?.reason === 'cancelled';
   recordActionEnd(turn, action, agentOutcome);
   updateStopProof(turn, run, agentOutcome);
   updateWatch(turn, action, agentOutcome);
+
+  // `followRun` can end the URL check, so its time is read first. With `check-restart`, it can turn a good monitor into a failure.
   const servedAt = findOutageStart(turn, action.resource);
-  const outcome = run.ending?.reason === 'cancelled' ? agentOutcome : followRun(turn, run, agentOutcome);
-  if (action.interval === 0 || run.ending?.reason === 'cancelled') {
-    logActionRun(turn, run, outcome, errorOutput);
-    if (action.agent.standard === 'stonith' && action.operation === 'start')
-      recordDeviceStart(turn, run, outcome);
-    reportResult(turn, { action, outcome, queuedAt, startedAt });
+  const outcome = isCancelled ? agentOutcome : followRun(turn, run, agentOutcome);
+
+  // A cancelled operation does not run again, and the controller waits for its last result.
+  if (action.interval > 0 && !isCancelled) {
+    recordRecurringOutcome(turn, run, { outcome, errorOutput, servedAt });
     return;
   }
-  const key = formatRecurringKey(action);
+
+  logActionRun(turn, run, outcome, errorOutput);
+  if (action.agent.standard === 'stonith' && action.operation === 'start')
+    recordDeviceStart(turn, run, outcome);
+  reportResult(turn, { action, outcome, queuedAt, startedAt });
+}
+
+interface RecurringOutcome {
+  readonly outcome: Outcome;
+  readonly errorOutput: string;
+  /** The time of the last good answer, if the service has not served its URL since then. */
+  readonly servedAt: Instant | undefined;
+}
+
+/** Reports the outcome of a recurring operation if it has changed, and sets the time of the next run. */
+function recordRecurringOutcome(turn: Turn, run: ActionRun, ended: RecurringOutcome): void {
+  const { outcome, errorOutput, servedAt } = ended;
+  const key = formatRecurringKey(run.action);
   const recurring = getQueue(turn.state, run.queue).recurring.get(key);
+  // An operation that was deleted during its run must not be scheduled again.
   if (recurring === undefined) return;
-  const { reported, misses, hints } = recurring;
+
+  const { action, reported, misses, hints } = recurring;
   const isSame = reported !== undefined && isSameOutcome(reported, outcome);
-  if (!isSame) countFailure(turn, action, outcome);
-  // An agent that prints the same in each run would fill the log.
-  if (!isSame || misses || recurring.errorOutput !== errorOutput)
-    logActionRun(turn, run, outcome, errorOutput);
+  if (!isSame) countFailure(turn, run.action, outcome);
+
+  // An agent that prints the same in each run would fill the log. After a repetition, the log needs the outcome that has counted.
+  const isWorthLogging = !isSame || misses !== undefined || recurring.errorOutput !== errorOutput;
+  if (isWorthLogging) logActionRun(turn, run, outcome, errorOutput);
+
+  // Each result is a write to the CIB of all nodes, so an unchanged outcome is not reported again.
   const onset = dateOnset(run, recurring, isActive(outcome) ? undefined : servedAt);
-  const times = { ...onset, startedAt, changedAt: turn.env.now };
-  const next = {
-    action: recurring.action,
-    nextAt: addDuration(turn.env.now, recurring.action.interval),
-    reported: isSame ? reported : reportResult(turn, { action: recurring.action, outcome, ...times }),
-    errorOutput,
-  };
+  const times = { ...onset, startedAt: run.startedAt, changedAt: turn.env.now };
+  const result = isSame ? reported : reportResult(turn, { action, outcome, ...times });
+
+  const next = { action, nextAt: addDuration(turn.env.now, action.interval), reported: result, errorOutput };
   setRecurring(turn, run.queue, key, carryHints(turn, next, hints));
 }
 
@@ -279,6 +334,7 @@ function dateOnset(
   return { queuedAt: instant(Math.min(dueAt, servedAt + action.interval)) };
 }
 
+/** Exit reasons often have a time or a process id, so only that of `verify-stop` counts: the health warns of it. */
 const isSameOutcome = (left: Outcome, right: Outcome): boolean =>
   left.status === right.status &&
   left.exitStatus === right.exitStatus &&
@@ -292,32 +348,42 @@ function recordDeviceStart(turn: Turn, { queue }: ActionRun, { status, exitStatu
 /** A start that ends within this time is worth the wait. */
 export const MIN_START_TIME = seconds(2);
 
+/** Shortens the timeout of a running start, because other work is waiting for it. */
 export function interruptStart(turn: Turn, resource: string): void {
   const run = findActiveRun(turn.state, resource);
   if (run === undefined || run.ending !== undefined) return;
-  // The fencer interrupts the test of a device that a fencing needs.
+
+  // The start may have ended since the request, and an interrupted stop would have the node fenced. The fencer interrupts only
+  // the test of a device that a fencing needs.
   if (run.action.operation !== 'start' && run.action.asker !== 'fencer') return;
-  const deadline = instant(Math.min(run.deadline, Math.max(turn.env.now, run.startedAt + MIN_START_TIME)));
+
+  const earliestEnd = Math.max(turn.env.now, run.startedAt + MIN_START_TIME);
   setRun(turn, {
     ...run,
     isInterrupted: true,
-    deadline,
+    deadline: instant(Math.min(run.deadline, earliestEnd)),
+    // The deadline of a paused run only starts its next attempt, which must be short, too.
     ...(isPaused(run) && { retryTimeout: MIN_START_TIME }),
   });
 }
 
 /** Ends a run whose result is no longer needed. */
 export function endRunEarly(turn: Turn, run: Run, reason: Ending['reason']): void {
+  // The agent has got a signal already, so only the reason changes, which decides the result.
   if (run.ending !== undefined) {
     setRun(turn, { ...run, ending: { ...run.ending, reason } });
     return;
   }
+
+  // A paused run has no process for a signal. It ends at its deadline.
   if (isPaused(run)) setRun(turn, { ...run, ending: { reason, signal: 'TERM' }, deadline: turn.env.now });
   else sendSignal(turn, run, { reason, signal: 'TERM' });
 }
 
 function sendSignal(turn: Turn, run: Run, ending: Ending): void {
   setRun(turn, { ...run, ending, deadline: addDuration(turn.env.now, SIGNAL_TIMEOUT) });
+
+  // Before the first signal of a timeout, the host records where the agent hangs.
   const { reason, signal } = ending;
   const isTimeout = reason === 'timeout' && signal === 'TERM' && run.kind === 'action';
   turn.effects.push({ kind: 'kill-group', effect: run.effect, signal, ...(isTimeout ? { isTimeout } : {}) });
@@ -330,10 +396,14 @@ export function keepFlightRecord(turn: Turn, effect: EffectId, flightRecord: Fli
   setRun(turn, { ...run, flightRecord });
 }
 
-/** Sends TERM to each run that exceeds its timeout, then KILL, and finally stops waiting for it. */
+/**
+ * Takes the next step for each run at its deadline. An agent gets TERM, then KILL, and is finally abandoned. A run without an agent has a
+ * deadline, too: the end of its pause, or the limit for the kill of its service.
+ */
 export function enforceTimeouts(turn: Turn): void {
   for (const run of turn.state.runs.values()) {
     if (run.deadline > turn.env.now) continue;
+
     if (isPaused(run)) endPause(turn, run);
     else if (run.kind === 'action' && run.isKilling)
       endKill(turn, run, { processes: [], problem: 'the kill has not ended in time' });
@@ -354,6 +424,7 @@ function abandonRun(turn: Turn, run: Run): void {
     level: 'err',
     text: `${describeRun(run)}: the agent's processes still exist after SIGKILL, continuing without them`,
   });
+
   if (run.kind === 'metadata') finishMetadataRun(turn, run, undefined, 'timed out');
   else if (run.kind === 'alert') reportAlert(turn, run, { succeeded: false, outcome: 'timed out' });
   else endRun(turn, run, createTimeout(getTimeout(run.action)));

@@ -24,25 +24,25 @@ export interface ExecutorState {
   readonly isListed: boolean;
   /** Whether the connected `pacemakerd` has sent `set-options`. */
   readonly reportsNearMisses: boolean;
-  /** Whether it has sent `readsChecks`: one of an earlier release ends at a reply that it does not know. */
+  /** Whether that `pacemakerd` has sent `readsChecks`. An unknown reply would end a `pacemakerd` of an earlier release. */
   readonly reportsChecks: boolean;
-  /** Whether it has sent an alert with a `key`, for the same reason. */
+  /** Whether that `pacemakerd` has sent an alert with a `key`, for the same reason. */
   readonly reportsAlerts: boolean;
-  /** Whether it has sent `run-task`, for the same reason. */
+  /** Whether that `pacemakerd` has sent `run-task`, for the same reason. */
   readonly reportsTasks: boolean;
   readonly options: ExecutorOptionTable;
-  /** By resource; see `url-checks.ts`. */
+  /** The URL check of each resource; see `url-checks.ts`. */
   readonly checks: ReadonlyMap<string, Check>;
-  /** By resource; see `check-verdicts.ts`. */
+  /** The verdict of each resource with `check-attribute`; see `check-verdicts.ts`. */
   readonly verdicts: ReadonlyMap<string, CheckVerdict>;
   /** The resources between the effects `watch` and `unwatch`. */
   readonly watched: ReadonlySet<string>;
-  /** For `early-monitor`, by resource: each failure moves this time forward. It outlasts the recovery. */
+  /** A time for each resource with `early-monitor`, which each failure moves forward. The entry outlasts the recovery. */
   readonly failingUntil: ReadonlyMap<string, Instant>;
   readonly remoteNodes: ReadonlyMap<string, RemoteNode>;
   readonly nextEffect: EffectId;
   readonly nextResult: number;
-  /** By queue name, see `getQueueName`. */
+  /** The queues that have work, by the names of `getQueueName`. */
   readonly queues: ReadonlyMap<string, Queue>;
   /** Only `setQueue` changes it, together with `queues`. */
   readonly queueIndex: QueueIndex;
@@ -50,9 +50,9 @@ export interface ExecutorState {
   readonly unacknowledged: readonly ExecutorResult[];
   /** An action for each resource that the controller has used; see the reply `listed`. */
   readonly resourceActions: ReadonlyMap<string, ExecutorAction>;
-  /** For each resource that may be active, the action that started it; see `active-resources.ts`. */
+  /** The action that has started each resource that may be active; see `active-resources.ts`. */
   readonly activeResources: ReadonlyMap<string, ExecutorAction>;
-  /** See `stopped-resources.ts`. */
+  /** The resources that are known to be stopped; see `stopped-resources.ts`. */
   readonly stoppedResources: ReadonlyMap<string, StopProof>;
   /** Requests that wait for a running agent, by agent key: see `formatAgentKey`. */
   readonly metadataRequests: ReadonlyMap<
@@ -64,9 +64,9 @@ export interface ExecutorState {
   readonly droppedAlerts: number;
   /** Number of the last alert (`CRM_alert_node_sequence`). */
   readonly lastAlert: number;
-  /** Until when `pacemakerd` has to send the next ping. */
+  /** The time by which `pacemakerd` has to send the next ping. */
   readonly pingDeadline?: Instant;
-  /** Present while the executor is stopping: when it exits, even if alerts are still running. */
+  /** The time at which a stopping executor exits, even if alerts are still running. */
   readonly exitDeadline?: Instant;
 }
 
@@ -95,16 +95,16 @@ export interface Queue {
   readonly waiting: readonly QueuedAction[];
   /** Actions with a start delay that is not over. */
   readonly delayed: readonly (QueuedAction & { readonly startAt: Instant })[];
-  /** By operation and interval, see `formatRecurringKey`. */
+  /** The recurring operations, by the keys of `formatRecurringKey`. */
   readonly recurring: ReadonlyMap<string, Recurring>;
-  /** For a fence device: whether the cluster started it on this node. */
+  /** Whether the cluster has started the fence device on this node. */
   readonly deviceStarted?: boolean;
 }
 
 export interface QueuedAction {
   readonly action: ExecutorAction;
   readonly queuedAt: Instant;
-  /** For a probe: its failed runs so far. */
+  /** The number of failed runs of a probe so far. */
   readonly misses?: number;
 }
 
@@ -118,7 +118,7 @@ export interface Recurring {
   readonly errorOutput?: string;
   /** The failed runs that have not counted, and since when the first of them was due. */
   readonly misses?: { readonly count: number; readonly since: Instant };
-  /** See `early-monitor.ts`. */
+  /** The hints that the service has failed; see `early-monitor.ts`. */
   readonly hints?: Hints;
 }
 
@@ -144,7 +144,7 @@ export interface Check {
   readonly isDue: boolean;
   /** The time of the last good outcome. */
   readonly servedAt: Instant | undefined;
-  /** For the verdict: the good outcomes in a row, and the bad ones since the last answer that has kept the verdict. */
+  /** The verdict counts the good outcomes in a row, and the bad ones since the last answer that has kept the verdict. */
   readonly goodCount: number;
   readonly missCount: number;
   /** The bad outcomes in a row that count; `since` is as in `CheckNote`. */
@@ -153,7 +153,7 @@ export interface Check {
   readonly silence:
     | { readonly since: Instant; readonly durationMs: number; readonly text: string }
     | undefined;
-  /** Absent until the first monitor. */
+  /** The result for the CIB, from the first monitor on. */
   readonly note: CheckNote | undefined;
 }
 
@@ -179,22 +179,22 @@ export type Run = {
       readonly queue: string;
       readonly action: ExecutorAction;
       readonly queuedAt: Instant;
-      /** For the monitor of a fence device, and a verified stop: the number of this attempt. Default: 1. */
+      /** The number of this attempt at the monitor of a fence device, or at a verified stop. Default: 1. */
       readonly tries?: number;
-      /** Present while no process runs between two attempts: the timeout of the next one, which starts at `deadline`. */
+      /** The timeout of the next attempt, which starts at `deadline`. The field is present only in the pause before that attempt. */
       readonly retryTimeout?: Duration;
-      /** For a stop that `verify-stop` repeats: the parts of the service after its last run. */
+      /** The parts of the service after the last run of a stop that `verify-stop` repeats. */
       readonly remains?: readonly string[];
-      /** For a start: `interrupt-start` has shortened its deadline. */
+      /** The request `interrupt-start` has shortened the deadline. */
       readonly isInterrupted?: true;
-      /** For a start: its agent runs `stop` first. */
+      /** The agent runs the trial before the start of a route; see `route-trial.ts`. */
       readonly isRouteTrial?: boolean;
       readonly flightRecord?: FlightRecord;
-      /** For a probe or a stop: its failed runs so far. */
+      /** The number of failed runs of a probe or a stop so far. */
       readonly misses?: number;
       /** No agent runs: the processes of the service are being killed, until `deadline` at most. */
       readonly isKilling?: true;
-      /** Only at its end: no line of the agent has run. */
+      /** The run has ended before the first line of the agent. */
       readonly executedNothing?: boolean;
     }
   | { readonly kind: 'metadata'; readonly agent: AgentReference }
@@ -203,6 +203,7 @@ export type Run = {
 
 export type ActionRun = Extract<Run, { readonly kind: 'action' }>;
 
+/** The executor is ending a run: the reason, and the last signal that it has sent. A `dropped` run gets no result. */
 export interface Ending {
   readonly reason: 'timeout' | 'cancelled' | 'dropped';
   readonly signal: 'TERM' | 'KILL';
@@ -252,7 +253,7 @@ const EMPTY_QUEUE: Queue = { waiting: [], delayed: [], recurring: new Map() };
 export const getQueueName = ({ asker, resource, call }: ExecutorAction): string =>
   asker === 'fencer' ? formatFencerQueue(call) : resource;
 
-/** No agent runs for it: see `remote/connection-actions.ts`. */
+/** The actions of a connection to a remote node have no agent: see `remote/connection-actions.ts`. */
 export const isConnectionAction = ({ asker, agent, node }: ExecutorAction): boolean =>
   asker === 'controller' && node === undefined && isConnectionAgent(agent);
 
@@ -291,6 +292,7 @@ export function findActiveRun(state: ExecutorState, name: string): ActionRun | u
   return run?.kind === 'action' ? run : undefined;
 }
 
+/** Deletes a queue without work, and keeps the index up to date. */
 export function setQueue(turn: Turn, name: string, queue: Queue): void {
   const { queues, queueIndex } = turn.state;
   const previous = queues.get(name);
@@ -324,7 +326,7 @@ export function setRecurring(turn: Turn, name: string, key: string, recurring: R
   setQueue(turn, name, { ...queue, recurring: operations });
 }
 
-/** Called for the first action of a resource, and for each one that sets its parameters. */
+/** Records the first action of a resource, and each later one that sets its parameters. */
 export function recordResourceAction(turn: Turn, action: ExecutorAction): void {
   const { resourceActions } = turn.state;
   if (action.asker !== 'controller') return;
@@ -333,6 +335,13 @@ export function recordResourceAction(turn: Turn, action: ExecutorAction): void {
 
 export function deleteResourceAction(turn: Turn, resource: string): void {
   turn.state = { ...turn.state, resourceActions: withoutEntry(turn.state.resourceActions, resource) };
+}
+
+/** Returns the number for the next effect. */
+export function takeEffectId(turn: Turn): EffectId {
+  const effect = turn.state.nextEffect;
+  turn.state = { ...turn.state, nextEffect: effect + 1 };
+  return effect;
 }
 
 export function setRun(turn: Turn, run: Run): void {

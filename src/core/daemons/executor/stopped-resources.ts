@@ -43,10 +43,16 @@ export function updateStopProof(turn: Turn, run: ActionRun, outcome: Outcome): v
   const { resource, isFirstProbe } = run.action;
   // After a cleanup during the run, only the next probe counts.
   if (!turn.state.resourceActions.has(resource)) return;
+
+  // A cleanup does not reach `pacemaker-remoted`, so its holder marks the probe that follows.
   const proof = isFirstProbe ? undefined : turn.state.stoppedResources.get(resource);
   setStopProof(turn, resource, findNextProof(proof, run, outcome));
 }
 
+/**
+ * Returns why the resource is known to be stopped after a run, or undefined if it may be active. A wrong proof lets a later stop
+ * succeed beside a running service; a missing one has the node fenced for an agent that cannot run.
+ */
 function findNextProof(
   proof: StopProof | undefined,
   { action, executedNothing }: ActionRun,
@@ -56,20 +62,27 @@ function findNextProof(
   switch (action.operation) {
     case 'stop':
       if (!hasReturned(OCF.ok)) return undefined;
+      // Invariant 3: after a stop that was accepted without its agent, the next stop is not needless.
       return executedNothing ? 'agent-unusable' : 'stopped';
+
     case 'start':
       // An agent that has run may have done a part of its work, with any exit status.
       return proof !== undefined && executedNothing ? 'nothing-executed' : undefined;
+
     case 'monitor':
-      // A recurring monitor also reports that for a crashed service, whose workers may be left.
+      // A recurring monitor also reports "not running" for a crashed service, whose workers may be left.
       if (hasReturned(OCF.notRunning)) return isProbeAction(action) ? 'stopped' : proof;
-      // `self-heal` probes before each attempt. That must not bring the fencing that the start has avoided.
+      // `self-heal` probes before each attempt. That probe must not bring the fencing that the start has avoided.
       if (executedNothing && isProbeAction(action) && proof !== 'stopped') return proof && 'nothing-executed';
+      // A cancelled monitor has found nothing. After any other outcome, the service may run.
       return status === EXECUTION.cancelled ? proof : undefined;
+
     case 'notify':
+      // A notification starts no service.
       return proof;
+
     default:
-      // Even if it executed nothing: before `migrate_from`, the other node has sent the service here.
+      // The proof ends even if the agent has not run: before `migrate_from`, the other node has sent the service here.
       return undefined;
   }
 }

@@ -26,7 +26,7 @@ import {
 } from './state.ts';
 import { readStopProofs } from './stopped-resources.ts';
 
-/** Between the first runs of two recurring operations, so that not all agents start at the same time. */
+/** The time between the first runs of two recurring operations, so that not all agents start at the same time. */
 const START_SPACING_MS = 20;
 
 const isResultOf = (action: ExecutorAction, { action: { asker, call } }: ExecutorResult): boolean =>
@@ -49,6 +49,7 @@ function isIdle({ running, recurring, unacknowledged }: NodeListing): boolean {
 /** Does nothing if this executor has had an action already: its own state is newer. */
 export function takeOver(turn: Turn, listing: ExecutorListing): void {
   if (turn.state.resourceActions.size > 0) return;
+
   turn.state = { ...turn.state, options: listing.options ?? turn.state.options };
   takeOverNode(turn, listing, listing.begun.filter(isConnectionAction));
   for (const connection of listing.connections ?? []) takeOverConnection(turn, connection);
@@ -56,16 +57,19 @@ export function takeOver(turn: Turn, listing: ExecutorListing): void {
 
 function takeOverConnection(turn: Turn, listing: ConnectionListing): void {
   const { node, phase, openedBy, daemon, clientId } = listing;
+  // A closed connection has no state that could continue.
   if (openedBy === undefined) return;
+
   changeConnection(turn, node, connection => {
     Object.assign(connection, { phase, openedBy, daemon, clientId });
+    // Only a start opens a lost connection: the services of its node may have changed meanwhile.
     if (phase === 'lost') connection.problem = { reason: 'it ended before the upgrade of pacemaker-execd' };
     else startAttempts(turn, connection, openedBy.timeout);
     changeWork(turn, connection, inner => takeOverNode(inner, listing, listing.begun));
   });
 }
 
-/** `unsaved`: the active resources that have no record on disk. */
+/** Restores the records and the recurring operations of one node. `unsaved` has its active resources without a record on disk. */
 function takeOverNode(turn: Turn, listing: NodeListing, unsaved: readonly ExecutorAction[]): void {
   const { known, recurring, unacknowledged } = listing;
   const activeResources = new Map(turn.state.activeResources);
@@ -77,21 +81,37 @@ function takeOverNode(turn: Turn, listing: NodeListing, unsaved: readonly Execut
     verdicts: new Map(listing.verdicts),
   };
   for (const action of known) recordResourceAction(turn, action);
+
   for (const [i, action] of recurring.entries()) {
-    const name = getQueueName(action);
     const reported = unacknowledged.find(result => isResultOf(action, result));
-    const spacing = milliseconds(Math.min(i * START_SPACING_MS, action.interval));
-    const delay = reported === undefined ? (action.startDelay ?? spacing) : spacing;
-    setRecurring(turn, name, formatRecurringKey(action), {
-      action,
-      nextAt: addDuration(turn.env.now, delay),
-      ...(reported === undefined ? {} : { reported }),
-    });
-    if (action.agent.standard === 'stonith')
-      setQueue(turn, name, { ...getQueue(turn.state, name), deviceStarted: true });
+    takeOverRecurring(turn, action, { reported, position: i });
   }
+
+  // A new result with the number of an old one would be deleted by the acknowledgement of the old one.
   const lastResult = unacknowledged.reduce((highest, { result }) => Math.max(highest, result), 0);
   turn.state = { ...turn.state, nextResult: Math.max(turn.state.nextResult, lastResult + 1) };
+
   const text = `took over ${known.length} resources and ${recurring.length} recurring operations from the previous executor`;
   turn.effects.push({ kind: 'log', level: 'notice', text });
+}
+
+/** Schedules a recurring operation. With its last result in `reported`, only a change of the outcome is reported. */
+function takeOverRecurring(
+  turn: Turn,
+  action: ExecutorAction,
+  { reported, position }: { readonly reported: ExecutorResult | undefined; readonly position: number },
+): void {
+  const name = getQueueName(action);
+  const spacing = milliseconds(Math.min(position * START_SPACING_MS, action.interval));
+  // An operation without a result may still be in its start delay.
+  const delay = reported === undefined ? (action.startDelay ?? spacing) : spacing;
+  setRecurring(turn, name, formatRecurringKey(action), {
+    action,
+    nextAt: addDuration(turn.env.now, delay),
+    ...(reported === undefined ? {} : { reported }),
+  });
+
+  // A fence device with a monitor was started here. Without the mark, its next probe would report it as stopped.
+  if (action.agent.standard === 'stonith')
+    setQueue(turn, name, { ...getQueue(turn.state, name), deviceStarted: true });
 }

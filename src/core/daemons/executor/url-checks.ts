@@ -43,11 +43,12 @@ import {
   type PendingRequest,
   setRecurring,
   type Turn,
+  takeEffectId,
 } from './state.ts';
 
 const MIN_LOST_REQUEST_MS = 5000;
 
-/** Before these operations and during them, the service does not serve on this node. */
+/** The service does not serve on this node before these operations and during them. */
 const INTERRUPTING: ReadonlySet<string> = new Set(['start', 'stop', 'migrate_to', 'migrate_from']);
 
 /** Returns `undefined` for a resource without a URL. */
@@ -71,6 +72,7 @@ function createCheck({ state }: Turn, action: ExecutorAction, countsFrom: Instan
   };
 }
 
+/** Stores or deletes the check of a resource, and logs and reports a change of its note. */
 function setCheck(turn: Turn, resource: string, check: Check | undefined): void {
   const { checks } = turn.state;
   const old = checks.get(resource);
@@ -81,6 +83,7 @@ function setCheck(turn: Turn, resource: string, check: Check | undefined): void 
     checks: check ? withEntry(checks, resource, check) : withoutEntry(checks, resource),
   };
 
+  // Invariant 5: each report is a write to the CIB.
   const note = check?.note;
   if (isSameNote(old?.note, note)) return;
   if (note?.state === 'not-serving')
@@ -92,7 +95,7 @@ function setCheck(turn: Turn, resource: string, check: Check | undefined): void 
 
 export const endCheck = (turn: Turn, resource: string): void => setCheck(turn, resource, undefined);
 
-/** Before an action that changes the resource. */
+/** Ends the check before an action that changes the resource. */
 export function endCheckForAction(turn: Turn, action: ExecutorAction): void {
   endCheck(turn, action.resource);
   if (INTERRUPTING.has(action.operation)) recordServiceDown(turn, action);
@@ -103,11 +106,12 @@ export function endCheckWithoutMonitor(turn: Turn, resource: string): void {
   if (!operations.some(({ action }) => action.operation === 'monitor')) endCheck(turn, resource);
 }
 
-/** For each run whose outcome counts. Returns that outcome, or the failure of `check-restart`. */
+/** Begins, continues or ends the check after a run of the agent. Returns the outcome of the run, or the failure of `check-restart`. */
 export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome: Outcome): Outcome {
   if (getOptions(turn.state, action).checkUrl === undefined) return outcome;
 
   const { resource, operation, timeout } = action;
+  // Invariant 4: a new run of the service has the timeout of its start to warm up.
   if (STARTING.has(operation))
     setCheck(turn, resource, createCheck(turn, action, addDuration(startedAt, timeout)));
 
@@ -115,6 +119,7 @@ export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome:
   const isFoundDown = operation === 'monitor' && outcome.status === EXECUTION.done && !isActive(outcome);
   if (isFoundDown) recordServiceDown(turn, action);
 
+  // Invariant 1. The failure of an inactive service is reported by its monitor, and needs no check.
   const monitor = findMonitor(turn.state, resource, action)?.action;
   if (monitor === undefined || formatRecurringKey(monitor) !== formatRecurringKey(action)) return outcome;
   if (!isActive(outcome)) {
@@ -123,6 +128,7 @@ export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome:
   }
   requestUrl(turn, monitor);
 
+  // Invariant 7. The exit status names the role, so that the cluster demotes a primary before its stop.
   const exitReason = describeHang(turn, turn.state.checks.get(resource));
   if (exitReason === undefined) return outcome;
   const isPromoted =
@@ -138,7 +144,7 @@ export function findOutageStart(turn: Turn, resource: string): Instant | undefin
   return isOut ? check?.servedAt : undefined;
 }
 
-/** After a change of the options: the next monitor may be an hour away. */
+/** Applies changed options to the checks at once, because the next monitor may be an hour away. */
 export function updateAllChecks(turn: Turn): void {
   dropObsoleteVerdicts(turn);
 
@@ -164,6 +170,7 @@ function selectTimes(options: ExecutorOptions): Pick<PendingRequest, 'timeoutMs'
   return { timeoutMs, waitMs: Math.max(timeouts * timeoutMs, restartAfterMs) };
 }
 
+/** Sends the next request of the check, which begins here if the resource has none. */
 function requestUrl(turn: Turn, monitor: ExecutorAction): void {
   const { now } = turn.env;
   const { resource, call } = monitor;
@@ -171,14 +178,14 @@ function requestUrl(turn: Turn, monitor: ExecutorAction): void {
   if (old === undefined) return;
 
   const check: Check = { ...old, action: monitor, note: old.note ?? { state: 'starting' } };
+  // Requests would pile up at a slow service, so the next one follows the answer to the pending one.
   if (old.request !== undefined && !isLost(old.request, now)) {
     setCheck(turn, resource, { ...check, isDue: true });
     return;
   }
 
   const times = selectTimes(getOptions(turn.state, monitor));
-  const effect = turn.state.nextEffect;
-  turn.state = { ...turn.state, nextEffect: effect + 1 };
+  const effect = takeEffectId(turn);
   const pending: PendingRequest = { effect, call, sentAt: now, overdue: undefined, ...times };
   setCheck(turn, resource, { ...check, request: pending, isDue: false });
 
@@ -193,15 +200,18 @@ export interface Answered {
   readonly answer: UrlAnswer;
 }
 
+/** Counts an outcome of the pending request. After the outcome `overdue`, that request continues to wait. */
 export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered): void {
   const old = turn.state.checks.get(resource);
   const request = old?.request;
+  // The answer to a request of an ended check, or to a replaced one, may be about an earlier run of the service.
   if (old === undefined || request?.effect !== effect) return;
 
   const isOverdue = answer.kind === 'overdue';
   const overdue = { count: (request.overdue?.count ?? 0) + 1, at: turn.env.now };
   // The time until a late answer has been counted already.
   const isLate = !isOverdue && request.overdue !== undefined;
+  // A slow but good answer keeps the verdict, because the overload would follow the address to another node.
   const isTolerated = isLate && answer.kind === 'serves' && overdue.count <= TOLERATED_TIMEOUTS;
   const check: Check = {
     ...old,
@@ -213,11 +223,13 @@ export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered)
   setCheck(turn, resource, check);
   updateVerdict(turn, check);
 
+  // Only an ended request makes room for the next one.
   const beginsHang = describeHang(turn, old) === undefined && describeHang(turn, check) !== undefined;
   if (beginsHang) advanceMonitor(turn, resource);
   else if (!isOverdue && (check.isDue || awaitsConfirmation(turn, check))) requestUrl(turn, check.action);
 }
 
+/** Returns the changes of a check for one good or bad outcome. */
 function countOutcome(
   { env }: Turn,
   { note, bad, goodCount, missCount, countsFrom }: Check,
@@ -233,10 +245,12 @@ function countOutcome(
       servedAt: env.now,
     };
 
+  // Invariant 4: many programs answer only some time after their start.
   const waitsSince = overdue?.at ?? sentAt;
   const isWarmingUp = note?.state === 'starting' && waitsSince < countsFrom;
   if (isWarmingUp) return {};
 
+  // The note changes only after several bad outcomes in a row, but it has the time of the first one.
   const since = bad?.since ?? Math.floor((waitsSince + env.clockOffset) / 1000);
   const count = (bad?.count ?? 0) + 1;
   const failure: CheckNote = { state: 'not-serving', reason: answer.text, since };
@@ -248,6 +262,7 @@ function countOutcome(
   };
 }
 
+/** Returns for how long the service has given no answer. Any answer, also an error, ends the silence. */
 function extendSilence(
   { env }: Turn,
   { silence }: Check,

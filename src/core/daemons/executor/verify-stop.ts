@@ -49,6 +49,7 @@ export function addWaitReason(
 ): Outcome {
   const parts = [...new Set([...awaited, ...killed, ...remains])];
   if (parts.length === 0 || outcome.exitStatus !== OCF.ok) return outcome;
+
   const kill = killed.length === 0 ? '' : `, and killed ${formatList(killed, MAX_NAMED_PARTS)}`;
   return addReason(outcome, `verify-stop waited for ${formatList(parts, MAX_NAMED_PARTS)}${kill}`);
 }
@@ -61,43 +62,63 @@ const addReason = (outcome: Outcome, reason: string): Outcome => ({
 
 interface InspectedRun {
   readonly outcome: Outcome;
-  /** Absent without `verify-stop`. */
+  /** The processes, addresses and mounts of the service. The host lists them only with `verify-stop`. */
   readonly parts: readonly string[] | undefined;
   readonly errorOutput: string;
 }
 
-/** For an agent that has exited. Returns the outcome that counts, or nothing if the stop will run again. */
+/** Compares the outcome of an agent with the parts of its service. Returns the outcome that counts, or nothing if the stop will run again. */
 export function judgeParts(turn: Turn, run: ActionRun, inspected: InspectedRun): Outcome | undefined {
   const { outcome, parts, errorOutput } = inspected;
+  // An agent that was ended from outside has failed, whichever parts are left.
   if (parts === undefined || run.ending !== undefined || outcome.status !== EXECUTION.done) return outcome;
-  if (run.action.operation !== 'stop')
-    return parts.length === 0 ? addNoPartsReason(run, outcome) : judgeProbe(turn, run, outcome, parts);
+
+  if (run.action.operation === 'stop') return judgeStop(turn, run, { outcome, parts, errorOutput });
+  return parts.length === 0 ? addNoPartsReason(run, outcome) : judgeProbe(turn, run, outcome, parts);
+}
+
+/** Returns the outcome that counts, or nothing if the stop will run again. */
+function judgeStop(
+  turn: Turn,
+  run: ActionRun,
+  { outcome, parts, errorOutput }: InspectedRun & { readonly parts: readonly string[] },
+): Outcome | undefined {
   const hasSucceeded = outcome.exitStatus === OCF.ok;
-  if (hasSucceeded ? parts.length === 0 : run.remains === undefined) return outcome;
+  const isFirstRun = run.remains === undefined;
+  if (hasSucceeded && parts.length === 0) return outcome;
+
+  // Invariant 2: the agent can have found a problem that no part shows.
+  if (!hasSucceeded && isFirstRun) return outcome;
+
+  // The first run has succeeded, and the service is gone. The failure of this repetition must not have the node fenced.
   if (parts.length === 0) {
     logActionRun(turn, run, outcome, errorOutput);
     return { status: EXECUTION.done, exitStatus: OCF.ok };
   }
-  if (!pauseStop(turn, run, parts))
-    return hasSucceeded
-      ? addReason({ ...outcome, exitStatus: OCF.unknownError }, describeRemains(parts))
-      : outcome;
-  if (!hasSucceeded) logActionRun(turn, run, outcome, errorOutput);
-  return undefined;
+
+  // Invariant 1. Only the last run has a result, so the failure of this one is logged here.
+  if (pauseStop(turn, run, parts)) {
+    if (!hasSucceeded) logActionRun(turn, run, outcome, errorOutput);
+    return undefined;
+  }
+
+  // The time is up. After a successful stop, the service would start on another node beside its remains.
+  return hasSucceeded
+    ? addReason({ ...outcome, exitStatus: OCF.unknownError }, describeRemains(parts))
+    : outcome;
 }
 
+/** Invariant 4. After "not running" the cluster would order no stop, and the parts would stay. */
 function judgeProbe(
   { state }: Turn,
   { action }: ActionRun,
   outcome: Outcome,
   parts: readonly string[],
 ): Outcome {
-  if (
-    !isProbeAction(action) ||
-    outcome.exitStatus !== OCF.notRunning ||
-    !state.activeResources.has(action.resource)
-  )
-    return outcome;
+  const reportsStopped = isProbeAction(action) && outcome.exitStatus === OCF.notRunning;
+  const wasActiveHere = state.activeResources.has(action.resource);
+  if (!reportsStopped || !wasActiveHere) return outcome;
+
   const exitReason = `the agent has overlooked ${formatList(parts, MAX_NAMED_PARTS)}`;
   return { ...outcome, exitStatus: OCF.unknownError, exitReason };
 }
@@ -110,16 +131,20 @@ export function addNoPartsReason({ action }: ActionRun, outcome: Outcome): Outco
     : outcome;
 }
 
-/** Returns false if the timeout has no room for another run. */
+/** Schedules another run of the stop, after a pause that doubles each time. Returns false if the timeout has no room for one. */
 function pauseStop(turn: Turn, run: ActionRun, parts: readonly string[]): boolean {
   const { action, deadline, remains, tries = 1 } = run;
   const timeLeft = durationBetween(turn.env.now, deadline);
   if (timeLeft < MIN_RUN_MS + FIRST_PAUSE_MS) return false;
-  const pause = Math.min(FIRST_PAUSE_MS * 2 ** (tries - 1), MAX_PAUSE_MS, timeLeft - MIN_RUN_MS);
-  if (remains === undefined) {
+
+  const isFirstRepetition = remains === undefined;
+  if (isFirstRepetition) {
     const text = `stop of ${action.resource} is repeated: ${describeRemains(parts)}`;
     turn.effects.push({ kind: 'log', level: 'notice', text });
   }
+
+  // The run keeps its queue during the pause. At the new deadline, `enforceTimeouts` starts the agent again.
+  const pause = Math.min(FIRST_PAUSE_MS * 2 ** (tries - 1), MAX_PAUSE_MS, timeLeft - MIN_RUN_MS);
   setRun(turn, {
     ...run,
     remains: parts,

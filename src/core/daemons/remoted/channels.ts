@@ -55,29 +55,39 @@ function reply(turn: Turn, { client, request }: Requester, answer: ClientReply):
   turn.effects.push({ kind: 'reply', client, request, reply: answer });
 }
 
+/** Passes the message of a program with Pacemaker's libraries, such as `sbd`, to the holder unchanged. */
 export function handleLibraryMessage(turn: Turn, message: ChannelInput): void {
   const { channel } = message;
   const link = message.kind === 'new' ? findChannelLink(turn.state) : turn.state.channels.get(channel)?.link;
+
+  // Without a holder, the program gets the end of its channel, where it would otherwise wait.
   if (link === undefined) {
     if (message.kind !== 'destroy')
       turn.effects.push({ kind: 'send-to-library', message: { kind: 'destroy', channel } });
     return;
   }
+
   if (message.kind === 'new') setChannel(turn, channel, { kind: 'library', link });
   if (message.kind === 'destroy') updateState(turn, { channels: without(turn.state.channels, channel) });
   send(turn, link, { kind: 'channel', message });
 }
 
+/** Passes the request of one of our tools to the holder. */
 export function handleClientRequest(turn: Turn, { client, request }: Requester, body: ClientRequest): void {
   const link = findChannelLink(turn.state);
-  if (link === undefined || turn.state.holder?.keepsResults !== true) {
-    continueTranslation(
-      turn,
-      { client, request },
-      link === undefined ? { reply: NOT_CONNECTED } : translateForPacemaker(body),
-    );
+  if (link === undefined) {
+    reply(turn, { client, request }, NOT_CONNECTED);
     return;
   }
+
+  // Pacemaker lacks the service `pacemaker-ts`.
+  const isOurCluster = turn.state.holder?.keepsResults === true;
+  if (!isOurCluster) {
+    continueTranslation(turn, { client, request }, translateForPacemaker(body));
+    return;
+  }
+
+  // All requests of a tool share one channel, which keeps their order and the tool's subscriptions.
   const [presentId, present] =
     [...turn.state.channels].find(([, entry]) => entry.kind === 'tool' && entry.client === client) ?? [];
   const channel = present ?? { kind: 'tool', link, client };
@@ -89,12 +99,14 @@ export function handleClientRequest(turn: Turn, { client, request }: Requester, 
   });
 }
 
+/** One request of a tool can need several calls to Pacemaker. Sends the next one on a channel of its own, or else the reply. */
 function continueTranslation(turn: Turn, { client, request }: Requester, step: PacemakerStep): void {
   const link = findChannelLink(turn.state);
   if ('reply' in step || link === undefined) {
     reply(turn, { client, request }, 'reply' in step ? step.reply : NOT_CONNECTED);
     return;
   }
+
   const channel = openChannel(turn, step.service, { kind: 'call', link, client, request, call: step });
   sendRequest(turn, link, { channel, id: 1, body: step.body });
 }
@@ -105,27 +117,52 @@ export function removeClient(turn: Turn, client: ClientId): void {
     if (channel.kind !== 'library' && channel.client === client) closeChannel(turn, id, channel);
 }
 
+/** Passes a message of the cluster to the program whose channel it names. */
 export function handleHolderMessage(turn: Turn, link: LinkId, message: ChannelOutput): void {
   const id = message.channel;
   const channel = turn.state.channels.get(id);
+
+  // The channel has ended, or belongs to another connection. The sender must release it, but an answer to `destroy` would never end.
   if (channel?.link !== link) {
     if (message.kind !== 'destroy')
       send(turn, link, { kind: 'channel', message: { kind: 'destroy', channel: id } });
-  } else if (message.kind === 'destroy') {
-    loseChannel(turn, id, channel);
-  } else if (channel.kind === 'library') {
-    turn.effects.push({ kind: 'send-to-library', message });
-  } else if (channel.kind === 'call') {
-    if (message.kind !== channel.call.answeredBy) return;
-    closeChannel(turn, id, channel);
-    continueTranslation(turn, channel, channel.call.resume(message.body));
-  } else if (message.kind === 'response') {
-    reply(turn, { client: channel.client, request: message.id }, readOwnReply(message.body));
-  } else {
-    const notification = readOwnNotification(message.body);
-    if (notification !== undefined)
-      turn.effects.push({ kind: 'notify', client: channel.client, notification });
+    return;
   }
+
+  if (message.kind === 'destroy') {
+    loseChannel(turn, id, channel);
+    return;
+  }
+
+  switch (channel.kind) {
+    case 'library':
+      turn.effects.push({ kind: 'send-to-library', message });
+      return;
+    case 'call':
+      // Some services of Pacemaker only acknowledge a request by their response, and send the answer as an event.
+      if (message.kind !== channel.call.answeredBy) return;
+      closeChannel(turn, id, channel);
+      continueTranslation(turn, channel, channel.call.resume(message.body));
+      return;
+    case 'tool':
+      passToTool(turn, channel.client, message);
+      return;
+  }
+}
+
+/** A response is the reply to a request of the tool, and an event is a notification. */
+function passToTool(
+  turn: Turn,
+  client: ClientId,
+  message: Exclude<ChannelOutput, { readonly kind: 'destroy' }>,
+): void {
+  if (message.kind === 'response') {
+    reply(turn, { client, request: message.id }, readOwnReply(message.body));
+    return;
+  }
+
+  const notification = readOwnNotification(message.body);
+  if (notification !== undefined) turn.effects.push({ kind: 'notify', client, notification });
 }
 
 export function loseChannelsOf(turn: Turn, link: LinkId): void {

@@ -18,6 +18,7 @@ export function registerResource(
   const isSame = (['standard', 'provider', 'type'] as const).every(
     key => present?.[key] === entry.agent[key],
   );
+  // The recurring operations would continue with the old agent.
   if (!isSame) cancelMatching(turn, action => action.resource === resource);
   updateState(turn, { resources: new Map(turn.state.resources).set(resource, entry) });
   return CODES.ok;
@@ -36,17 +37,22 @@ export function unregisterResource(turn: Turn, resource: string): number {
 const isSameOperation = (left: RemoteOperation, right: RemoteOperation): boolean =>
   left.resource === right.resource && left.operation === right.operation && left.interval === right.interval;
 
-/** Returns the number of the call, or an error. */
+/** Passes an action to the executor. Returns the number of the call, or an error. */
 export function execute(turn: Turn, action: RemoteAction, call: number): number {
   const { resources, recurring, unfinished } = turn.state;
   const { resource, operation, interval } = action;
   const agent = resources.get(resource)?.agent;
   if (agent === undefined) return CODES.notRegistered;
   if (unfinished.size + recurring.length >= MAX_UNFINISHED_ACTIONS) return CODES.busy;
+
+  // Only a holder with Pacemaker orders recurring operations. A repeated order replaces the earlier one.
   if (interval > 0)
     updateState(turn, { recurring: [...recurring.filter(other => !isSameOperation(other, action)), action] });
   else updateState(turn, { unfinished: new Map(unfinished).set(call, resource) });
+
+  // The executor would drop the monitors before a stop without a result, but Pacemaker expects their cancellation.
   if (operation === 'stop' && interval === 0) cancelMatching(turn, other => other.resource === resource);
+
   const request = { kind: 'execute', action: { ...action, asker: 'controller', call, agent } } as const;
   turn.effects.push({ kind: 'send-to-executor', request });
   return call;
@@ -54,7 +60,8 @@ export function execute(turn: Turn, action: RemoteAction, call: number): number 
 
 export function cancel(turn: Turn, operation: RemoteOperation): number {
   if (!turn.state.resources.has(operation.resource)) return CODES.notRegistered;
-  // A holder with Pacemaker expects a running start to continue.
+
+  // Our holder interrupts a start by this request. A holder with Pacemaker expects a running start to continue.
   if (operation.operation === 'start' && turn.state.holder?.keepsResults) {
     turn.effects.push({
       kind: 'send-to-executor',
@@ -62,15 +69,17 @@ export function cancel(turn: Turn, operation: RemoteOperation): number {
     });
     return CODES.ok;
   }
+
   return cancelMatching(turn, action => isSameOperation(action, operation)) ? CODES.ok : CODES.unsupported;
 }
 
-/** After the end of the holder's connection. */
+/** Cancels the recurring operations that the holder has registered to end with its connection. */
 export function dropRecurring(turn: Turn): void {
   const { resources } = turn.state;
   cancelMatching(turn, ({ resource }) => resources.get(resource)?.dropsRecurring === true);
 }
 
+/** Returns whether a recurring operation has matched. */
 function cancelMatching(turn: Turn, isMatch: (action: RemoteAction) => boolean): boolean {
   const matches = turn.state.recurring.filter(isMatch);
   updateState(turn, { recurring: turn.state.recurring.filter(action => !isMatch(action)) });
@@ -82,14 +91,19 @@ function cancelMatching(turn: Turn, isMatch: (action: RemoteAction) => boolean):
   return matches.length > 0;
 }
 
+/** Sends a result of the executor to all connections. */
 export function reportResult(turn: Turn, result: ExecutorResult): void {
   turn.effects.push({ kind: 'send-to-executor', request: { kind: 'acknowledge', result: result.result } });
   updateState(turn, { unfinished: without(turn.state.unfinished, result.action.call) });
   const message = convertResult(turn, result);
+
+  // A holder with Pacemaker acknowledges no result, so a kept one would stay for ever.
   if (turn.state.holder?.keepsResults !== true) {
     sendToAll(turn, message);
     return;
   }
+
+  // The link can break before the result arrives. The holder then gets it again after its next registration.
   const kept = { ...message, resultId: createNumber(turn) };
   const keptResults = [...turn.state.keptResults, kept];
   if (keptResults.length > MAX_KEPT_RESULTS)
@@ -98,14 +112,17 @@ export function reportResult(turn: Turn, result: ExecutorResult): void {
   sendToAll(turn, kept);
 }
 
+/** Converts a result of the executor to the fields of Pacemaker's protocol, which has times in whole seconds. */
 function convertResult({ state }: Turn, result: ExecutorResult): RemoteResult {
   const { action, status, exitStatus, exitReason, errorOutput, queuedAt, startedAt, endedAt, changedAt } =
     result;
+
   // The protocol has one text for both outputs.
   const output =
     errorOutput === undefined
       ? result.output
       : `${result.output?.trimEnd() ?? ''}\n${errorOutput}`.trimStart();
+
   const {
     resource,
     operation,

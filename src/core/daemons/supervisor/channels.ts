@@ -18,7 +18,7 @@ import { hostNow } from '../host-clock.ts';
 
 interface Address {
   readonly node: NodeName;
-  /** Chosen by the daemon on the node. */
+  /** The id of the channel, which the daemon on the node has chosen. */
   readonly id: string;
 }
 
@@ -38,21 +38,23 @@ interface WithChannels {
 type Result<State> = readonly [State, readonly SupervisorEffect[]];
 type Step<State> = (state: State, event: SupervisorEvent, env: SupervisorEnv) => Result<State>;
 
-/** `effects` grows while it is read. */
+/** `post` runs a further step of the daemons, so `effects` grows while it is read. */
 interface Turn<State extends WithChannels = WithChannels>
   extends MachineTurn<State, SupervisorEffect, SupervisorEnv> {
   readonly post: (event: SupervisorEvent) => void;
 }
 
-/** Adds the channels to a step of the daemons. */
+/** Runs a step of the daemons, and the further steps that the tools on remote nodes cause. */
 export function stepWithChannels<State extends WithChannels>(
   stepDaemons: Step<State>,
   state: State,
   event: SupervisorEvent,
   env: SupervisorEnv,
 ): Result<State> {
+  // Most steps concern no channel, and save the work below.
   const input = event.kind === 'executor-reply' && event.reply.kind === 'channel' ? event.reply : undefined;
   if (input === undefined && state.channels.open.size === 0) return stepDaemons(state, event, env);
+
   const post = (next: SupervisorEvent) => {
     const [nextState, effects] = stepDaemons(turn.state, next, env);
     turn.state = nextState;
@@ -61,8 +63,12 @@ export function stepWithChannels<State extends WithChannels>(
   const turn: Turn<State> = { state, effects: [], env, post };
   post(event);
   if (input !== undefined) receiveMessage(turn, nodeName(input.node), input.message);
+
+  // Invariant 3: no `destroy` can arrive without the executor, so the clients would stay for ever.
   if (event.kind === 'executor-disconnected')
     for (const client of state.channels.open.keys()) closeChannel(turn, client);
+
+  // Invariant 2: these clients have no socket. A reply to a channel can cause its next request, whose effects this loop reads, too.
   const worldEffects: SupervisorEffect[] = [];
   for (const effect of turn.effects) {
     if (effect.kind === 'reply' && effect.client < 0) stepChannel(turn, effect.client, effect);
@@ -73,21 +79,28 @@ export function stepWithChannels<State extends WithChannels>(
   return [turn.state, worldEffects];
 }
 
+/** Handles a message from a tool on a remote node: a request, or the begin or the end of its channel. */
 function receiveMessage(turn: Turn, node: NodeName, message: ChannelInput): void {
   const address = { node, id: message.channel };
-  const siblings = [...turn.state.channels.open].filter(([, entry]) => entry.node === node);
-  const [client] = siblings.find(([, { id }]) => id === address.id) ?? [];
+  const channelsOfNode = [...turn.state.channels.open].filter(([, entry]) => entry.node === node);
+  const [client] = channelsOfNode.find(([, { id }]) => id === address.id) ?? [];
+
   if (message.kind === 'request') {
     const { id, flags, body } = message;
     const wantsResponse = (flags & MESSAGE_FLAGS.wantsResponse) !== 0;
+    // The channel has ended on this side, and its tool would wait for ever.
     if (client === undefined) send(turn, node, { kind: 'destroy', channel: address.id });
     else stepChannel(turn, client, { kind: 'message', message: { id, wantsResponse, body } });
     return;
   }
+
+  // The message `new` ends a channel with the same id, too, whose replies would otherwise reach the new tool.
   if (client !== undefined) closeChannel(turn, client);
   if (message.kind === 'destroy') return;
-  if (siblings.length >= MAX_CHANNELS_OF_NODE)
-    refuse(turn, address, `${siblings.length} tools are connected`);
+
+  // A remote node must not use up the memory of its holder.
+  if (channelsOfNode.length >= MAX_CHANNELS_OF_NODE)
+    refuse(turn, address, `${channelsOfNode.length} tools are connected`);
   else if (channel.isService(message.service)) openChannel(turn, address, message.service);
   else refuse(turn, address, `there is no service ${message.service.slice(0, 40)}`);
 }
@@ -110,10 +123,12 @@ function deleteChannel(turn: Turn, client: ClientId): void {
   turn.post({ kind: 'client-disconnected', client });
 }
 
+/** Passes an event to the translation of a channel, and performs its effects. */
 function stepChannel(turn: Turn, client: ClientId, event: channel.Event): void {
   const { channels } = turn.state;
   const entry = channels.open.get(client);
   if (entry === undefined) return;
+
   try {
     const context = { remoteNode: entry.node, id: entry.id, now: hostNow(turn.env) };
     const [state, effects] = channel.step(entry.state, event, context);
@@ -121,6 +136,7 @@ function stepChannel(turn: Turn, client: ClientId, event: channel.Event): void {
     turn.state = { ...turn.state, channels: { ...channels, open } };
     for (const effect of effects) performEffect(turn, client, entry, effect);
   } catch (error) {
+    // Invariant 4: the input of a remote node must not end `pacemakerd`.
     const description = String(error instanceof Error ? error.stack : error).replace(/\n\s*/g, ' ');
     const text = `disconnected a tool on ${entry.node}, whose request caused an error in this program: ${description}`;
     turn.effects.push({ kind: 'log', level: 'crit', text });
@@ -129,10 +145,12 @@ function stepChannel(turn: Turn, client: ClientId, event: channel.Event): void {
   }
 }
 
+/** Performs an effect of a channel's translation: as an event for the daemons, or as a message to the tool. */
 function performEffect(turn: Turn, client: ClientId, address: Address, effect: channel.Effect): void {
   const { node, id } = address;
   switch (effect.kind) {
     case 'connect':
+      // Invariant 1: root on a remote node could claim any account.
       turn.post({
         kind: 'client-connected',
         client,
@@ -150,6 +168,7 @@ function performEffect(turn: Turn, client: ClientId, address: Address, effect: c
       turn.effects.push({ kind: 'log', level: 'warning', text: `a tool on ${node}: ${effect.text}` });
       return;
     case 'close':
+      // The channel ends at both sides: for the tool, and for the daemons.
       refuse(turn, address, effect.reason);
       deleteChannel(turn, client);
       return;

@@ -44,9 +44,9 @@ import { hideForeignSecrets, isSpawnFailure, readOutcome } from './remote-outcom
 const DEFAULT_TIMEOUT = seconds(20);
 /** The time for ending an agent, and for the way of its result. */
 const RESULT_MARGIN = seconds(10);
-/** For the poke after an overdue result, if the connection has no monitor with a timeout. */
+/** The time for the answer to a poke, if the connection has no monitor with a timeout. */
 const DEFAULT_SILENCE = seconds(30);
-/** systemd is still starting or stopping the unit. */
+/** The pause before a call is repeated, while systemd is still starting or stopping the unit. */
 const PENDING_PAUSE = seconds(1);
 
 type NodeRun = Exclude<Run, { readonly kind: 'alert' }>;
@@ -74,6 +74,7 @@ function markFirstProbe({ daemon, work }: Connection, run: NodeRun): Pick<Remote
   return work.resourceActions.get(resource)?.call === call ? { isFirstProbe: true } : {};
 }
 
+/** Returns the time at which the result of a call that is sent now is overdue. */
 function findCheckTime(turn: Turn, run: NodeRun): Instant {
   const { options } = selectOptions(turn, run);
   const timeout = getTimeout(run);
@@ -93,11 +94,14 @@ function setCall(connection: Connection, effect: EffectId, call: Call | undefine
 export function continueCalls(turn: Turn, connection: Connection): void {
   checkOverdueCalls(turn, connection);
   if (!isRegistered(connection)) return;
+
   changeWork(turn, connection, inner => {
-    // The next holder may be connected already.
+    // The next holder may be connected already, and the daemon would then refuse a monitor of this one.
     enqueueDueActions(inner, { withoutRecurring: connection.phase === 'leaving' });
     startNextActions(inner);
   });
+
+  // A run without a call is new. A call with `sendAt` is sent again after its pause.
   for (const effect of connection.work.runs.keys()) {
     const run = findRun(connection, effect);
     const { sendAt } = connection.calls.get(effect) ?? { sendAt: turn.env.now };
@@ -109,16 +113,20 @@ function sendCall(turn: Turn, connection: Connection, run: NodeRun): void {
   const { agent, action } = createOrder(run);
   const { resource } = action;
   const { link } = connection;
+
+  // The request `execute` names no agent, so the daemon needs the present one first.
   if (link !== undefined && link.resources.get(resource) !== formatAgentKey(agent)) {
     connection.link = { ...link, resources: new Map(link.resources).set(resource, formatAgentKey(agent)) };
     sendCommand(turn, connection, { kind: 'register-resource', resource, agent, dropsRecurring: true });
   }
+
   setCall(connection, run.effect, { checkAt: findCheckTime(turn, run) });
   const order = { ...action, ...selectOptions(turn, run), ...markFirstProbe(connection, run) };
   const purpose = { kind: 'execute', run: run.effect } as const;
   sendCommand(turn, connection, { kind: 'execute', action: order, reportsChangesOnly: false }, purpose);
 }
 
+/** Returns a single run for the daemon, also for a recurring operation: this executor keeps the timers. */
 function createOrder(run: NodeRun): { readonly agent: RemoteAgent; readonly action: RemoteAction } {
   const once = { interval: milliseconds(0), startDelay: milliseconds(0), timeout: getTimeout(run) };
   if (run.kind === 'metadata') {
@@ -134,23 +142,27 @@ function createOrder(run: NodeRun): { readonly agent: RemoteAgent; readonly acti
   };
 }
 
-/** `code`: the daemon's number of the call, or an error. */
+/** Handles the daemon's reply to `execute`. `code` is its number of the call, which the result will have, or else an error. */
 export function handleCallReply(turn: Turn, connection: Connection, effect: EffectId, code: number): void {
   const call = connection.calls.get(effect);
   const run = findRun(connection, effect);
+  // The run has ended meanwhile, for example by its timeout.
   if (call === undefined || run === undefined) return;
+
   if (code > 0) {
     setCall(connection, effect, { ...call, number: code });
     return;
   }
-  // The resource may have been unregistered.
+
+  // The daemon has refused the action, so no result will follow. The resource may have been unregistered: the next call registers it again.
   if (connection.link !== undefined) connection.link = { ...connection.link, resources: new Map() };
   const exitReason = `pacemaker-remoted has refused the action (error ${code})`;
   if (connection.phase !== 'leaving') {
     finishCall(turn, connection, run, { status: EXECUTION.error, exitStatus: OCF.unknownError, exitReason });
     return;
   }
-  // The daemon obeys the next holder already: that is no change of a monitor's outcome.
+
+  // The daemon obeys the next holder already. A monitor repeats its last outcome, because a failure would restart a healthy service.
   const { status, exitStatus } = findLastReport(connection, run) ?? createDisconnection(exitReason);
   finishCall(turn, connection, run, { status, exitStatus, exitReason });
 }
@@ -160,10 +172,13 @@ const findLastReport = ({ work }: Connection, run: NodeRun) =>
     ? work.queues.get(run.queue)?.recurring.get(formatRecurringKey(run.action))?.reported
     : undefined;
 
-/** Every connection gets all results, also those of other holders. */
+/** Handles a result from the daemon. Every connection gets all results, also those of other holders. */
 export function handleCallResult(turn: Turn, connection: Connection, result: RemoteResult): void {
   const { resultId, action } = result;
+  // Our daemon keeps each result until its acknowledgement, whoever has ordered the action.
   if (resultId !== undefined) sendCommand(turn, connection, { kind: 'acknowledge', resultId });
+
+  // The result of another holder must not confirm an action of this one. The log has a change that no holder has seen.
   const [effect, call] = [...connection.calls].find(([, { number }]) => number === result.call) ?? [];
   const run = effect === undefined ? undefined : findRun(connection, effect);
   if (call === undefined || run === undefined || createOrder(run).action.resource !== action.resource) {
@@ -171,17 +186,25 @@ export function handleCallResult(turn: Turn, connection: Connection, result: Rem
       const text = `${action.operation} of ${action.resource} ended without a connection (exit status ${result.exitStatus})`;
       log(turn, connection, 'notice', text);
     }
-  } else if (result.status !== EXECUTION.pending) {
+    return;
+  }
+
+  if (result.status !== EXECUTION.pending) {
     const { outcome, errorOutput } = readOutcome(result);
     finishCall(turn, connection, run, outcome, errorOutput);
-  } else if (turn.env.now - run.startedAt < getTimeout(run)) {
-    setCall(connection, run.effect, {
-      sendAt: addDuration(turn.env.now, PENDING_PAUSE),
-      checkAt: call.checkAt,
-    });
-  } else finishCall(turn, connection, run, createTimeout(getTimeout(run)));
+    return;
+  }
+
+  // Pacemaker's daemon reports `pending` while systemd starts or stops a unit. The call is repeated until its timeout.
+  if (turn.env.now - run.startedAt < getTimeout(run)) {
+    const sendAt = addDuration(turn.env.now, PENDING_PAUSE);
+    setCall(connection, run.effect, { sendAt, checkAt: call.checkAt });
+  } else {
+    finishCall(turn, connection, run, createTimeout(getTimeout(run)));
+  }
 }
 
+/** Ends the run of a call with an outcome, as the exit of its agent ends a local run. */
 function finishCall(
   turn: Turn,
   connection: Connection,
@@ -190,36 +213,52 @@ function finishCall(
   errorOutput = '',
 ): void {
   setCall(connection, run.effect, undefined);
-  changeWork(turn, connection, inner => {
-    if (run.kind === 'action') {
-      const isUnverified =
-        getOptions(turn.state, run.action).verifiesStop && !connection.daemon?.verifiesStops;
-      const isOurDaemon = connection.daemon?.keepsResults;
-      const errors = isOurDaemon ? errorOutput : hideForeignSecrets(errorOutput, run.action.parameters);
-      const ended = { ...run, executedNothing: isSpawnFailure(outcome) };
-      endRun(inner, ended, isUnverified ? addNoPartsReason(run, outcome) : outcome, errors);
-    } else {
-      // If the agent has printed to standard error, Pacemaker's daemon sends only that.
-      const isXml = outcome.exitStatus === OCF.ok && outcome.output?.trimStart().startsWith('<');
-      finishMetadataRun(inner, run, isXml ? outcome.output : undefined, outcome.exitReason);
-    }
-  });
+
+  if (run.kind === 'metadata') {
+    // If the agent has printed to standard error, Pacemaker's daemon sends only that.
+    const isXml = outcome.exitStatus === OCF.ok && outcome.output?.trimStart().startsWith('<');
+    const xml = isXml ? outcome.output : undefined;
+    changeWork(turn, connection, inner => finishMetadataRun(inner, run, xml, outcome.exitReason));
+    return;
+  }
+
+  // A daemon without `verify-stop` has checked no parts of the service. The exit reason lets the health warn of that.
+  const isUnverified = getOptions(turn.state, run.action).verifiesStop && !connection.daemon?.verifiesStops;
+  const markedOutcome = isUnverified ? addNoPartsReason(run, outcome) : outcome;
+
+  // Only our daemon masks secrets, and the output goes to the log.
+  const isOurDaemon = connection.daemon?.keepsResults;
+  const errors = isOurDaemon ? errorOutput : hideForeignSecrets(errorOutput, run.action.parameters);
+
+  const ended = { ...run, executedNothing: isSpawnFailure(outcome) };
+  changeWork(turn, connection, inner => endRun(inner, ended, markedOutcome, errors));
 }
 
+/** Distinguishes a slow action from a dead node. An overdue call gets a poke of the daemon and a second timeout, and then fails. */
 function checkOverdueCalls(turn: Turn, connection: Connection): void {
   const { silenceDeadline, calls } = connection;
+
+  // While a poke has no answer, the node may be dead. Then the connection has failed, and not its services.
   if (silenceDeadline !== undefined) {
     if (hasTimedOut(turn.env, silenceDeadline))
       loseConnection(turn, connection, 'a result is overdue, and the daemon does not answer');
     return;
   }
-  for (const [effect, call] of isRegistered(connection) ? calls : []) {
+
+  // No result can arrive while the link is opened again.
+  if (!isRegistered(connection)) return;
+
+  for (const [effect, call] of calls) {
     const run = findRun(connection, effect);
     if (run === undefined || !hasTimedOut(turn.env, call.checkAt)) continue;
+
+    // The daemon has answered the poke, but the result is still missing after the second timeout.
     if (call.isOverdue) {
       finishCall(turn, connection, run, createTimeout(getTimeout(run)));
       continue;
     }
+
+    // The action may have waited behind that of an earlier holder. One poke serves all overdue calls.
     setCall(connection, effect, { ...call, checkAt: findCheckTime(turn, run), isOverdue: true });
     if (connection.silenceDeadline === undefined) sendCommand(turn, connection, { kind: 'poke' });
     connection.silenceDeadline = addDuration(turn.env.now, findSilenceLimit(turn, connection));
@@ -231,14 +270,17 @@ function findSilenceLimit({ state }: Turn, { node }: Connection): Duration {
   return milliseconds(Math.max(0, ...timeouts)) || DEFAULT_SILENCE;
 }
 
-/** When `continueCalls` has something to do. */
+/** Returns the next time at which `continueCalls` has work. A time that it would skip must be left out, or the ticks would never end. */
 export function findCallDeadline(connection: Connection): Instant | undefined {
   const { silenceDeadline, calls, work, phase } = connection;
   let first = silenceDeadline;
   if (!isRegistered(connection)) return first;
+
   for (const { sendAt, checkAt } of calls.values())
     first = earliest(first, sendAt, silenceDeadline === undefined ? checkAt : undefined);
   if (phase !== 'leaving') return earliest(first, findFirstDueTime(work.queueIndex));
+
+  // A leaving connection runs no recurring operation, so only its delayed actions count.
   for (const { delayed } of work.queues.values()) {
     for (const { startAt } of delayed) first = earliest(first, startAt);
   }
@@ -255,18 +297,23 @@ const createDisconnection = (exitReason: string): Outcome => ({
 export function abandonCalls(turn: Turn, connection: Connection): void {
   if (connection.work === NO_WORK) return;
   const reason = `No connection to the remote node ${connection.node}`;
+
   changeWork(turn, connection, inner => {
     const { runs, queues } = inner.state;
     const times = { queuedAt: turn.env.now, startedAt: turn.env.now };
     const outcome = createDisconnection(reason);
+
+    // A recurring monitor ends without a result, because its service has not failed. Only its cancellation is awaited.
     for (const run of runs.values()) {
       if (run.kind === 'metadata') finishMetadataRun(inner, run, undefined, reason);
       else if (run.kind === 'action' && (run.action.interval === 0 || run.ending !== undefined))
         endRun(inner, run, outcome);
     }
+
     for (const action of [...queues.values()].flatMap(listUnanswered))
       reportResult(inner, { action, outcome, ...times });
   });
+
   connection.work = NO_WORK;
   connection.calls = new Map();
 }

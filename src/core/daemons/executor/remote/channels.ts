@@ -11,31 +11,40 @@ const MAX_CHANNELS = 1024;
 const MAX_HELD_MESSAGES = 256;
 const MAX_HOLD = seconds(10);
 
+/** Updates the open channels for a message of a tool, and passes it to `pacemakerd`. */
 export function handleChannelInput(turn: Turn, connection: Connection, message: ChannelInput): void {
   const { kind, channel } = message;
   const isOpen = connection.channels.has(channel);
-  if (kind === 'destroy') {
-    if (!isOpen) return;
-    removeChannel(connection, channel);
-  } else if (isOpen !== (kind === 'request')) {
+
+  // Both sides can end a channel at the same time. An answer to `destroy` would go back and forth for ever.
+  if (kind === 'destroy' && !isOpen) return;
+
+  // The two sides disagree about the channel. Its end gives the tool an error, where it would otherwise wait.
+  const isUnexpected = (kind === 'new' && isOpen) || (kind === 'request' && !isOpen);
+  if (isUnexpected) {
     abortChannel(turn, connection, channel);
     return;
-  } else if (kind === 'new') {
-    if (connection.channels.size >= MAX_CHANNELS) {
-      log(turn, connection, 'warning', `refused a tool, because ${MAX_CHANNELS} are connected`);
-      abortChannel(turn, connection, channel);
-      return;
-    }
-    connection.channels = new Set(connection.channels).add(channel);
   }
+
+  // A remote node must not use up the memory of its holder.
+  if (kind === 'new' && connection.channels.size >= MAX_CHANNELS) {
+    log(turn, connection, 'warning', `refused a tool, because ${MAX_CHANNELS} are connected`);
+    abortChannel(turn, connection, channel);
+    return;
+  }
+
+  if (kind === 'new') connection.channels = new Set(connection.channels).add(channel);
+  if (kind === 'destroy') removeChannel(connection, channel);
   deliver(turn, connection, message);
 }
 
+/** Sends a message to `pacemakerd`, or holds it, within limits, until one is ready. */
 function deliver(turn: Turn, connection: Connection, message: ChannelInput): void {
   if (turn.state.isListed) {
     sendReply(turn, { kind: 'channel', node: connection.node, message });
     return;
   }
+
   const { messages = [], until = addDuration(turn.env.now, MAX_HOLD) } = connection.held ?? {};
   connection.held = { messages: [...messages, message], until };
   if (messages.length >= MAX_HELD_MESSAGES) destroyChannels(turn, connection);
@@ -60,6 +69,7 @@ function removeChannel(connection: Connection, channel: string): void {
   connection.channels = channels;
 }
 
+/** Sends the held messages if `pacemakerd` is ready, and ends their channels if it takes too long. */
 export function releaseHeldMessages(turn: Turn, connection: Connection): void {
   const { held } = connection;
   if (held === undefined) return;
@@ -69,7 +79,7 @@ export function releaseHeldMessages(turn: Turn, connection: Connection): void {
   } else if (held.until <= turn.env.now) destroyChannels(turn, connection);
 }
 
-/** For a `pacemakerd` that is not connected: the tools get an error. */
+/** Ends all channels while no `pacemakerd` is connected. The tools get an error. */
 export function destroyChannels(turn: Turn, connection: Connection): void {
   for (const channel of connection.channels)
     sendCommand(turn, connection, { kind: 'channel', message: { kind: 'destroy', channel } });
@@ -77,7 +87,7 @@ export function destroyChannels(turn: Turn, connection: Connection): void {
   connection.held = undefined;
 }
 
-/** For a link that has ended. */
+/** Ends all channels after the end of their link, so that `pacemakerd` deletes their clients. */
 export function reportEndOfChannels(turn: Turn, connection: Connection): void {
   if (turn.state.isListed)
     for (const channel of connection.channels) deliver(turn, connection, { kind: 'destroy', channel });

@@ -49,9 +49,11 @@ export function continueConnectionActions(turn: Turn, connection: Connection): v
   }
 }
 
-/** Called again in each step that concerns the connection, until it returns an outcome. */
+/** Returns the outcome of an action, or undefined while it has to wait. Each step that concerns the connection calls this again. */
 function continueAction(turn: Turn, connection: Connection, run: ActionRun): ConnectionOutcome | undefined {
+  // The run has no process whose exit could be awaited.
   if (run.ending !== undefined) return CANCELLED;
+
   switch (run.action.operation) {
     case 'start':
     case 'migrate_from':
@@ -62,6 +64,7 @@ function continueAction(turn: Turn, connection: Connection, run: ActionRun): Con
       return continueLeaving(turn, connection, run);
     case 'stop':
       return continueStop(turn, connection, run);
+    // These operations change nothing in a connection, and their failure would have it restarted.
     case 'reload':
     case 'reload-agent':
     case 'notify':
@@ -77,34 +80,42 @@ function close(turn: Turn, connection: Connection): void {
   Object.assign(connection, createClosedConnection(connection.node));
 }
 
+/** Opens the connection. Returns undefined while attempts are left. */
 function continueStart(turn: Turn, connection: Connection, run: ActionRun): ConnectionOutcome | undefined {
-  if (connection.openingRun !== run.effect) {
-    if (readAddress(turn, run.action) === undefined)
-      return createError(
-        `The parameter port is no number from 1 to 65535: ${run.action.parameters.port}`,
-        OCF.notConfigured,
-      );
+  const isFirstCall = connection.openingRun !== run.effect;
+  if (isFirstCall) {
+    // No node could use this port, so the exit status keeps the cluster from trying the others.
+    if (readAddress(turn, run.action) === undefined) {
+      const reason = `The parameter port is no number from 1 to 65535: ${run.action.parameters.port}`;
+      return createError(reason, OCF.notConfigured);
+    }
     beginConnection(turn, connection, run);
   }
+
   continueAttempts(turn, connection);
   const { phase, daemon, attempts, problem } = connection;
   if (phase === 'open' && daemon !== undefined) return { ...OK, daemon };
+
+  // Other work is waiting for this start, whose attempts would last for its whole timeout.
   if (run.isInterrupted && run.deadline <= turn.env.now) {
     close(turn, connection);
     return INTERRUPTED_START;
   }
   if (attempts !== undefined) return undefined;
+
+  // A problem of this host, such as a missing key, gets the exit status with which the cluster tries another node.
   const reason = `Could not connect to ${formatAddress(turn, connection)}: ${problem?.reason}`;
   close(turn, connection);
-  // With this exit status the cluster tries another node.
   return createError(reason, problem?.lasts === 'here' ? OCF.invalidParameter : OCF.unknownError);
 }
 
 function beginConnection(turn: Turn, connection: Connection, { action, effect, deadline }: ActionRun): void {
   close(turn, connection);
-  // The node is probed again, or has had another holder.
+
+  // The results of the last connection are outdated: the node is probed again, or has had another holder.
   const unacknowledged = turn.state.unacknowledged.filter(result => result.action.node !== connection.node);
   turn.state = { ...turn.state, unacknowledged };
+
   connection.phase = 'connecting';
   connection.openedBy = action;
   connection.openingRun = effect;
@@ -112,12 +123,14 @@ function beginConnection(turn: Turn, connection: Connection, { action, effect, d
 }
 
 function probe(turn: Turn, connection: Connection): Outcome {
+  // No stop follows "not running", so the probe deletes the rest of the connection itself.
   const isHandedOver = connection.successor === 'connected';
   if (!isUp(connection) || isHandedOver) {
     close(turn, connection);
     return NOT_RUNNING;
   }
-  // The record of `migrate_to` was deleted, so no stop may follow.
+
+  // A cleanup has deleted the record of `migrate_to`, so no stop may follow. The monitors of the node must run again.
   if (connection.successor === 'expected') connection.phase = 'open';
   return OK;
 }
@@ -125,19 +138,24 @@ function probe(turn: Turn, connection: Connection): Outcome {
 const describeLoss = (turn: Turn, connection: Connection): string =>
   `Lost the connection to ${formatAddress(turn, connection)}: ${connection.problem?.reason}`;
 
+/** Pokes the daemon. Returns undefined while the monitor waits; `handlePokeReply` ends a successful one. */
 function continueMonitor(turn: Turn, connection: Connection, run: ActionRun): Outcome | undefined {
   if (connection.phase === 'lost') {
-    // The daemon of Pacemaker 2.1.5 exits before the answer to its request. In maintenance mode a stop follows, and no failure.
+    // The daemon of Pacemaker 2.1.5 exits before the answer to its request for a shutdown. In maintenance mode a stop then
+    // ends this monitor, so it waits: its failure would have the node fenced.
     const mayBeStopped = connection.shutdown === 'requested' || connection.shutdown === 'refused';
-    return mayBeStopped && run.deadline > turn.env.now
-      ? undefined
-      : createError(describeLoss(turn, connection));
+    if (mayBeStopped && run.deadline > turn.env.now) return undefined;
+    return createError(describeLoss(turn, connection));
   }
   if (!isUp(connection)) return NOT_RUNNING;
+
+  // A host that has lost its power does not close its link.
   if (hasTimedOut(turn.env, run.deadline)) {
     loseConnection(turn, connection, `no answer within ${(run.deadline - run.startedAt) / 1000} s`);
     return { ...createError(describeLoss(turn, connection)), status: EXECUTION.timeout };
   }
+
+  // Each link gets one poke for the run. A link that is opened again needs its own, after its registration.
   const isSent = [...(connection.link?.pending.values() ?? [])].some(
     purpose => purpose.kind === 'poke' && purpose.run === run.effect,
   );
@@ -160,22 +178,28 @@ function waitForHalfTimeout(turn: Turn, run: ActionRun): boolean {
 
 const isBusy = ({ work }: Connection): boolean => listUnfinished(work).length > 0;
 
+/** `migrate_to`: prepares the connection for its next holder. */
 function continueLeaving(turn: Turn, connection: Connection, run: ActionRun): Outcome | undefined {
   // The next holder would not notice that the services may have ended.
   if (!isUp(connection))
     return createError(
       connection.phase === 'lost' ? describeLoss(turn, connection) : 'This node has no connection',
     );
+
   connection.phase = 'leaving';
   connection.successor ??= 'expected';
+
+  // The daemon obeys only its last holder, so the actions of this one should end first.
   const mustWait = isBusy(connection) || !isRegistered(connection);
   return mustWait && waitForHalfTimeout(turn, run) ? undefined : OK;
 }
 
 function continueStop(turn: Turn, connection: Connection, run: ActionRun): ConnectionOutcome | undefined {
+  // After `migrate_to`, the link stays until the next holder has one and the last results have arrived.
   const isHandedOver = connection.successor === 'connected';
   const mustWait = connection.phase === 'leaving' && (!isHandedOver || isBusy(connection));
   if (mustWait && waitForHalfTimeout(turn, run)) return undefined;
+
   const wasUp = isUp(connection);
   close(turn, connection);
   if (isHandedOver) return { ...OK, isHandedOver };

@@ -5,7 +5,7 @@ import type { ExecutorEffect, LogLevel } from '../../contract.ts';
 import type { RemoteNode, Turn } from '../state.ts';
 import type { Purpose } from './connection-state.ts';
 
-/** A copy of the state that may be changed. Must not be kept after the step. */
+/** A copy of the state that may be changed. The copy must not be kept after the step. */
 export type Connection = { -readonly [Key in keyof RemoteNode]: RemoteNode[Key] };
 
 export const isRegistered = ({ link }: Connection): boolean => link?.registeredAt !== undefined;
@@ -13,7 +13,7 @@ export const isRegistered = ({ link }: Connection): boolean => link?.registeredA
 /** Whether the daemon can be reached, or will be again in a moment. */
 export const isUp = ({ phase }: Connection): boolean => phase === 'open' || phase === 'leaving';
 
-/** Does nothing without a link. */
+/** Sends a request to the daemon, if there is a link. With a `purpose`, its reply is handled. */
 export function sendCommand(
   turn: Turn,
   connection: Connection,
@@ -22,6 +22,7 @@ export function sendCommand(
 ): void {
   const { link } = connection;
   if (link === undefined) return;
+
   const id = link.nextRequest;
   const pending = purpose === undefined ? link.pending : new Map(link.pending).set(id, purpose);
   // Pacemaker reads the id as a signed number of 32 bits.
@@ -44,6 +45,8 @@ export function log({ effects }: Turn, { node }: Connection, level: LogLevel, te
 export function changeWork(turn: Turn, connection: Connection, change: (turn: Turn) => void): void {
   const inner: Turn = { ...turn, state: { ...turn.state, ...connection.work }, effects: [] };
   change(inner);
+
+  // The records of the resources belong to the remote node. The counters and the results are shared by all nodes.
   const { queues, queueIndex, runs, resourceActions, activeResources, metadataRequests, failingUntil } =
     inner.state;
   const { stoppedResources, checks, verdicts, nextEffect, nextResult, unacknowledged } = inner.state;
@@ -60,9 +63,11 @@ export function changeWork(turn: Turn, connection: Connection, change: (turn: Tu
     verdicts,
   };
   turn.state = { ...turn.state, nextEffect, nextResult, unacknowledged };
+
   for (const effect of inner.effects) passEffect(turn, connection, effect);
 }
 
+/** Passes on logs, replies and URL requests. Any other effect, such as `spawn`, would act on this host, and is dropped. */
 function passEffect(turn: Turn, connection: Connection, effect: ExecutorEffect): void {
   if (effect.kind === 'log') log(turn, connection, effect.level, effect.text);
   if (effect.kind === 'request-url' && isRegistered(connection)) {
@@ -70,6 +75,8 @@ function passEffect(turn: Turn, connection: Connection, effect: ExecutorEffect):
     sendCommand(turn, connection, { kind: 'request-url', request }, purpose);
   }
   if (effect.kind !== 'reply') return;
+
+  // A result has the node in its action.
   const { reply } = effect;
   const needsNode = reply.kind === 'metadata' || reply.kind === 'nothing-to-cancel' || reply.kind === 'check';
   turn.effects.push(needsNode ? { kind: 'reply', reply: { ...reply, node: connection.node } } : effect);

@@ -3,12 +3,12 @@ import { addDuration, type Duration, earliest, hasTimedOut, seconds } from '../.
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import { parsePort, type RemoteReply } from '../../../messages/remote.ts';
 import { enqueueDueActions } from '../queue.ts';
-import { getQueue, setRecurring, type Turn } from '../state.ts';
+import { getQueue, setRecurring, type Turn, takeEffectId } from '../state.ts';
 import { reportEndOfChannels } from './channels.ts';
 import { type Connection, isUp, log, sendCommand, sendReply } from './connection.ts';
 import type { Problem } from './connection-state.ts';
 
-/** With 1.2, Pacemaker's daemon would request schema files from the cluster. */
+/** Pacemaker's daemon would request schema files from a cluster with the version 1.2. */
 const PROTOCOL_VERSION = '1.1';
 const ATTEMPT_TIMEOUT = seconds(10);
 const ATTEMPT_PAUSE = seconds(1);
@@ -20,7 +20,7 @@ interface Address {
   readonly port: number;
 }
 
-/** `undefined` if the parameter `port` is no port. */
+/** Returns undefined if the parameter `port` is no port. */
 export function readAddress({ env }: Turn, { resource, parameters }: ExecutorAction): Address | undefined {
   const port = parameters.port && parameters.port !== '0' ? parsePort(parameters.port) : env.remotePort;
   const host = (parameters.addr || parameters.server || '').trim() || resource;
@@ -44,15 +44,20 @@ export function continueAttempts(turn: Turn, connection: Connection): void {
   const { attempts, link, openedBy } = connection;
   const address = openedBy && readAddress(turn, openedBy);
   if (attempts === undefined || attempts.nextAt > turn.env.now || address === undefined) return;
+
+  // The daemon's answer may have arrived, and not have been read yet.
   if (link !== undefined && !hasTimedOut(turn.env, attempts.nextAt)) return;
-  if (link !== undefined || attempts.until <= turn.env.now) {
-    // An attempt that was cut short has less to report than the one before it.
-    const earlier = attempts.until <= turn.env.now ? connection.problem : undefined;
-    failAttempt(turn, connection, earlier ?? { reason: 'no answer' });
+
+  // The present attempt has had no answer, or no time is left for another. An attempt that the end of the time has cut short has
+  // less to report than the one before it.
+  const isTimeUp = attempts.until <= turn.env.now;
+  if (link !== undefined || isTimeUp) {
+    const earlierProblem = isTimeUp ? connection.problem : undefined;
+    failAttempt(turn, connection, earlierProblem ?? { reason: 'no answer' });
     return;
   }
-  const id = turn.state.nextEffect;
-  turn.state = { ...turn.state, nextEffect: id + 1 };
+
+  const id = takeEffectId(turn);
   connection.link = { id, nextRequest: 1, pending: new Map(), resources: new Map() };
   connection.attempts = { ...attempts, nextAt: limitTime(turn, ATTEMPT_TIMEOUT, attempts) };
   turn.effects.push({ kind: 'open-link', link: id, node: connection.node, ...address });
@@ -61,29 +66,29 @@ export function continueAttempts(turn: Turn, connection: Connection): void {
 const limitTime = ({ env: { now } }: Turn, delay: Duration, { until }: NonNullable<Connection['attempts']>) =>
   earliest(addDuration(now, delay), until) ?? until;
 
+/** Closes the link of a failed attempt, and schedules another attempt if one can succeed. */
 function failAttempt(turn: Turn, connection: Connection, problem: Problem): void {
   const { attempts } = connection;
   closeLink(turn, connection);
-  if (
-    attempts !== undefined &&
-    attempts.until > turn.env.now &&
-    !attempts.isSingle &&
-    problem.lasts === undefined
-  ) {
-    if (problem.reason !== connection.problem?.reason)
-      log(
-        turn,
-        connection,
-        'notice',
-        `cannot connect to ${formatAddress(turn, connection)} yet: ${problem.reason}`,
-      );
+
+  const hasTimeLeft = attempts !== undefined && attempts.until > turn.env.now;
+  const mayTryAgain = hasTimeLeft && !attempts.isSingle && problem.lasts === undefined;
+  if (mayTryAgain) {
+    // The attempts follow each second while a host boots, so only a new reason is logged.
+    const text = `cannot connect to ${formatAddress(turn, connection)} yet: ${problem.reason}`;
+    if (problem.reason !== connection.problem?.reason) log(turn, connection, 'notice', text);
     connection.attempts = { ...attempts, nextAt: limitTime(turn, ATTEMPT_PAUSE, attempts) };
   } else if (isUp(connection)) {
+    // The attempts were to continue an open connection, which the cluster must now recover.
     loseConnection(turn, connection, problem.reason);
-  } else connection.attempts = undefined;
+  } else {
+    // Without attempts, the start of the connection fails with the problem.
+    connection.attempts = undefined;
+  }
   connection.problem = problem;
 }
 
+/** Sends the first request of a link. With `resumes`, the daemon refuses it after its restart, or after another holder. */
 export function register(turn: Turn, connection: Connection): void {
   const { node, clientId, daemon } = connection;
   const command = {
@@ -97,9 +102,12 @@ export function register(turn: Turn, connection: Connection): void {
   sendCommand(turn, connection, command, { kind: 'register' });
 }
 
+/** Handles the daemon's reply to `register`, after which the link can carry actions. */
 export function finishRegistration(turn: Turn, connection: Connection, reply: RemoteReply): void {
   const { link, phase } = connection;
   if (link === undefined) return;
+
+  // The daemon would refuse each further attempt, too. If the connection was open, the daemon has refused to resume it.
   if (reply.code < 0 || reply.daemon === undefined) {
     const reason = isUp(connection)
       ? 'the daemon has restarted, or has had another holder'
@@ -107,18 +115,16 @@ export function finishRegistration(turn: Turn, connection: Connection, reply: Re
     failAttempt(turn, connection, { reason, lasts: 'there' });
     return;
   }
-  log(
-    turn,
-    connection,
-    'notice',
-    `connected to ${formatAddress(turn, connection)}${phase === 'connecting' ? '' : ' again'}`,
-  );
+
+  const isNew = phase === 'connecting';
+  log(turn, connection, 'notice', `connected to ${formatAddress(turn, connection)}${isNew ? '' : ' again'}`);
   connection.link = { ...link, registeredAt: turn.env.now };
   connection.attempts = undefined;
   connection.problem = undefined;
   connection.daemon = reply.daemon;
   connection.clientId = reply.clientId;
-  if (phase === 'connecting') connection.phase = 'open';
+  // A resumed connection keeps its phase, which can be `leaving`.
+  if (isNew) connection.phase = 'open';
 }
 
 export function handleEndOfLink(turn: Turn, connection: Connection, problem: Problem): void {
@@ -127,27 +133,28 @@ export function handleEndOfLink(turn: Turn, connection: Connection, problem: Pro
   else loseConnection(turn, connection, problem.reason);
 }
 
-/** A daemon that keeps results lets the running actions finish. But a request without a reply may not have arrived. */
+/** Whether a new link can continue the connection, so that the cluster notices no failure. */
 function canResume({ env: { now } }: Turn, { phase, daemon, link, shutdown, work }: Connection): boolean {
-  if (phase !== 'open' || !daemon?.keepsResults || shutdown !== undefined || link?.registeredAt === undefined)
-    return false;
-  // A monitor can be repeated. A start or stop could run twice, or not at all.
+  // Pacemaker's daemon drops the results of the meantime. A daemon that is shutting down exits with its link.
+  if (!daemon?.keepsResults || shutdown !== undefined) return false;
+  if (phase !== 'open' || link?.registeredAt === undefined) return false;
+
+  // A request without a reply may not have arrived. A monitor can be repeated, but a start or stop could run twice, or not at all.
   const isUncertain = [...link.pending.values()].some(purpose => {
     const run = purpose.kind === 'execute' ? work.runs.get(purpose.run) : undefined;
     return run?.kind === 'action' && run.action.operation !== 'monitor';
   });
+
   // A link that breaks again at once counts as lost, so that the node is recovered.
   return !isUncertain && now - link.registeredAt >= RESUME_TIME;
 }
 
 function resume(turn: Turn, connection: Connection, reason: string): void {
-  log(
-    turn,
-    connection,
-    'warning',
-    `the link to ${formatAddress(turn, connection)} broke, connecting again: ${reason}`,
-  );
+  const text = `the link to ${formatAddress(turn, connection)} broke, connecting again: ${reason}`;
+  log(turn, connection, 'warning', text);
   closeLink(turn, connection);
+
+  // A call without the daemon's number may not have arrived. Without its entry, it is sent again.
   connection.calls = new Map([...connection.calls].filter(([, { number }]) => number !== undefined));
   connection.attempts = {
     until: addDuration(turn.env.now, RESUME_TIME),
@@ -167,7 +174,7 @@ export function closeLink(turn: Turn, connection: Connection): void {
   reportEndOfChannels(turn, connection);
 }
 
-/** Makes the monitors of the connection due, so that they fail in this step. */
+/** Ends an open connection as lost, and reports that to `pacemakerd`. */
 export function loseConnection(turn: Turn, connection: Connection, reason: string): void {
   const { node } = connection;
   closeLink(turn, connection);
@@ -175,8 +182,11 @@ export function loseConnection(turn: Turn, connection: Connection, reason: strin
   connection.attempts = undefined;
   connection.silenceDeadline = undefined;
   connection.problem = { reason };
+
   log(turn, connection, 'warning', `lost the connection to ${formatAddress(turn, connection)}: ${reason}`);
   sendReply(turn, { kind: 'connection', node, change: { kind: 'lost', reason } });
+
+  // The monitors of the connection become due, so that they fail in this step and the recovery begins.
   for (const [key, recurring] of getQueue(turn.state, node).recurring) {
     if (recurring.nextAt !== undefined) setRecurring(turn, node, key, { ...recurring, nextAt: turn.env.now });
   }

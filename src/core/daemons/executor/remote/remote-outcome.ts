@@ -4,17 +4,20 @@ import { EXECUTION, type ExecutionStatus, OCF } from '../../../model/operation-s
 import { hideInOutput, SECRET_MARK } from '../../../model/secrets.ts';
 import { listLastLines, type Outcome } from '../outcome.ts';
 
-/** The daemon is never asked to cancel, so `cancelled` must not pass for the answer to such a request. */
+/** The daemon gets no request to cancel, so `cancelled` must not pass for the answer to such a request. */
 const isFinalStatus = (status: number): status is ExecutionStatus =>
   status >= EXECUTION.done && status <= EXECUTION.noSecrets && status !== EXECUTION.cancelled;
 
 const REGULAR_EXITS: readonly number[] = [OCF.ok, OCF.runningPromoted];
 
+/** Returns the outcome of a result, and the text that stands in for the agent's stderr. */
 export function readOutcome(result: RemoteResult): {
   readonly outcome: Outcome;
   readonly errorOutput: string;
 } {
   const { status, exitStatus } = result;
+
+  // An unknown status in the history could show the action as pending for ever, or as not run.
   if (!isFinalStatus(status) || exitStatus < 0 || exitStatus > 255) {
     const exitReason = `pacemaker-remoted has reported the status ${status} with the exit status ${exitStatus}`;
     return {
@@ -22,6 +25,8 @@ export function readOutcome(result: RemoteResult): {
       errorOutput: '',
     };
   }
+
+  // The daemon sends one text: standard error if there is any, and otherwise standard output. After a failure it counts as the error.
   const output = restoreLines(result.output ?? '');
   const [exitReason = ''] = listLastLines(result.exitReason ?? '', 1);
   const isRegular = status === EXECUTION.done && REGULAR_EXITS.includes(exitStatus);
@@ -33,7 +38,6 @@ export function readOutcome(result: RemoteResult): {
       ...(result.unitTrait && { unitTrait: result.unitTrait }),
       ...(output === '' || !isRegular ? {} : { output }),
     },
-    // The daemon sends standard error if there is any, and otherwise standard output.
     errorOutput: isRegular ? '' : output,
   };
 }
