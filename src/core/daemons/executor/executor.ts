@@ -60,7 +60,7 @@ export type State = ExecutorState;
 export type Event = ExecutorEvent;
 export type Effect = ExecutorEffect;
 export interface Env extends StepTime {
-  /** See `HostProperties.clockOffset`. */
+  /** The distance of the host clock from `now`; see `HostProperties.clockOffset`. */
   readonly clockOffset?: number;
   /** `PCMK_remote_port`: for a connection without the parameter `port`. */
   readonly remotePort?: number;
@@ -78,6 +78,8 @@ export function step(
 ): readonly [State, readonly Effect[]] {
   const turn: Turn = { state, effects: [], env: { now, isReading, clockOffset, remotePort } };
   handleEvent(turn, event);
+
+  // Any event can have freed a queue or added work, so the handlers start nothing themselves.
   startNextActions(turn);
   continueConnections(turn, state.runs);
   startAlerts(turn);
@@ -102,6 +104,7 @@ export function deadline({
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
     case 'started':
+      // Invariant 7: the services of an earlier executor are still running.
       turn.state = {
         ...turn.state,
         activeResources: new Map(event.activeResources.map(action => [action.resource, action])),
@@ -113,26 +116,18 @@ function handleEvent(turn: Turn, event: Event): void {
       changeClient(turn, { connected: event.kind === 'connected' });
       return;
     case 'request': {
+      // Invariant 8: the same handler serves a remote node, with the queues of that node in the place of the local ones.
       const node = findRequestedNode(event.request);
       if (node === undefined) handleRequest(turn, event.request);
       else handleRequestForNode(turn, node, inner => handleRequest(inner, event.request));
       return;
     }
-    case 'exited': {
-      const run = turn.state.runs.get(event.effect);
-      if (run?.kind === 'metadata') handleMetadataExit(turn, run, event);
-      else if (run?.kind === 'alert') finishAlert(turn, run, event);
-      else if (run !== undefined) handleExit(turn, run, event);
+    case 'exited':
+      handleAgentExit(turn, event);
       return;
-    }
-    case 'spawn-failed': {
-      const run = turn.state.runs.get(event.effect);
-      if (run?.kind === 'metadata') finishMetadataRun(turn, run, undefined, event.error);
-      else if (run?.kind === 'alert') reportAlert(turn, run, { succeeded: false, outcome: event.error });
-      else if (run !== undefined)
-        endRun(turn, { ...run, executedNothing: true }, createSpawnFailure(run.action, event));
+    case 'spawn-failed':
+      handleSpawnFailure(turn, event);
       return;
-    }
     case 'link-opened':
     case 'link-message':
     case 'link-closed':
@@ -151,18 +146,20 @@ function handleEvent(turn: Turn, event: Event): void {
       reportTask(turn, event.id, event.answer);
       return;
     case 'service-killed': {
+      // The run is missing if the kill has exceeded its time, and the stop has failed already.
       const run = turn.state.runs.get(event.effect);
       if (run?.kind === 'action') endKill(turn, run, event);
       return;
     }
     case 'tick':
-      // A connection ends its late actions itself: they have no process.
+      // The connections come first and end their late actions themselves: those have no process that a signal could end.
       continueConnections(turn, turn.state.runs);
       enforceTimeouts(turn);
       enqueueDueActions(turn);
       checkClient(turn);
       return;
     case 'shut-down':
+      // Invariant 6: `exitWhenDone` waits for the alerts until then.
       turn.state = { ...turn.state, exitDeadline: addDuration(turn.env.now, MAX_EXIT_DELAY) };
       return;
     default:
@@ -170,6 +167,26 @@ function handleEvent(turn: Turn, event: Event): void {
   }
 }
 
+function handleAgentExit(turn: Turn, exit: Extract<Event, { readonly kind: 'exited' }>): void {
+  const run = turn.state.runs.get(exit.effect);
+  // Invariant 4: the executor has continued without this agent, and has reported its timeout.
+  if (run === undefined) return;
+
+  if (run.kind === 'metadata') handleMetadataExit(turn, run, exit);
+  else if (run.kind === 'alert') finishAlert(turn, run, exit);
+  else handleExit(turn, run, exit);
+}
+
+function handleSpawnFailure(turn: Turn, failure: Extract<Event, { readonly kind: 'spawn-failed' }>): void {
+  const run = turn.state.runs.get(failure.effect);
+  if (run === undefined) return;
+
+  if (run.kind === 'metadata') finishMetadataRun(turn, run, undefined, failure.error);
+  else if (run.kind === 'alert') reportAlert(turn, run, { succeeded: false, outcome: failure.error });
+  else endRun(turn, { ...run, executedNothing: true }, createSpawnFailure(run.action, failure));
+}
+
+/** The next `pacemakerd` can be of another release, so it gets no optional reply before it has shown that it can read one. */
 function changeClient(turn: Turn, { connected }: Pick<State, 'connected'>): void {
   turn.state = {
     ...turn.state,
@@ -192,6 +209,7 @@ function runEarlyMonitor(turn: Turn, resource: string, reason: string): void {
 function setOptions(turn: Turn, table: ExecutorOptionTable): void {
   const options = Object.keys(table).length === 0 ? EMPTY_OPTION_TABLE : table;
   turn.state = { ...turn.state, options, reportsNearMisses: true };
+
   updateAllWatches(turn);
   updateAllChecks(turn);
   for (const node of turn.state.remoteNodes.keys()) handleRequestForNode(turn, node, updateAllChecks);
@@ -204,6 +222,7 @@ function runTask(turn: Turn, request: TaskRequest): void {
   else changeConnection(turn, node, connection => requestRemoteTask(turn, connection, request));
 }
 
+/** Ends a stopping executor after its last alert, or at its deadline. */
 function exitWhenDone(turn: Turn): void {
   const { exitDeadline, ...state } = turn.state;
   if (exitDeadline === undefined || (hasAlerts(turn) && exitDeadline > turn.env.now)) return;
@@ -211,6 +230,7 @@ function exitWhenDone(turn: Turn): void {
   turn.effects.push({ kind: 'exit' });
 }
 
+/** Handles a request of `pacemakerd`. `messages/executor.ts` describes each request and its reply. */
 function handleRequest(turn: Turn, request: ExecutorRequest): void {
   switch (request.kind) {
     case 'execute':
@@ -224,12 +244,14 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
       else interruptRemoteStart(turn, request.node, request.resource);
       return;
     case 'acknowledge':
+      // Invariant 5: no later `pacemakerd` needs this result any more.
       turn.state = {
         ...turn.state,
         unacknowledged: turn.state.unacknowledged.filter(({ result }) => result !== request.result),
       };
       return;
     case 'list':
+      // The reply `check` would end a `pacemakerd` of an earlier release, which lacks this field.
       if (request.readsChecks) turn.state = { ...turn.state, reportsChecks: true };
       sendList(turn);
       return;
@@ -268,15 +290,17 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
   }
 }
 
-/** A `pacemakerd` of a later release can have requests that this executor does not know. */
+/** A `pacemakerd` of a later release can have requests that this executor lacks. They must not end it. */
 function ignoreRequest({ effects }: Turn, request: never): void {
   const { kind } = request as { readonly kind: string };
   const text = `ignored the request ${kind}, which this version does not support: restart pacemaker-execd`;
   effects.push({ kind: 'log', level: 'warning', text });
 }
 
+/** Sends the whole state to a `pacemakerd` that has connected, which brings the history in the CIB up to date from it. */
 function sendList(turn: Turn): void {
   const { state } = turn;
+  // The results of a remote node are listed with its connection.
   const results = state.unacknowledged.filter(({ action }) => action.node === undefined);
   turn.effects.push({
     kind: 'reply',
@@ -289,6 +313,8 @@ function sendList(turn: Turn): void {
       ...(state.options !== EMPTY_OPTION_TABLE && { options: state.options }),
     },
   });
+
+  // The messages of tools on remote nodes have waited for this reply.
   turn.state = { ...state, isListed: true };
   updateChannels(turn);
 }

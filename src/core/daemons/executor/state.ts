@@ -44,7 +44,7 @@ export interface ExecutorState {
   readonly nextResult: number;
   /** The queues that have work, by the names of `getQueueName`. */
   readonly queues: ReadonlyMap<string, Queue>;
-  /** Only `setQueue` changes it, together with `queues`. */
+  /** Only `setQueue` changes the index, together with `queues`. */
   readonly queueIndex: QueueIndex;
   readonly runs: ReadonlyMap<EffectId, Run>;
   readonly unacknowledged: readonly ExecutorResult[];

@@ -17,6 +17,7 @@ import type { ExecutorReply } from '../../messages/executor.ts';
 import {
   type ChannelInput,
   HINT_NOTIFICATION,
+  type RemoteDaemon,
   type RemoteReply,
   type RemoteRequest,
 } from '../../messages/remote.ts';
@@ -65,7 +66,7 @@ export type Event =
   /** The holder has the timers of the monitors, so it gets the hints. */
   | Extract<ExecutorEvent, { readonly kind: 'hint' }>
   | { readonly kind: 'url-answered'; readonly origin: RequestOrigin; readonly answer: UrlAnswer }
-  /** From a program that uses Pacemaker's libraries. */
+  /** The message is from a program that uses Pacemaker's libraries. */
   | { readonly kind: 'library-message'; readonly message: ChannelInput }
   | Extract<SupervisorEvent, { readonly kind: `client-${string}` | 'shut-down' | 'tick' }>;
 
@@ -85,7 +86,7 @@ export const initial: State = {
   isShuttingDown: false,
 };
 
-/** With 1.2, the holder would expect a request for its schema files. */
+/** A holder would expect a request for its schema files from a daemon with the version 1.2. */
 const PROTOCOL_VERSION = '1.1';
 const OWN_ABILITIES = {
   keepsResults: true,
@@ -105,6 +106,8 @@ export const deadline = (): Instant | undefined => undefined;
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   const turn: Turn = { state, effects: [], env };
   handleEvent(turn, event);
+
+  // Invariant 5: without a holder, no node would stop the resources, however long the daemon waits.
   if (turn.state.isShuttingDown && turn.state.holder?.link === undefined)
     turn.effects.push({ kind: 'exit', outcome: 'stopped', reason: 'no cluster node is connected' });
   return [turn.state, turn.effects];
@@ -129,6 +132,7 @@ function handleEvent(turn: Turn, event: Event): void {
       handleLibraryMessage(turn, event.message);
       return;
     case 'client-connected':
+      // The name of a tool goes to the cluster with its requests, for the logs and the history.
       updateState(turn, { clients: new Map(turn.state.clients).set(event.client, event.identity.name) });
       return;
     case 'client-request':
@@ -138,6 +142,7 @@ function handleEvent(turn: Turn, event: Event): void {
       sendHint(turn, event.resource, event.reason);
       return;
     case 'url-answered': {
+      // The connection can have ended during the request.
       const { link, ...ids } = event.origin;
       if (turn.state.links.includes(link))
         send(turn, link, { kind: 'reply', ...ids, code: CODES.ok, answer: event.answer });
@@ -147,6 +152,7 @@ function handleEvent(turn: Turn, event: Event): void {
       removeClient(turn, event.client);
       return;
     case 'shut-down':
+      // Invariant 5: the daemon continues, so that the cluster can stop the resources through it.
       updateState(turn, { isShuttingDown: true });
       requestShutdown(turn);
       return;
@@ -157,6 +163,7 @@ function handleEvent(turn: Turn, event: Event): void {
   }
 }
 
+/** A hint is about this host, so it takes the way of the daemon's own hints. Any other request is for the cluster. */
 function routeClientRequest(turn: Turn, event: Extract<Event, { readonly kind: 'client-request' }>): void {
   const { client, request, body } = event;
   if (body.kind === 'controller' && body.operation === 'hint') {
@@ -167,7 +174,9 @@ function routeClientRequest(turn: Turn, event: Extract<Event, { readonly kind: '
 
 function sendHint(turn: Turn, resource: string, reason: string): void {
   const { holder } = turn.state;
+  // A holder with Pacemaker has no `early-monitor`.
   if (holder?.link === undefined || !holder.keepsResults) return;
+
   log(turn, 'info', `hint for ${resource}: ${reason}`);
   send(turn, holder.link, {
     kind: 'notification',
@@ -190,6 +199,8 @@ function removeLink(turn: Turn, link: LinkId): void {
   updateState(turn, { links: links.filter(other => other !== link) });
   loseChannelsOf(turn, link);
   if (holder?.link !== link) return;
+
+  // The holder keeps its id, with which it can resume.
   updateState(turn, { holder: { ...holder, link: undefined } });
   dropRecurring(turn);
 }
@@ -201,7 +212,7 @@ function closeLink(turn: Turn, link: LinkId): void {
 
 type Answer = Omit<RemoteReply, 'kind' | 'id' | 'call'>;
 
-/** Earlier holders may still send these. They change no resource. */
+/** Earlier holders may still send these requests, which change no resource. */
 const OPEN_TO_ALL: ReadonlySet<string> = new Set<RemoteRequest['kind']>([
   'poke',
   'acknowledge',
@@ -217,6 +228,7 @@ const NOTIFICATIONS: Readonly<Partial<Record<RemoteRequest['kind'], string>>> = 
   poke: 'lrmd_rsc_poke',
 };
 
+/** Handles a request of a cluster node. */
 function handleRequest(turn: Turn, link: LinkId, request: RemoteRequest): void {
   const call = (turn.state.lastCall % MAX_CALL) + 1;
   updateState(turn, { lastCall: call });
@@ -225,77 +237,102 @@ function handleRequest(turn: Turn, link: LinkId, request: RemoteRequest): void {
     register(turn, link, request, reply);
     return;
   }
+
+  // Invariant 1: the late order of an earlier holder could start a service that the present one has stopped.
   const { holder, links } = turn.state;
   const isAllowed = holder?.link === link || (links.includes(link) && OPEN_TO_ALL.has(request.kind));
+
+  // Invariant 3: the protocol has no reply to `check`, not even a refusal.
   if (request.kind === 'check') {
     if (isAllowed) checkWatchdog(turn, request.watchdogTimeout);
-  } else if (isAllowed && request.kind === 'request-url') {
-    turn.effects.push({
-      kind: 'request-url',
-      request: request.request,
-      origin: { link, id: request.id, call },
-    });
-  } else if (isAllowed && request.kind === 'run-task') {
-    requestTask(turn, { link, id: request.id, call }, request.task);
-  } else if (isAllowed && request.kind !== 'request-url' && request.kind !== 'run-task') {
-    const answer = performRequest(turn, link, request, call);
-    reply(answer);
-    const name = NOTIFICATIONS[request.kind];
-    const subject = 'resource' in request ? { resource: request.resource } : {};
-    if (name !== undefined)
-      sendToAll(turn, { kind: 'notification', name, code: answer.code, call, ...subject });
-  } else {
-    log(
-      turn,
-      'warning',
-      `refused the request ${request.kind} of connection ${link}, which is not the holder`,
-    );
-    reply({ code: CODES.notHolder });
+    return;
   }
+  if (!isAllowed) {
+    const text = `refused the request ${request.kind} of connection ${link}, which is not the holder`;
+    log(turn, 'warning', text);
+    reply({ code: CODES.notHolder });
+    return;
+  }
+
+  // These two requests take seconds, so their replies follow later events.
+  const origin = { link, id: request.id, call };
+  if (request.kind === 'request-url') {
+    turn.effects.push({ kind: 'request-url', request: request.request, origin });
+    return;
+  }
+  if (request.kind === 'run-task') {
+    requestTask(turn, origin, request.task);
+    return;
+  }
+
+  const answer = performRequest(turn, link, request, call);
+  reply(answer);
+
+  // A holder with Pacemaker waits for the notification, too.
+  const name = NOTIFICATIONS[request.kind];
+  const subject = 'resource' in request ? { resource: request.resource } : {};
+  if (name !== undefined)
+    sendToAll(turn, { kind: 'notification', name, code: answer.code, call, ...subject });
 }
 
 type RequestOf<Kind> = Extract<RemoteRequest, { readonly kind: Kind }>;
 
+/** Makes a connection the holder: a new one, or the last one that resumes after a broken link. */
 function register(
   turn: Turn,
   link: LinkId,
   request: RequestOf<'register'>,
   reply: (answer: Answer) => void,
 ): void {
-  const { holder: previous, links, startedAt, keptResults, isShuttingDown } = turn.state;
-  const { now, incarnation, startState } = turn.env;
+  const { holder: previous, links, keptResults, isShuttingDown } = turn.state;
   const { resumes, providesChannels } = request;
-  if (links.includes(link) || (resumes !== undefined && resumes !== previous?.id)) {
+
+  // Invariants 1 and 2: after a later holder or a restart of this daemon, the sender's records of the services are outdated.
+  const resumesOther = resumes !== undefined && resumes !== previous?.id;
+  if (links.includes(link) || resumesOther) {
     log(turn, 'warning', `connection ${link} cannot continue an earlier registration`);
     reply({ code: CODES.stale });
     return;
   }
+
+  // A holder with Pacemaker would never acknowledge the kept results.
   const keepsResults = request.keepsResults === true;
-  const id = resumes ?? `${incarnation}-${createNumber(turn)}`;
+  const id = resumes ?? `${turn.env.incarnation}-${createNumber(turn)}`;
   updateState(turn, {
     holder: { link, id, keepsResults, providesChannels },
     keptResults: keepsResults ? keptResults : [],
   });
+
+  // The earlier holders must stop their orders. The old link of a resuming holder is broken, even if it looks open here.
   if (resumes === undefined) sendToAll(turn, { kind: 'new-client' });
   else if (previous?.link !== undefined) closeLink(turn, previous.link);
   updateState(turn, { links: [...turn.state.links, link] });
   for (const oldest of turn.state.links.slice(0, -MAX_LINKS)) closeLink(turn, oldest);
-  log(
-    turn,
-    'notice',
-    `connection ${link} ${resumes === undefined ? 'is the holder now' : 'resumes as the holder'}`,
-  );
-  const daemon = {
-    version: PROTOCOL_VERSION,
-    uptimeSeconds: Math.floor((now - (startedAt ?? now)) / 1000),
-    ...(startState === undefined ? {} : { startState }),
-    ...(keepsResults && OWN_ABILITIES),
-  };
-  reply({ code: CODES.ok, clientId: id, daemon });
+
+  const change = resumes === undefined ? 'is the holder now' : 'resumes as the holder';
+  log(turn, 'notice', `connection ${link} ${change}`);
+  reply({ code: CODES.ok, clientId: id, daemon: describeDaemon(turn, { keepsResults }) });
+
+  // The holder has missed these messages (invariants 4 and 5).
   for (const result of turn.state.keptResults) send(turn, link, { ...result, isResent: true });
   if (isShuttingDown) requestShutdown(turn);
 }
 
+/** Only our own holder gets the abilities that Pacemaker's protocol lacks. */
+function describeDaemon(
+  { state, env }: Turn,
+  { keepsResults }: { readonly keepsResults: boolean },
+): RemoteDaemon {
+  const { now, startState } = env;
+  return {
+    version: PROTOCOL_VERSION,
+    uptimeSeconds: Math.floor((now - (state.startedAt ?? now)) / 1000),
+    ...(startState === undefined ? {} : { startState }),
+    ...(keepsResults && OWN_ABILITIES),
+  };
+}
+
+/** Performs a request that is allowed and needs no wait. Returns the content of its reply. */
 function performRequest(
   turn: Turn,
   link: LinkId,
@@ -320,17 +357,20 @@ function performRequest(
     case 'cancel':
       return { code: cancel(turn, request) };
     case 'list-recurring':
+      // A request without a resource is for all of them.
       return {
         code: CODES.ok,
         recurring: recurring.filter(({ resource }) => resource === (request.resource ?? resource)),
       };
     case 'acknowledge':
+      // Invariant 4: the result is not sent again.
       updateState(turn, { keptResults: keptResults.filter(({ resultId }) => resultId !== request.resultId) });
       return { code: CODES.ok };
     case 'channel':
       handleHolderMessage(turn, link, request.message);
       return { code: CODES.ok };
     case 'shutdown-answer':
+      // Invariant 5: after a refusal, as in maintenance mode, no stop will come that the daemon could wait for.
       if (isShuttingDown && !request.isAccepted)
         turn.effects.push({
           kind: 'exit',
@@ -339,6 +379,7 @@ function performRequest(
         });
       return { code: CODES.ok };
     case 'poke':
+      // The reply itself shows that the daemon is alive.
       return { code: CODES.ok };
     // The alerts of a remote node run on its holder.
     case 'alert':
@@ -349,13 +390,20 @@ function performRequest(
   }
 }
 
-/** The cluster counts a lost node as fenced after this time. So the node must not run resources without a faster watchdog. */
+/**
+ * The cluster counts a lost node as fenced after `stonith-watchdog-timeout`. A node without a faster watchdog would then still run its
+ * services beside their new copies, so its daemon exits for good.
+ */
 function checkWatchdog(turn: Turn, option: string | undefined): void {
+  // With 0, the cluster does not rely on watchdogs.
   const fencingTimeout = parseDuration(option ?? '0');
   if (fencingTimeout === 0) return;
+
+  // With a negative value, the cluster derives its time from that of the watchdog.
   const watchdogTimeout = turn.env.readWatchdogTimeout();
   const isAutomatic = fencingTimeout === undefined || fencingTimeout < 0;
   if (watchdogTimeout !== undefined && (isAutomatic || fencingTimeout >= watchdogTimeout)) return;
+
   const problem =
     watchdogTimeout === undefined
       ? 'sbd does not watch this host'

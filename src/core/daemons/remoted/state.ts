@@ -17,11 +17,11 @@ import type { ClientId, ExitOutcome, LogLevel } from '../contract.ts';
 export type LinkId = number;
 
 interface Holder {
-  /** Absent after the end of its connection. */
+  /** The connection of the holder, until it ends. */
   readonly link: LinkId | undefined;
-  /** Stays the same when the holder resumes. */
+  /** The id stays the same when the holder resumes. */
   readonly id: string;
-  /** It is a node of this project, and not of Pacemaker. */
+  /** The holder is a node of this project, and not of Pacemaker. */
   readonly keepsResults: boolean;
   readonly providesChannels: boolean;
 }
@@ -43,10 +43,10 @@ export interface RemotedState {
   readonly startedAt: Instant | undefined;
   /** The connections that have registered, oldest first. */
   readonly links: readonly LinkId[];
-  /** The last one that has registered. */
+  /** The connection that has registered last. */
   readonly holder: Holder | undefined;
   readonly lastCall: number;
-  /** For the ids of holders, results and channels. */
+  /** The counter for the ids of holders, results and channels. */
   readonly lastNumber: number;
   readonly resources: ReadonlyMap<string, { readonly agent: RemoteAgent; readonly dropsRecurring: boolean }>;
   readonly recurring: readonly RemoteAction[];
@@ -75,7 +75,7 @@ export type RemotedEffect =
   | { readonly kind: 'send-to-executor'; readonly request: ExecutorRequest }
   /** The event `url-answered` follows. */
   | { readonly kind: 'request-url'; readonly request: UrlRequest; readonly origin: RequestOrigin }
-  /** To a program that uses Pacemaker's libraries. */
+  /** Sends a message to a program that uses Pacemaker's libraries. */
   | { readonly kind: 'send-to-library'; readonly message: ChannelOutput }
   | {
       readonly kind: 'reply';
@@ -90,11 +90,11 @@ export type RemotedEffect =
 
 export interface RemotedEnv {
   readonly now: Instant;
-  /** Differs for each run of the daemon. */
+  /** An id that differs for each run of the daemon. */
   readonly incarnation: string;
   /** `PCMK_node_start_state` */
   readonly startState: string | undefined;
-  /** `undefined` unless `sbd` runs, and resets this host when the cluster is lost. */
+  /** Returns undefined unless `sbd` runs, and resets this host when the cluster is lost. */
   readonly readWatchdogTimeout: () => Duration | undefined;
 }
 

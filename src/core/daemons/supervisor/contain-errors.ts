@@ -30,10 +30,13 @@ export function stepContainingErrors(
     return supervisor.step(state, event, env);
   } catch (error) {
     if (event.kind !== 'client-request' && event.kind !== 'message') throw error;
+
     const isAboutCluster = event.kind === 'message' && event.message.to !== 'tasks';
     if (isAboutCluster && state.controller.dcState !== undefined) throw error;
+
     const description = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const effects = dropEvent(event, description.replace(/\n\s*/g, ' '));
+
     const uptime = env.now - (state.controller.startedAt ?? env.now);
     const mayDiffer = isAboutCluster && event.message.to !== 'cib';
     return [state, mayDiffer && uptime >= MIN_UPTIME ? [...effects, RESTART] : effects];

@@ -38,9 +38,15 @@ export interface Clients {
   >;
 }
 
+/**
+ * Returns the daemons that handle an event, in the order of their steps. The CIB manager is first, because the others decide by its CIB.
+ * All daemons share one timer, so each gets every tick. An event without a daemon is for the supervisor itself, or for the recorder,
+ * which observes every event.
+ */
 export function routeEvent(event: SupervisorEvent, { clients }: Clients): readonly Delivery[] {
   switch (event.kind) {
     case 'started':
+      // These daemons continue with data that an earlier `pacemakerd` has saved.
       return [
         { to: 'cib', event },
         { to: 'attributes', event },
@@ -77,6 +83,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
     case 'message':
       return routeMessage(event);
     case 'executor-connected':
+      // These two daemons have actions in the executor. The task relay waits for the reply `listed`.
       return [
         { to: 'fencer', event },
         { to: 'controller', event },
@@ -116,6 +123,7 @@ export function routeClockStep(step: Duration): readonly Delivery[] {
   ];
 }
 
+/** The message of a peer is for the daemon that it names. */
 function routeMessage({ from, message }: EventOf<'message'>): readonly Delivery[] {
   const kind = 'message';
   switch (message.to) {
@@ -130,16 +138,19 @@ function routeMessage({ from, message }: EventOf<'message'>): readonly Delivery[
     case 'tasks':
       return [{ to: 'tasks', event: { kind, from, body: message.body } }];
     case 'recorder':
+      // The recorder observes every event at the end of the step.
       return [];
     default:
       return unreachable(message);
   }
 }
 
+/** A reply of the executor goes to the daemon that has sent the request. */
 function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
   const { reply } = event;
   switch (reply.kind) {
     case 'listed':
+      // Each client of the executor needs its state after a new connection.
       return [
         { to: 'fencer', event },
         { to: 'controller', event },
@@ -157,6 +168,7 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
     case 'connection':
     case 'certificates':
       return [{ to: 'controller', event }];
+    // `channels.ts` handles the first of these replies, and the recorder the second.
     case 'channel':
     case 'near-miss':
       return [];
@@ -167,6 +179,7 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
   }
 }
 
+/** The daemon gets the identity with the request, because it checks the permissions itself. */
 function routeRequest(
   { client, request, body }: EventOf<'client-request'>,
   identity: ClientIdentity | undefined,
@@ -186,6 +199,7 @@ function routeRequest(
     case 'reload':
     case 'check':
       return [{ to: 'tasks', event: { kind, client, request, identity, body } }];
+    // The recorder answers the first of these requests, and the supervisor the second.
     case 'events':
     case 'subscribe':
       return [];
@@ -208,6 +222,7 @@ const passToWorld = (...effects: readonly SupervisorEffect[]): RoutedEffect => (
   worldEffects: effects,
 });
 
+/** Turns the effect of a daemon into events for other daemons, or into effects for the world. */
 export function routeEffect(
   effect: DaemonEffect | recorder.Effect,
   from: Sender,
@@ -223,10 +238,12 @@ export function routeEffect(
     case 'send-to-controller':
       return deliverToDaemons({ to: 'controller', event: effect.body });
     case 'send-to-recorder':
+      // The recorder reads all effects at the end of the step.
       return deliverToDaemons();
     case 'send-write-result':
       return deliverToDaemons({ to: effect.to, event: effect.body });
     case 'announce':
+      // A change of the CIB also concerns the clients that have subscribed to it.
       return {
         deliveries: routeAnnouncement(effect.body, from),
         worldEffects: publishCibChange(effect.body, clients),
@@ -234,6 +251,7 @@ export function routeEffect(
     case 'publish':
       return passToWorld(...publish(effect, clients));
     case 'reply':
+      // The client can have disconnected since its request.
       return clients.has(effect.client) ? passToWorld(effect) : passToWorld();
     default:
       return passToWorld(effect);
@@ -260,6 +278,7 @@ function publishCibChange(change: Announcement, clients: Clients['clients']): re
   return body === undefined ? [] : publish({ topic: 'cib', body }, clients);
 }
 
+/** An announcement goes to the daemons other than its sender. */
 function routeAnnouncement(event: Announcement, from: Sender): readonly Delivery[] {
   const all: readonly Delivery[] = [
     { to: 'cib', event },

@@ -62,14 +62,19 @@ const MAX_DELIVERIES = 100_000;
 export const step = (state: State, event: Event, env: Env): readonly [State, readonly Effect[]] =>
   stepWithChannels(stepDaemons, state, event, env);
 
+/** Delivers one event to the daemons, and then their messages to each other until none is left. */
 function stepDaemons(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
-  const [updatedState, replies] = updateClients(state, event);
-  const worldEffects: Effect[] = [...replies];
+  const [withClients, replies] = updateClients(state, event);
+
+  // Rule 5: a daemon must update its times of rules before it handles the event.
   const clockOffset = env.host.clockOffset ?? 0;
   const clockStep = milliseconds(clockOffset - state.clockOffset);
-  const queue: Delivery[] = [...routeClockStep(clockStep), ...routeEvent(event, updatedState)];
+  let currentState = clockStep === 0 ? withClients : { ...withClients, clockOffset };
+  const queue: Delivery[] = [...routeClockStep(clockStep), ...routeEvent(event, withClients)];
+
+  // Rules 2 and 3. The queue grows while it is read.
+  const worldEffects: Effect[] = [...replies];
   const daemonEffects: DaemonEffect[] = [];
-  let currentState = clockStep === 0 ? updatedState : { ...updatedState, clockOffset };
   for (let i = 0; i < queue.length; i += 1) {
     assert(i < MAX_DELIVERIES, 'two daemons answer each other endlessly');
     const delivery = queue[i] as Delivery;
@@ -82,6 +87,8 @@ function stepDaemons(state: State, event: Event, env: Env): readonly [State, rea
       worldEffects.push(...routed.worldEffects);
     }
   }
+
+  // Rule 7. The recorder also gets the messages between the daemons, and the user of a request.
   const identity = event.kind === 'client-request' ? state.clients.get(event.client)?.identity : undefined;
   const observation = {
     input: event,
@@ -102,10 +109,8 @@ function stepRecorder(state: State, event: recorder.Event, env: Env): readonly [
     const worldEffects = effects.flatMap(effect => routeEffect(effect, 'recorder', state).worldEffects);
     return [next === state.recorder ? state : { ...state, recorder: next }, worldEffects];
   } catch (error) {
-    const text = `${recorder.FAILURE_TEXT}: ${(error instanceof Error && error.stack) || error}`.replace(
-      /\n\s*/g,
-      ' ',
-    );
+    const description = String((error instanceof Error && error.stack) || error).replace(/\n\s*/g, ' ');
+    const text = `${recorder.FAILURE_TEXT}: ${description}`;
     return [
       { ...state, recorder: recorder.dropPendingWork(state.recorder) },
       [{ kind: 'log', level: 'err', text }],
@@ -124,6 +129,7 @@ export const deadline = (state: State): Instant | undefined =>
     taskRelay.deadline(state.tasks),
   );
 
+/** Keeps the identity and the subscriptions of each client. The supervisor answers `subscribe` itself, because it sends the notifications. */
 function updateClients(state: State, event: Event): readonly [State, readonly Effect[]] {
   switch (event.kind) {
     case 'client-connected':
@@ -137,6 +143,7 @@ function updateClients(state: State, event: Event): readonly [State, readonly Ef
       const client = state.clients.get(event.client);
       assert(client !== undefined, `request of client ${event.client}, which never connected`);
       if (event.body.kind !== 'subscribe') return [state, []];
+
       const { client: id, request } = event;
       return [
         setClient(state, id, { ...client, topics: event.body.topics }),
@@ -153,6 +160,7 @@ const setClient = (state: State, id: ClientId, client: Client): State => ({
   clients: new Map(state.clients).set(id, client),
 });
 
+/** Runs one step of one daemon. Most steps leave its state unchanged, and then the whole state is not copied. */
 function deliver(state: State, delivery: Delivery, env: Env): readonly [State, readonly DaemonEffect[]] {
   switch (delivery.to) {
     case 'cib': {
@@ -172,6 +180,7 @@ function deliver(state: State, delivery: Delivery, env: Env): readonly [State, r
       return [next === state.controller ? state : { ...state, controller: next }, effects];
     }
     case 'tasks': {
+      // The relay needs the CIB and the peers only for a request, so it keeps no copies that each change would have to update.
       const { cib, view } = state.controller;
       const [next, effects] = taskRelay.step(state.tasks, delivery.event, { ...env, cib, peers: view.peers });
       return [next === state.tasks ? state : { ...state, tasks: next }, effects];

@@ -15,14 +15,14 @@ export interface ConnectionState {
   readonly daemon: RemoteDaemon | undefined;
   readonly clientId: string | undefined;
   readonly link: Link | undefined;
-  /** Present until a link is registered. */
+  /** The attempts to connect, until a link is registered. */
   readonly attempts: Attempts | undefined;
-  /** Why the connection is lost, or why its last attempt has failed. */
+  /** The reason why the connection is lost, or why its last attempt has failed. */
   readonly problem: Problem | undefined;
   readonly shutdown: ConnectionListing['shutdown'];
   /** The next holder, after `migrate_to`. */
   readonly successor: 'expected' | 'connected' | undefined;
-  /** One for each run on the remote node. */
+  /** The call for each run on the remote node. */
   readonly calls: ReadonlyMap<EffectId, Call>;
   /** A result is overdue: the connection is lost unless a message arrives until then. */
   readonly silenceDeadline: Instant | undefined;
@@ -41,14 +41,14 @@ export interface Problem {
 
 interface Attempts {
   readonly until: Instant;
-  /** With a link: when its attempt is given up. Without one: when the next attempt starts. */
+  /** The time at which the attempt with the present link is given up, or else at which the next attempt starts. */
   readonly nextAt: Instant;
   readonly isSingle?: true;
 }
 
 interface Link {
   readonly id: LinkId;
-  /** When the daemon has answered `register`. */
+  /** The time at which the daemon has answered `register`. */
   readonly registeredAt?: Instant;
   readonly nextRequest: number;
   /** The requests whose reply is needed. */
@@ -64,11 +64,11 @@ export type Purpose =
   | { readonly kind: 'poke' | 'execute'; readonly run: EffectId };
 
 export interface Call {
-  /** Absent if the request was sent. */
+  /** The time at which the request is sent again, if it is to be repeated. */
   readonly sendAt?: Instant;
   /** The daemon's number of the call, from its reply. */
   readonly number?: number;
-  /** When the result is overdue. */
+  /** The time at which the result is overdue. */
   readonly checkAt: Instant;
   readonly isOverdue?: true;
 }

@@ -44,23 +44,30 @@ import { reportTask } from './tasks.ts';
 
 const createClosedNode = (node: string): RemoteNode => ({ ...createClosedConnection(node), work: NO_WORK });
 
-/** Changes a connection, and then does all that has become possible or due. */
+/** Changes a connection, and then does all work that has become possible or due. Every change of a connection passes through here. */
 export function changeConnection(turn: Turn, node: string, change?: (connection: Connection) => void): void {
   const connection: Connection = { ...(turn.state.remoteNodes.get(node) ?? createClosedNode(node)) };
   change?.(connection);
+
   continueAttempts(turn, connection);
   continueConnectionActions(turn, connection);
   if (isUp(connection)) {
     continueCalls(turn, connection);
+    // A call can have ended or lost the connection, and a monitor, `migrate_to` or stop of the connection may wait for that.
     continueConnectionActions(turn, connection);
   }
+
+  // Invariant 2. The steps above can have ended the connection, so this is no `else`.
   if (!isUp(connection)) abandonCalls(turn, connection);
   releaseHeldMessages(turn, connection);
+
   connection.deadline = earliest(
     connection.attempts?.nextAt,
     connection.held?.until,
     findCallDeadline(connection),
   );
+
+  // A closed connection needs no entry, which would outlast the removal of its node.
   const remoteNodes = new Map(turn.state.remoteNodes);
   if (connection.phase === 'closed') remoteNodes.delete(node);
   else remoteNodes.set(node, connection);
@@ -75,11 +82,12 @@ export function continueConnections(turn: Turn, runsBefore: Turn['state']['runs'
     if (run !== runsBefore.get(run.effect) || isDue(run.deadline))
       changeConnection(turn, run.action.resource);
   }
+
   for (const { node, deadline } of turn.state.remoteNodes.values())
     if (isDue(deadline)) changeConnection(turn, node);
 }
 
-/** `handle` is the function for the same request without a node. */
+/** Handles a request for a remote node by `handle`, the function for the same request without a node. */
 export function handleRequestForNode(turn: Turn, node: string, handle: (turn: Turn) => void): void {
   changeConnection(turn, node, connection => changeWork(turn, connection, handle));
 }
@@ -105,22 +113,42 @@ export function findRequestedNode(request: ExecutorRequest): string | undefined 
 
 export function handleConnectionRequest(turn: Turn, request: ConnectionRequest): void {
   changeConnection(turn, request.node, connection => {
-    if (request.kind === 'node-fenced') {
-      if (isUp(connection)) loseConnection(turn, connection, 'the node was fenced');
-    } else if (request.kind === 'answer-shutdown') {
-      if (connection.shutdown !== 'requested') return;
-      connection.shutdown = request.isAccepted ? 'accepted' : 'refused';
-      if (isRegistered(connection))
-        sendCommand(turn, connection, { kind: 'shutdown-answer', isAccepted: request.isAccepted });
-    } else if (!isRegistered(connection)) return;
-    else if (request.kind === 'channel') handleChannelOutput(turn, connection, request.message);
-    else sendCommand(turn, connection, { kind: 'check', watchdogTimeout: request.timeout });
+    switch (request.kind) {
+      case 'node-fenced':
+        // A host that was switched off does not close its link. An attempt to connect continues: it waits for the reboot.
+        if (isUp(connection)) loseConnection(turn, connection, 'the node was fenced');
+        return;
+      case 'answer-shutdown':
+        answerShutdown(turn, connection, request);
+        return;
+      case 'channel':
+        if (isRegistered(connection)) handleChannelOutput(turn, connection, request.message);
+        return;
+      case 'check-watchdog':
+        if (isRegistered(connection))
+          sendCommand(turn, connection, { kind: 'check', watchdogTimeout: request.timeout });
+        return;
+    }
   });
+}
+
+function answerShutdown(
+  turn: Turn,
+  connection: Connection,
+  { isAccepted }: { readonly isAccepted: boolean },
+): void {
+  // The request has its answer already, or was that of an earlier connection.
+  if (connection.shutdown !== 'requested') return;
+
+  connection.shutdown = isAccepted ? 'accepted' : 'refused';
+  if (isRegistered(connection)) sendCommand(turn, connection, { kind: 'shutdown-answer', isAccepted });
 }
 
 export function handleLinkEvent(turn: Turn, event: LinkEvent): void {
   const node = [...turn.state.remoteNodes.values()].find(({ link }) => link?.id === event.link)?.node;
+  // The link was closed by this side meanwhile.
   if (node === undefined) return;
+
   changeConnection(turn, node, connection => {
     if (event.kind === 'link-opened') register(turn, connection);
     else if (event.kind === 'link-message') handleMessage(turn, connection, event.message);
@@ -132,9 +160,14 @@ export function handleLinkEvent(turn: Turn, event: LinkEvent): void {
   });
 }
 
+/** Handles a message from the daemon of a remote node. */
 function handleMessage(turn: Turn, connection: Connection, message: RemoteMessage): void {
+  // Any message shows that the daemon is alive, as the answer to a poke would.
   connection.silenceDeadline = undefined;
+
+  // Before the reply to `register`, a notification is about another holder, or about this link's own arrival.
   if (message.kind !== 'reply' && !isRegistered(connection)) return;
+
   switch (message.kind) {
     case 'reply':
       handleReply(turn, connection, message);
@@ -148,21 +181,22 @@ function handleMessage(turn: Turn, connection: Connection, message: RemoteMessag
     case 'channel':
       handleChannelInput(turn, connection, message.message);
       return;
-    case 'unreadable-request':
-      log(
-        turn,
-        connection,
-        'warning',
-        'refused the request of a tool: Pacemaker 2.1 cannot send <, & or " after a character outside ASCII',
-      );
+    case 'unreadable-request': {
+      // Only the tool gets an error. The end of the connection would have the node fenced.
+      const text =
+        'refused the request of a tool: Pacemaker 2.1 cannot send <, & or " after a character outside ASCII';
+      log(turn, connection, 'warning', text);
       abortChannel(turn, connection, message.channel);
       return;
+    }
     case 'shutdown-request':
+      // The daemon waits until the cluster has stopped its resources, which `pacemakerd` has to request.
       log(turn, connection, 'notice', 'pacemaker-remoted requests a shutdown');
       connection.shutdown = 'requested';
       sendReply(turn, { kind: 'connection', node: connection.node, change: { kind: 'shutdown-requested' } });
       return;
     case 'notification': {
+      // Other notifications only repeat a reply. A hint is for this executor, which has the timers of the monitors.
       const { name, resource } = message;
       if (name !== HINT_NOTIFICATION || resource === undefined) return;
       changeWork(turn, connection, inner => handleHint(inner, resource, 'pacemaker-remoted has sent a hint'));
@@ -173,40 +207,54 @@ function handleMessage(turn: Turn, connection: Connection, message: RemoteMessag
   }
 }
 
+/** Passes a reply to the code that has sent its request. A request without a purpose, such as `acknowledge`, needs no reply. */
 function handleReply(turn: Turn, connection: Connection, reply: RemoteReply): void {
   const { link } = connection;
   const purpose = link?.pending.get(reply.id);
   if (link === undefined || purpose === undefined) return;
+
+  // After the outcome `overdue`, the request for a URL gets another reply.
   const pending = new Map(link.pending);
   if (reply.answer?.kind !== 'overdue') pending.delete(reply.id);
   connection.link = { ...link, pending };
-  if (purpose.kind === 'register') finishRegistration(turn, connection, reply);
-  else if (purpose.kind === 'poke') handlePokeReply(turn, connection, purpose.run);
-  else if (purpose.kind === 'run-task')
-    reportTask(
-      turn,
-      purpose.id,
-      reply.taskAnswer ??
-        refuseTask('failed', `pacemaker-remoted has refused the request (error ${reply.code})`),
-    );
-  else if (purpose.kind === 'request-url') {
-    // A daemon that obeys the next holder already refuses the request.
-    const { answer } = reply;
-    if (answer !== undefined)
-      changeWork(turn, connection, inner => handleAnswer(inner, { ...purpose, answer }));
-  } else handleCallReply(turn, connection, purpose.run, reply.code);
+
+  switch (purpose.kind) {
+    case 'register':
+      finishRegistration(turn, connection, reply);
+      return;
+    case 'poke':
+      handlePokeReply(turn, connection, purpose.run);
+      return;
+    case 'execute':
+      handleCallReply(turn, connection, purpose.run, reply.code);
+      return;
+    case 'run-task': {
+      const refusal = refuseTask('failed', `pacemaker-remoted has refused the request (error ${reply.code})`);
+      reportTask(turn, purpose.id, reply.taskAnswer ?? refusal);
+      return;
+    }
+    case 'request-url': {
+      // A daemon that obeys the next holder already refuses the request. That is no failure of the service.
+      const { answer } = reply;
+      if (answer !== undefined)
+        changeWork(turn, connection, inner => handleAnswer(inner, { ...purpose, answer }));
+      return;
+    }
+  }
 }
 
+/** Invariant 4: two holders must not give orders to one node, and only `migrate_to` announces a successor. */
 function handleNewClient(turn: Turn, connection: Connection): void {
   if (connection.successor === undefined) {
     loseConnection(turn, connection, 'another client has connected to pacemaker-remoted');
     return;
   }
+
   connection.successor = 'connected';
   connection.phase = 'leaving';
 }
 
-/** After `pacemakerd` has disconnected, or has got the reply `listed`. */
+/** Ends the channels of a `pacemakerd` that has disconnected, and sends the held messages to one that has got the reply `listed`. */
 export function updateChannels(turn: Turn): void {
   for (const { node, channels, held } of turn.state.remoteNodes.values()) {
     if (held !== undefined) changeConnection(turn, node);
@@ -215,6 +263,7 @@ export function updateChannels(turn: Turn): void {
   }
 }
 
+/** Lists the connections for the reply `listed`, also a closed one whose results are not acknowledged yet. */
 export function listConnections({ state }: Turn): readonly ConnectionListing[] {
   const results = Map.groupBy(state.unacknowledged, ({ action }) => action.node);
   return [...new Set([...state.remoteNodes.keys(), ...results.keys()])].flatMap(node => {
