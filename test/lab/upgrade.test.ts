@@ -66,6 +66,14 @@ for (const count of [3, 2]) {
       };
 
       await upgradeUnnoticed('node1');
+      assert.match(
+        await hosts.execute('node1', 'crm resource log web'),
+        /^The .*journal of web.service on node1/,
+      );
+      assert.match(
+        await hosts.execute('node1', '! crm resource log db 2>&1'),
+        /node2 runs a release before 0.8.0/,
+      );
       for (const host of hosts.names) await hosts.execute(host, `crm_attribute -n written-on-${host} -v 1`);
       await hosts.control('kill', 'node2');
       await services.waitUntilActive('db', { notOn: 'node2' });
