@@ -118,7 +118,12 @@ function ReportDialog(event: EventTime): ReactNode {
   const query = toQuery(from + MINUTE_MS - marginMs, to - MINUTE_MS + marginMs);
   const [begin, end] = [query.from, query.to].map(time => time.replace(/\.\d+Z$/, 'Z'));
   return (
-    <Dialog title="Save a report" action="Save" onSubmit={() => saveReport(query)}>
+    <Dialog
+      title="Save a report"
+      manual="operating/troubleshooting.md"
+      action="Save"
+      onSubmit={() => saveReport(query)}
+    >
       <Choice
         label="Before and after the event"
         options={REPORT_SPANS}

@@ -13,6 +13,7 @@ export const skip = executablePath === undefined && 'no chromium is installed (D
 
 export const TIMEOUT_MS = 90_000;
 const DESKTOP = { width: 1440, height: 900 };
+export const PHONE = { width: 390, height: 844 };
 
 export const LAUNCH_OPTIONS = {
   executablePath: executablePath as string,
@@ -82,8 +83,7 @@ export async function inspect(page: Page, name: string): Promise<void> {
     }
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width, `${name} is too wide`);
   }
-  // A view that changes during the check can give a false finding, so a finding must be repeatable.
-  if ((await listViolations(page)).length > 0) assert.deepEqual(await listViolations(page), [], name);
+  await assertNoViolations(page, name);
   if (SCREENSHOTS === undefined) return;
   const tools = await page.context().newCDPSession(page);
   await tools.send('Emulation.setEmulatedVisionDeficiency', { type: 'achromatopsia' });
@@ -102,6 +102,28 @@ export async function photograph(page: Page, name: string): Promise<void> {
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width, `${name} is too wide`);
   }
   assert.deepEqual(await listViolations(page), [], name);
+}
+
+/** The checks of `inspect` for a page that has the size of a phone, and keeps it. Writes pictures only with `SCREENSHOTS`. */
+export async function inspectOnPhone(page: Page, name: string): Promise<void> {
+  const { SCREENSHOTS } = process.env;
+  await waitUntilComplete(page);
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme });
+    if (SCREENSHOTS !== undefined)
+      await page.screenshot({ path: join(SCREENSHOTS, `${name}-${PHONE.width}-${colorScheme}.png`) });
+    await assertNoViolations(page, `${name}, ${colorScheme}`);
+  }
+
+  const tooWide = await page
+    .locator('html, dialog, .panel')
+    .evaluateAll(boxes => boxes.filter(box => box.scrollWidth > box.clientWidth).map(box => box.localName));
+  assert.deepEqual(tooWide, [], `${name} is too wide`);
+}
+
+/** A view that changes during the check can give a false finding, so a finding must be repeatable. */
+export async function assertNoViolations(page: Page, name: string): Promise<void> {
+  if ((await listViolations(page)).length > 0) assert.deepEqual(await listViolations(page), [], name);
 }
 
 async function listViolations(page: Page): Promise<readonly string[]> {

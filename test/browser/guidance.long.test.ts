@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
+import { getPagePath } from '../../src/page/manual-paths.ts';
 import type { SteeredCluster } from '../../src/sim/steered-cluster.ts';
+import { PAGES } from '../manual/pages.ts';
 import { startCluster } from '../support/clusters/simulated-server.ts';
-import { goTo, inspect, press, skip, TIMEOUT_MS } from './browsing.ts';
+import { assertNoViolations, goTo, inspect, PHONE, press, skip, TIMEOUT_MS } from './browsing.ts';
 import { openSimulatedPage } from './simulated-page.ts';
 
 const POLL_MS = 500;
@@ -16,7 +18,8 @@ interface Scene {
 }
 
 const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
-  'the manual needs no other server, obeys the policy, and fits a phone': readManual,
+  'the manual needs no other server, obeys the policy, and leads back to the cluster': readManual,
+  'each page of the manual fits a phone, and passes axe-core': checkAllPages,
   'a form opens its section of the manual, and keeps its values': followLink,
   'the dialog shows the configuration while the user types, and names each wrong field': typeMistakes,
   'one dialog and one commit add an application for all hosts': addStateless,
@@ -72,6 +75,16 @@ async function readManual({ page }: Scene): Promise<void> {
   await manual.close();
 }
 
+async function checkAllPages({ page }: Scene): Promise<void> {
+  const phone = await page.context().browser().newPage({ viewport: PHONE });
+  for (const path of [...PAGES.keys()].filter(path => path.startsWith('docs/'))) {
+    await phone.goto(new URL(getPagePath(path), page.url()).href);
+    assert.equal(await phone.evaluate('document.documentElement.scrollWidth'), PHONE.width, path);
+    await assertNoViolations(phone, path);
+  }
+  await phone.close();
+}
+
 async function followLink({ page }: Scene): Promise<void> {
   await goTo(page, 'Configuration');
   await press(page, /^location /);
@@ -94,7 +107,7 @@ async function typeMistakes({ page }: Scene): Promise<void> {
   assert.ok(await page.getByRole('radio', { name: /^No\..*local data stay behind/ }).isChecked());
 
   const preview = page.getByRole('region', { name: 'Its configuration' });
-  await fill(page, 'Unit of systemd', 'shop');
+  await fill(page, 'Systemd unit', 'shop');
   await preview.getByText(/primitive shop-ip .* ip=IP .*systemd:shop/s).waitFor();
   await fill(page, 'Address', '192.0.2');
   await press(page, 'Next');
@@ -112,7 +125,7 @@ async function typeMistakes({ page }: Scene): Promise<void> {
 async function addStateless({ page, cluster }: Scene): Promise<void> {
   await press(page, 'Add a service');
   await press(page, /^Your own application/);
-  await fill(page, 'Unit of systemd', 'proxy');
+  await fill(page, 'Systemd unit', 'proxy');
   await fill(page, 'Address', '192.0.2.9');
   await page.getByRole('radio', { name: /^Yes/ }).check();
   await fill(page, 'URL to check', 'http://127.0.0.1:8404/');
@@ -134,7 +147,7 @@ async function addStateless({ page, cluster }: Scene): Promise<void> {
     cluster.run(POLL_MS);
   }
   assert.match(await readConfiguration(page), /clone proxy proxy-unit/);
-  await page.locator('.panel:focus').getByRole('heading', { name: 'proxy' }).waitFor();
+  await page.locator('.panel:focus').getByRole('heading', { name: 'proxy', exact: true }).waitFor();
 }
 
 async function keepDraft({ page }: Scene): Promise<void> {

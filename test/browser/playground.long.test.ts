@@ -82,7 +82,11 @@ test('the playground works from a file, without a network', { skip, timeout: 900
     await page.getByRole('img', { name: 'Constraints' }).getByText('ord-Mysql-before-Www').waitFor();
     if (process.env.SCREENSHOTS !== undefined) await inspect(page, 'constraints');
     await press(page, /^location/);
-    for (const [name, value] of Object.entries({ Resource: 'grp-Www', On: 'trug' }))
+    for (const [name, value] of Object.entries({
+      Resource: 'grp-Www',
+      Runs: 'always, if it can',
+      On: 'trug',
+    }))
       await page.getByRole('combobox', { name, exact: true }).selectOption(value);
     await press(page, 'Add to draft');
     await page.getByText('The cluster would accept').waitFor();

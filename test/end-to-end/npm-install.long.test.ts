@@ -120,6 +120,7 @@ test('the commands work after an installation with npm', { skip, timeout: 900_00
     const folder = createFolder('local');
     install(folder, '--prefix', folder, join(repository, tarball));
     checkCommands(join(folder, 'node_modules/.bin'), 'local-use');
+    assert.ok(existsSync(join(folder, 'node_modules/pacemaker-ts/dist/page/manual/docs/README.html')));
   });
   await context.test('from git, with -g', () => {
     const prefix = createFolder('global');

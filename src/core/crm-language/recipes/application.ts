@@ -28,11 +28,11 @@ export const APPLICATION: Recipe = {
   conditions: [
     `${formatDisabledUnit('UNIT')} A move would keep a copy that runs on a spare host, even without its disk.`,
     NO_HEALING_WITH_DATA,
-    'Files on a local disk stay behind in a failover. To take them along, put them on a shared disk, and name it in device.',
+    'Files on a local disk stay behind in a failover. To take them along, put them on a shared disk, and name that disk among the settings of the recipe.',
     ONLY_THE_CLUSTER_MOUNTS,
   ],
   parameters: {
-    unit: { ...required(types.UNIT, 'Unit of systemd', 'name of the unit, such as shop'), givesName: true },
+    unit: { ...required(types.UNIT, 'Systemd unit', 'name of the unit, such as shop'), givesName: true },
     ...ADDRESS,
     nic: optional(types.INTERFACE, 'Network interface', 'network interface'),
     device: {
@@ -59,6 +59,8 @@ export const APPLICATION: Recipe = {
         'true: the cluster may start it again at any moment, on any node; not for an application with data',
       ),
       condition: NO_HEALING_WITH_DATA,
+      noteInForm:
+        'after failed starts on all nodes, it stays stopped until you clear the failure. If it has no data, and may start at any moment on any node, go back, and set “Retry after failed starts” under “More settings”.',
       noteWithoutValue:
         'after failed starts on all nodes, {id} stays stopped until "crm resource retry {id}". If it has no data, and may start at any moment on any node, declare that: crm resource meta {id}-unit set self-heal true',
     },

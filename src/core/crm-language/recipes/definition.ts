@@ -51,6 +51,8 @@ export interface RecipeParameter extends TemplateParameter {
   readonly givesName?: true;
   /** One of the recipe's conditions, which matters only if this parameter has a value. */
   readonly condition?: string;
+  /** Replaces `noteWithoutValue`, which names commands of the shell. */
+  readonly noteInForm?: string;
 }
 
 /** A template that the web page lists. */

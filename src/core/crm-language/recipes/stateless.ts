@@ -62,7 +62,7 @@ export const STATELESS: Recipe = {
   ],
   parameters: {
     unit: {
-      ...required(types.UNIT, 'Unit of systemd', 'name of the unit, such as haproxy'),
+      ...required(types.UNIT, 'Systemd unit', 'name of the unit, such as haproxy'),
       givesName: true,
     },
     ...ADDRESS,

@@ -359,9 +359,7 @@ export function fillTemplate(
   if (isExpectedFailure(derived)) return derived;
   const values = new Map([...ownValues, ...Object.entries(derived.values)]);
 
-  const notes = Object.entries(parameters).flatMap(([key, { noteWithoutValue }]) =>
-    noteWithoutValue === undefined || values.has(key) ? [] : insertValues(noteWithoutValue, values),
-  );
+  const notes = listNotesWithoutValue(template, values);
   return {
     ok: true,
     text: formatText(template, values),
@@ -369,6 +367,14 @@ export function fillTemplate(
     notes: [...notes, ...(derived.notes ?? [])],
   };
 }
+
+export const listNotesWithoutValue = (
+  { parameters }: Template,
+  values: ReadonlyMap<string, string>,
+): readonly string[] =>
+  Object.entries(parameters).flatMap(([key, { noteWithoutValue }]) =>
+    noteWithoutValue === undefined || values.has(key) ? [] : insertValues(noteWithoutValue, values),
+  );
 
 /** The text for a form that is not complete yet. A required value that is missing or wrong stands there as its name in capitals. */
 export function sketchTemplate(name: string, written: types.Values, cluster?: TargetCluster): string {

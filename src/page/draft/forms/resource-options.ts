@@ -11,7 +11,7 @@ type Resource = Pick<ObjectSummary, 'kind' | 'agent' | 'meta'>;
 interface ResourceOptions {
   /** The options for just this kind of resource. The form shows them also without a value. */
   readonly own: readonly AgentParameter[];
-  /** Those for all resources first, then those for other kinds. */
+  /** The options for all resources, and after them the options for other kinds. */
   readonly others: readonly AgentParameter[];
 }
 

@@ -6,7 +6,7 @@ import {
   sketchTemplate,
   TEMPLATES,
 } from '../../../core/crm-language/recipes/templates.ts';
-import { listKinds, readForm } from './form.ts';
+import { listKinds, readForm, rewordNotes } from './form.ts';
 
 const SHOP = { unit: 'shop.service', ip: '192.0.2.9' };
 const readApplication = (typed: Record<string, string>, isAlternative = false) =>
@@ -58,6 +58,21 @@ test('the conditions name the unit, and those about a disk need a disk', () => {
   assert.match(withoutDisk, /"systemctl disable --now shop.service".*stay behind/s);
   assert.doesNotMatch(withoutDisk, /fstab/);
   assert.match(readApplication({ ...SHOP, device: '/dev/sdb1' }).conditions.join('\n'), /fstab/);
+});
+
+test('the note about a value that is left out names its field, and no command', () => {
+  const listNotes = (typed: Record<string, string>, isAlternative = false) => {
+    const form = readApplication(typed, isAlternative);
+    return rewordNotes(form, fillNamedTemplate(form.name, form.values).notes).join('\n');
+  };
+  assert.ok(listNotes(SHOP).includes(`“${TEMPLATES.application.parameters['self-heal'].label}”`));
+  assert.doesNotMatch(listNotes(SHOP), /crm /);
+  assert.equal(listNotes({ ...SHOP, 'self-heal': 'true' }), '');
+  assert.match(listNotes({ ...SHOP, 'check-url': 'http://localhost/' }, true), /add a witness/);
+
+  for (const { parameters } of Object.values(TEMPLATES))
+    for (const [key, { noteWithoutValue, noteInForm }] of Object.entries(parameters))
+      assert.equal(noteInForm === undefined, noteWithoutValue === undefined, key);
 });
 
 test('the condition of a parameter is one of its recipe, so that the shell shows it too', () => {

@@ -3,29 +3,29 @@ import { expectDefined } from '../../../core/base/assert.ts';
 import { lookUp } from '../../../core/base/table.ts';
 import type { Recipe, RecipeParameter } from '../../../core/crm-language/recipes/definition.ts';
 import { ID, type Values } from '../../../core/crm-language/recipes/parameter-types.ts';
-import { TEMPLATES } from '../../../core/crm-language/recipes/templates.ts';
+import { listNotesWithoutValue, TEMPLATES } from '../../../core/crm-language/recipes/templates.ts';
 import { readPartialValues } from '../../../core/crm-language/recipes/values.ts';
 
-/** What the user has chosen and typed. */
+/** The user's choices and input. */
 export interface Entries {
   /** The name of a recipe in the list. */
   readonly kind: string;
   /** The answer to the question of that recipe. */
   readonly isAlternative: boolean;
-  /** They outlast a change of the answer. */
+  /** The texts of the fields. A change of the answer keeps them. */
   readonly typed: Values;
 }
 
 export interface ServiceForm {
   readonly name: string;
   readonly recipe: Recipe;
-  /** Those of the recipe, and `id`. */
+  /** The parameters of the recipe, and `id`. */
   readonly fields: Readonly<Record<string, RecipeParameter>>;
-  /** For the recipe. `id` always has one. */
+  /** The values for the recipe, always with an `id`. */
   readonly values: Values & { readonly id: string };
   /** By field: a sentence about a wrong or missing value. */
   readonly mistakes: ReadonlyMap<string, string>;
-  /** Those that matter with these values, which stand in their commands. */
+  /** The conditions that matter with these values. Their commands have the values inserted. */
   readonly conditions: readonly string[];
 }
 
@@ -54,7 +54,9 @@ export function readForm({ kind, isAlternative, typed }: Entries): ServiceForm {
   const fields = { ...recipe.parameters, id: NAME_FIELD };
 
   const given = Object.fromEntries(
-    Object.entries(typed).filter(([key, text]) => Object.hasOwn(fields, key) && text.trim() !== ''),
+    Object.entries(typed)
+      .map(([key, text]) => [key, text.trim()] as const)
+      .filter(([key, text]) => Object.hasOwn(fields, key) && text !== ''),
   );
   const values = { id: proposeId(recipe, given) ?? name, ...given };
   const partial = readPartialValues(name, recipe.parameters, values);
@@ -71,10 +73,19 @@ export function readForm({ kind, isAlternative, typed }: Entries): ServiceForm {
   return { name, recipe, fields, values, mistakes: new Map(mistakes), conditions };
 }
 
+/** Words the notes of the filled recipe for a user who has the form, and no shell. */
+export function rewordNotes({ recipe, values }: ServiceForm, notes: readonly string[]): readonly string[] {
+  const forShell = listNotesWithoutValue(recipe, new Map(Object.entries(values)));
+  const forForm = Object.entries(recipe.parameters).flatMap(([key, { noteInForm = [] }]) =>
+    Object.hasOwn(values, key) ? [] : noteInForm,
+  );
+  return [...forForm, ...notes.filter(note => !forShell.includes(note))];
+}
+
 /** `shop` for the unit `shop.service`. */
 function proposeId({ parameters }: Recipe, given: Values): string | undefined {
   const [key = '', parameter] = Object.entries(parameters).find(([, { givesName }]) => givesName) ?? [];
-  const value = parameter?.type.read(given[key]?.trim() ?? '', given) ?? '';
+  const value = parameter?.type.read(given[key] ?? '', given) ?? '';
   return ID.read(value.replace(/\.service$/, '').replaceAll('@', '-'), {});
 }
 

@@ -9,7 +9,7 @@ import { describeCommit } from '../commit.tsx';
 import { isChanged } from '../draft.tsx';
 import { addObjects, refuseExisting } from '../forms/add.tsx';
 import { Fields } from './fields.tsx';
-import { type Entries, getRecipe, readForm, type ServiceForm } from './form.ts';
+import { type Entries, getRecipe, readForm, rewordNotes, type ServiceForm } from './form.ts';
 import { Kinds } from './kinds.tsx';
 import { ServicePlan, useServicePlan } from './plan.tsx';
 
@@ -140,14 +140,15 @@ function waitForRow(id: string): Promise<void> {
 }
 
 /** Rejects with a sentence for the user. */
-async function fillRecipe({ name, values, fields, mistakes }: ServiceForm): Promise<Filled> {
+async function fillRecipe(form: ServiceForm): Promise<Filled> {
+  const { name, values, fields, mistakes } = form;
   const labels = [...mistakes.keys()].map(key => fields[key]?.label);
   if (labels.length > 0) throw new Error(`Correct the marked fields: ${labels.join(', ')}`);
 
   const filled = await backend.query('recipe', { name, values, text: draftStore.get()?.text });
   if (!filled.ok) throw new Error(filled.message);
   await refuseExisting(filled.text);
-  return filled;
+  return { text: filled.text, notes: rewordNotes(form, filled.notes) };
 }
 
 interface ConditionsProps {
