@@ -43,7 +43,7 @@ export const GATE: readonly string[] = [
       'postgresql-two-nodes postgresql-upgrade postgresql-backups postgresql-set-up postgresql-restart',
     packages: 'package installation rpm-managers',
     services: 'guide own-application systemd dying-units url-check',
-    commands: 'setup roll restore web secrets',
+    commands: 'setup roll restore web page-day secrets',
     remoteNodes: 'remote remoted',
   }).flatMap(names => names.split(' ').map(name => `lab/${name}`)),
 ];
@@ -86,6 +86,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/matrix': { minutes: 60, runsAlone: true },
   'lab/newer-clients': { needs: [DEBIAN_13], minutes: 8 },
   'lab/night': { minutes: 20 },
+  'lab/page-day': { needs: [needPackages('chromium')] },
   'lab/outside-tools': { needs: [MONITORING_SCRIPTS], minutes: 10 },
   'lab/postgresql': { minutes: 45 },
   'lab/postgresql-backups': { needs: [needPostgresql(17)], minutes: 15 },
