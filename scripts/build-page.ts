@@ -2,12 +2,29 @@
 import { hash } from 'node:crypto';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type BuildOptions, build } from 'esbuild';
+import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { buildManual } from './build-manual.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const SOURCE = join(ROOT, 'src/page');
 const FONT = join(ROOT, 'node_modules/@fontsource-variable/inter/files/inter-latin-wght-normal.woff2');
+
+const PURE_FOLDERS = ['src/core/', 'src/planning/'].map(folder => join(ROOT, folder));
+
+/**
+ * Drops a pure module of which the page uses nothing. esbuild cannot prove that a table at its top level has no effect, so the import of one
+ * small function would bring the whole scheduler before the first paint.
+ */
+const PURE_MODULES: Plugin = {
+  name: 'pure-modules',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\..*\.ts$/ }, ({ path, resolveDir }) => {
+      const file = join(resolveDir, path);
+      return PURE_FOLDERS.some(folder => file.startsWith(folder))
+        ? { path: file, sideEffects: false }
+        : undefined;
+    }),
+};
 
 const OPTIONS = {
   absWorkingDir: SOURCE,
@@ -31,6 +48,7 @@ export async function buildPage(folder: string): Promise<readonly string[]> {
       ...OPTIONS,
       entryPoints: { page: 'page.tsx', style: 'page.css', manual: 'manual.css' },
       splitting: true,
+      plugins: [PURE_MODULES],
       outdir: folder,
     }),
     build({ ...OPTIONS, entryPoints: { planner: 'data/worker.ts' }, outdir: folder }),

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { inject, startWithDc } from '../../test/support/clusters/paper-cluster.ts';
 import { now } from '../../test/support/clusters/planning-fixture.ts';
 import { rehearseLosses } from '../core/healing/node-losses.ts';
-import { listNewStarts } from '../core/rehearsal/effects.ts';
+import { listNewStarts } from '../core/rehearsal/forecast.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import type { AnswerReason } from '../core/report/explanation/answer.ts';
 import { applyChange, type Change } from './change.ts';

@@ -29,7 +29,7 @@ test(
     const bytes = scripts
       .filter(name => /(?<!planner)\.js$/.test(name))
       .reduce((sum, name) => sum + brotliCompressSync(readFileSync(join(folder, 'page', name))).length, 0);
-    assert.ok(bytes > 0 && bytes < MAX_SCRIPT_BYTES);
+    assert.ok(bytes > 0 && bytes < MAX_SCRIPT_BYTES, `${bytes} bytes of script before the first paint`);
     const tools = await page.context().newCDPSession(page);
     const measure = async (seconds: number): Promise<number> => {
       const before = cluster.readServerUsage();

@@ -83,11 +83,3 @@ function createEffect(change: Change): readonly Effect[] {
   const text = `${subject} ${TEXTS[kind]({ from, to })}${blocked ? ', but cannot now' : ''}`;
   return [{ kind, subject, text, reason, isInterruption: !WITHOUT_INTERRUPTION.has(kind) }];
 }
-
-/** The resources that a change starts, and that do not run now. A requested restart is a stop and a later start. */
-export function listNewStarts(effects: readonly Effect[]): readonly string[] {
-  const stopped = new Set(effects.flatMap(({ kind, subject }) => (kind === 'Stop' ? subject : [])));
-  return effects
-    .filter(({ kind, subject, isDueAnyway }) => kind === 'Start' && !isDueAnyway && !stopped.has(subject))
-    .map(({ subject }) => subject);
-}

@@ -1,6 +1,7 @@
 /** The expected length of each interruption of a plan, its bound, and their one wording for the shell, the roll and the page. */
 import { formatSpan } from '../base/duration-text.ts';
 import { formatList } from '../base/text.ts';
+import type { Effect } from './effects.ts';
 import type { Interruption } from './interruptions.ts';
 import { getEnd, isChanging, type PlannedAction, toMeasuredTimes } from './timeline.ts';
 
@@ -124,4 +125,12 @@ export function formatLongest(forecasts: readonly Forecast[]): string | undefine
       unmeasured: [...new Set(returning.flatMap(({ unmeasured }) => unmeasured))],
     })
   );
+}
+
+/** The resources that a change starts, and that do not run now. A requested restart is a stop and a later start. */
+export function listNewStarts(effects: readonly Effect[]): readonly string[] {
+  const stopped = new Set(effects.flatMap(({ kind, subject }) => (kind === 'Stop' ? subject : [])));
+  return effects
+    .filter(({ kind, subject, isDueAnyway }) => kind === 'Start' && !isDueAnyway && !stopped.has(subject))
+    .map(({ subject }) => subject);
 }

@@ -3,8 +3,7 @@
 import { type ReactNode, useState } from 'react';
 import type { Trial } from '../../core/api/inventory.ts';
 import { formatSpan } from '../../core/base/duration-text.ts';
-import { listNewStarts } from '../../core/rehearsal/effects.ts';
-import { formatLongest } from '../../core/rehearsal/forecast.ts';
+import { formatLongest, listNewStarts } from '../../core/rehearsal/forecast.ts';
 import {
   isChanging,
   type PlannedAction,
