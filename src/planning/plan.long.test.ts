@@ -160,9 +160,10 @@ test('an interruption lasts from the stop to the start, including the resources 
     text: planner.text('crm').replace('192.0.2.14', '192.0.2.15'),
     durations,
   });
+  const measured = { isMeasured: true, unmeasured: [] };
   assert.deepEqual(interruptions, [
-    { resource: 'res-Apache', startMs: 0, durationMs: 4321, isMeasured: true, boundMs: 100_000 },
-    { resource: 'res-Www-IP', startMs: 1, durationMs: 320, isMeasured: true, boundMs: 40_000 },
+    { resource: 'res-Apache', startMs: 0, durationMs: 4321, measuredMs: 4321, boundMs: 100_000, ...measured },
+    { resource: 'res-Www-IP', startMs: 1, durationMs: 320, measuredMs: 320, boundMs: 40_000, ...measured },
   ]);
 });
 

@@ -108,6 +108,12 @@ export function Waterfall({ actions, planned, onSelect }: WaterfallProps): React
           <i className="starts" />
           starts or is promoted
         </span>
+        {changing.some(({ failure }) => failure) && (
+          <span>
+            <i className="fails" />
+            fails
+          </span>
+        )}
         {changing.some(({ isMeasured }) => !isMeasured) && (
           <span>
             <i className="stops unmeasured" />
@@ -122,6 +128,17 @@ export function Waterfall({ actions, planned, onSelect }: WaterfallProps): React
 
 const formatDowntime = ({ text, durationMs }: Downtime): string =>
   text ?? (durationMs === null ? 'stops' : formatSpan(durationMs));
+
+function chooseBar({ operation, isMeasured, failure }: TimedAction): string {
+  if (failure) return 'fails';
+  const kind = /stop|demote/.test(operation) ? 'stops' : 'starts';
+  return isMeasured ? kind : `${kind} unmeasured`;
+}
+
+function describeRun({ durationMs, isMeasured, failure }: TimedAction): string {
+  if (failure) return `${failure} after ${formatSpan(durationMs)}`;
+  return isMeasured ? formatSpan(durationMs) : 'not yet measured';
+}
 
 interface TrackProps {
   readonly actions: readonly TimedAction[];
@@ -141,9 +158,9 @@ function Track({ actions, interruption, totalMs }: TrackProps): ReactNode {
         {actions.map(action => (
           <i
             key={`${action.key} ${action.node} ${action.startMs}`}
-            className={`${/stop|demote/.test(action.operation) ? 'stops' : 'starts'} ${action.isMeasured ? '' : 'unmeasured'}`}
+            className={chooseBar(action)}
             style={place(action)}
-            title={`${action.operation} on ${action.node}: ${action.isMeasured ? formatSpan(action.durationMs) : 'not yet measured'}`}
+            title={`${action.operation} on ${action.node}: ${describeRun(action)}`}
           />
         ))}
       </span>
