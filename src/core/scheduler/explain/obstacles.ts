@@ -99,6 +99,10 @@ function listRelevantNodes(resource: Resource): readonly Node[] {
 /** Whether the resource is kept off the node only by causes that stop it on every node. */
 function isOpenApartFromStop({ resource, node }: Place): boolean {
   if (!isAvailable(node.defaultCandidate) || !resource.allowedNodes.has(node)) return false;
+  // The scheduler compares no capacities for a resource that is stopped anyway.
+  const mayLackCapacity = resource.utilization.length > 0 && !resource.activeOn.includes(node);
+  if (mayLackCapacity) return false;
+
   const obstacles = getAddends(resource, node).filter(({ value }) => value < 0);
   const hasCause = obstacles.length > 0 || resource.cluster.status.options.stopAll;
   return hasCause && obstacles.every(addend => stopsEverywhere(resource, addend));
