@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
+import { walk } from '../../src/core/xml/element.ts';
+import { withObstacle } from '../support/clusters/checked-nodes.ts';
 import { HealingCluster } from '../support/clusters/healing-cluster.ts';
 import { inspect, press, skip, waitUntilComplete } from './browsing.ts';
 import { openSimulatedPage } from './simulated-page.ts';
@@ -30,6 +32,8 @@ const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   'the panel of a member has the address, the check, the nodes and the downtime of its service': showService,
   'the search for an address opens the database that has it': findAddress,
   'a node has one action to drain it, and commands to copy': drainNode,
+  'the panel of a group reloads its unit': reloadUnit,
+  'a node that is not ready has its obstacle in both panels, and a button for its check': showObstacle,
   'the focus stays in its place after each step': keepFocus,
   'a lost node has one word, its problem has buttons, and failed attempts are no fencings': loseNode,
 };
@@ -127,9 +131,44 @@ async function drainNode({ page }: Scene): Promise<void> {
   await press(page, /^Discard/);
 
   await page.keyboard.type('go');
-  await press(page, 'Add or reboot hosts…');
+  await press(page, 'Hosts…');
   await dialog.getByText('crm cluster join -c n1').waitFor();
   await inspect(page, 'cluster-commands');
+}
+
+async function reloadUnit({ page }: Scene): Promise<void> {
+  await page.keyboard.type('/shop\n');
+  await press(page, 'Reload…');
+  await page.getByText('crm resource reload shop').waitFor();
+  await inspect(page, 'reload');
+  await press(page, 'Reload');
+  await page.getByText('shop-unit is reloaded on n2.').waitFor();
+  await inspect(page, 'reloaded');
+  await page.keyboard.press('Escape');
+  await expectFocus(page, page.getByRole('button', { name: 'Reload…' }));
+}
+
+async function showObstacle({ page, cluster }: Scene): Promise<void> {
+  const { cib } = withObstacle(cluster.status, 'shop-unit', 'n1', '/usr/bin/store is missing');
+  const input = [...walk(cib)].find(({ name }) => name === 'node_check');
+  cluster.send({ kind: 'cib', operation: 'create', section: 'status', input });
+  cluster.run(5000);
+
+  await page.keyboard.type('/shop\n');
+  await expectFact(page, 'Nodes', /n1: not ready, checked .*store is missing on n1/);
+  await inspect(page, 'service-not-ready');
+  await press(page, /^n1.* active$/);
+  await page.locator('.panel').getByText('n1 is not ready for shop-unit').waitFor();
+  await inspect(page, 'node-not-ready');
+
+  const problem = page.getByRole('listitem').filter({ hasText: 'After a repair,' });
+  await problem.getByRole('button', { name: 'Check again' }).click();
+  // Simulated hosts run no check: test/lab/node-tasks.test.ts has real ones.
+  for (const node of ['n1', 'n2', 'n3']) await page.getByText(`${node} has stored no result`).waitFor();
+  await inspect(page, 'check');
+
+  cluster.send({ kind: 'cib', operation: 'delete', xpath: '//node_check' });
+  cluster.run(5000);
 }
 
 const expectFocus = (page: Page, place: Locator): Promise<void> =>

@@ -20,7 +20,10 @@ export function OverviewPage({ overview }: PageProps): ReactNode {
       <div className="page">
         <div className="title spread">
           <h2>Overview</h2>
-          <AddServiceButton onAdded={selectSubject} />
+          <span className="actions">
+            <HostCommandsButton>Hosts…</HostCommandsButton>
+            <AddServiceButton onAdded={selectSubject} />
+          </span>
         </div>
         <Attention overview={overview} />
         <Matrix overview={overview} selection={selection} places={places} unreadyPlaces={unreadyPlaces} />
@@ -32,9 +35,6 @@ export function OverviewPage({ overview }: PageProps): ReactNode {
             </span>
           ))}
           <span>Choose any cell to see the reasons.</span>
-        </p>
-        <p className="actions below-matrix">
-          <HostCommandsButton>Add or reboot hosts…</HostCommandsButton>
         </p>
         <RecentEvents />
       </div>
