@@ -8,8 +8,11 @@ import { listCheckedCopies } from '../core/health/serving.ts';
 import { findWholeService } from '../core/health/whole-service.ts';
 import { hideEmbedded } from '../core/model/secrets.ts';
 import type { CheckNote } from '../core/model/url-check.ts';
+import { isProbe } from '../core/operation-history/operation-record.ts';
+import { findRunBegin } from '../core/operation-history/runs.ts';
 import { getDisplayId } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../core/status/cluster-status.ts';
+import { listRecords } from '../core/status/history/doubts.ts';
 import type { Places } from './places.ts';
 import { judgeReadiness, type Readiness } from './service-readiness.ts';
 
@@ -19,6 +22,8 @@ export interface ServiceFacts {
   readonly state: ServiceState['state'];
   /** In milliseconds since 1970, like all times here. */
   readonly since: number | undefined;
+  /** It runs, and `since` is only the time of a probe, as after a cleanup. */
+  readonly mayBeEarlier: boolean;
   /** The primitives that do not serve, or are unstable. */
   readonly missing: readonly string[];
   readonly lacksPrimary: boolean;
@@ -87,10 +92,20 @@ function judgeState(status: ClusterStatus, tops: readonly ResourceStatus[]) {
   return {
     state,
     since: times.length === 0 ? undefined : chooseTime(...times),
+    mayBeEarlier: state === 'running' && times.length > 0 && beginsWithProbe(status, tops),
     missing: states.flatMap(({ parts }) => parts),
     lacksPrimary: main?.lacksPrimary === true,
     isFenceDevice: main?.isFenceDevice === true,
   };
+}
+
+/** Whether the latest begin of a copy is a probe, which has found it running. */
+function beginsWithProbe(status: ClusterStatus, tops: readonly ResourceStatus[]): boolean {
+  const begins = tops
+    .flatMap(listLeaves)
+    .flatMap(leaf => leaf.activeOn.flatMap(node => findRunBegin(listRecords(status, leaf, node)) ?? []));
+  const latest = Math.max(...begins.map(({ lastChange = 0 }) => lastChange));
+  return begins.filter(({ lastChange = 0 }) => lastChange === latest).every(isProbe);
 }
 
 function listAddresses(status: ClusterStatus, leaves: readonly ResourceStatus[]): ServiceFacts['addresses'] {

@@ -68,7 +68,7 @@ async function showService({ page, cluster }: Scene): Promise<void> {
   assert.deepEqual(ids, ['shop', 'database', 'front', 'power']);
 
   await page.keyboard.type('/store.service\n');
-  await expectFact(page, 'State', /^Running since \d/);
+  await expectFact(page, 'State', /^Running since [\d:]+$/);
   await expectFact(page, 'Address', /^192.0.2.9 on n2$/);
   await expectFact(page, 'Check', /^http:\/\/127.0.0.1\/health\?token=\*{6}Serves on n2$/);
   await expectFact(page, 'Nodes', /n1: could run here.*n2: runs here.*n3: may not run here/);
@@ -95,6 +95,7 @@ async function showService({ page, cluster }: Scene): Promise<void> {
   await inspect(page, 'service-not-serving');
   cluster.change('cleanup shop');
   cluster.run(60_000);
+  await expectFact(page, 'State', /^Running since [\d:]+ or earlier$/);
 }
 
 async function findAddress({ page }: Scene): Promise<void> {
@@ -203,7 +204,7 @@ async function loseNode({ page, cluster }: Scene): Promise<void> {
   cluster.run(90_000);
   const problem = page.getByRole('listitem').filter({ hasText: 'n2 is lost.' });
   await problem.getByRole('button', { name: 'Confirm as off…' }).waitFor();
-  await problem.getByText('Monitoring warns of this.').waitFor();
+  await problem.getByText('A warning in the monitoring.').waitFor();
   assert.match(
     (await problem.getByRole('link', { name: 'Manual' }).getAttribute('href')) ?? '',
     /troubleshooting/,
@@ -228,4 +229,8 @@ async function loseNode({ page, cluster }: Scene): Promise<void> {
   await inspect(page, 'service-on-lost-node');
   await page.keyboard.press('Escape');
   await inspect(page, 'problems');
+
+  await page.keyboard.type('/stop front\n');
+  await page.getByText('it was lost without a shutdown').first().waitFor();
+  await expectPlainWords();
 }

@@ -126,7 +126,7 @@ const ProblemLog = ({ kind, subject, failure, nodes }: Cause): ReactNode =>
 /** A cause can be `failed` by its effects, of which the monitoring warns. */
 const Guidance = ({ severity, warns, page }: Cause): ReactNode => (
   <small className="guidance">
-    {warns || severity === 'failed' ? 'Monitoring warns of this.' : 'Monitoring does not warn of this.'}{' '}
+    {warns || severity === 'failed' ? 'A warning' : 'No warning'} in the monitoring.{' '}
     <ManualLink page={page} />
   </small>
 );

@@ -26,8 +26,8 @@ const MANUALS = {
 };
 
 const DRAIN_METHODS = [
-  ['drain', 'with checks, step by step'],
-  ['standby', 'without checks: only standby'],
+  ['drain', 'with checks'],
+  ['standby', 'without checks'],
 ] as const;
 
 const formatTitle = (request: ProcedureRequest): string =>

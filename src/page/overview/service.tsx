@@ -96,7 +96,14 @@ const STATES: Readonly<Record<ServiceFacts['state'], Label>> = {
   off: ['off', 'Stopped on purpose'],
 };
 
-function ServiceState({ state, since, missing, lacksPrimary, checks }: ServiceFacts): ReactNode {
+function ServiceState({
+  state,
+  since,
+  mayBeEarlier,
+  missing,
+  lacksPrimary,
+  checks,
+}: ServiceFacts): ReactNode {
   // One instance of a clone that does not serve leaves the service to the others.
   const failedCheck = checks.find(
     ({ results }) => results.length > 0 && results.every(result => result.state === 'not-serving'),
@@ -117,6 +124,7 @@ function ServiceState({ state, since, missing, lacksPrimary, checks }: ServiceFa
       <State name={symbol}>
         {text}
         <Since time={since} />
+        {mayBeEarlier && ' or earlier'}
       </State>
       {state === 'down' && missing.length > 0 && (
         <p className="hint">{lacksPrimary ? 'It has no primary.' : `Missing: ${formatNames(missing)}`}</p>

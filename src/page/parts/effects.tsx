@@ -4,6 +4,7 @@ import { formatUnscored } from '../../core/rehearsal/agent-attributes.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import type { NodeLoss } from '../../core/rehearsal/node-loss.ts';
 import type { AnswerReason } from '../../core/report/explanation/answer.ts';
+import { describeFencingReason } from '../../core/report/simulation/fencing-reasons.ts';
 import { formatLastResort } from '../../core/report/status/retries.ts';
 import { formatNames } from '../../planning/names.ts';
 import { live } from '../data/live.ts';
@@ -23,7 +24,7 @@ export const Effects = ({ effects }: { readonly effects: readonly Effect[] }): R
         <StateSymbol name={isInterruption ? 'attention' : 'running'} />
         <span>
           {text}
-          {reason !== '' && <small> – {reason}</small>}
+          {reason !== '' && <small> – {describeFencingReason(reason)}</small>}
           {isDueAnyway && <small> – due without this change, too</small>}
         </span>
       </li>

@@ -25,6 +25,7 @@ import { isFailureOld } from '../../status/history/doubts.ts';
 import { getFailCount } from '../../status/history/fail-counts.ts';
 import { formatReason, formatScoreValue } from '../explanation/reason-text.ts';
 import { abridgeCauses } from '../explanation/relevance.ts';
+import { describeFencingReason } from './fencing-reasons.ts';
 
 /** The transition waits for its explanation. `crm_simulate --why` explains the other changes from the saved input. */
 const MAX_EXPLAINED = 100;
@@ -89,19 +90,10 @@ function describeFencing(cluster: Cluster, { subject, fencing, reason }: Change)
   if (fencing === 'on')
     return [{ action: 'unfence', subjects: [subject], reasons: reason === undefined ? [] : [reason] }];
   const { because = [] } = explainFencing(startInquiry(cluster), node, reason);
-  const causes = because.length > 0 ? listCauses(cluster, because) : [describeUncleanNode(reason)];
+  const causes = because.length > 0 ? listCauses(cluster, because) : [describeFencingReason(reason)];
   const obstacles = listCauses(cluster, fencingObstacles(node));
   return [{ action: 'fence', subjects: [subject], reasons: [...causes, ...obstacles] }];
 }
-
-const UNCLEAN_NODES: ReadonlyMap<string | undefined, string> = new Map([
-  [undefined, 'its state is unknown'],
-  ['node is unclean', 'it has not been seen since the cluster started, and may run resources'],
-  ['peer is no longer part of the cluster', 'it was lost without a shutdown, and may still run resources'],
-  ['peer process is no longer available', 'its pacemakerd does not answer, and it may still run resources'],
-]);
-
-const describeUncleanNode = (reason: string | undefined): string => UNCLEAN_NODES.get(reason) ?? reason ?? '';
 
 function correctRecovery({ status }: Cluster, change: Change): Change {
   const { kind, resource, from, to = from } = change;
