@@ -87,7 +87,7 @@ const SUBJECTS: readonly (readonly [paths: string, tests: string])[] = [
   ['src/core/daemons/executor/remote', 'remote-events guest-nodes'],
   ['src/core/daemons/recorder src/core/events', 'causes drill'],
   ['src/core/daemons/remoted src/host/remoted src/host/tls', 'remoted remote-tools guest-nodes'],
-  ['src/core/daemons/task-relay', 'resource-log'],
+  ['src/core/daemons/task-relay', 'resource-log node-tasks'],
   ['src/core/daemons', 'safety upgrade'],
   ['src/core/cluster src/host/corosync', 'node-list crashed-corosync safety upgrade'],
   ['src/core/messages', 'upgrade old-programs'],

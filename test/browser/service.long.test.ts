@@ -231,6 +231,10 @@ async function loseNode({ page, cluster }: Scene): Promise<void> {
   await inspect(page, 'problems');
 
   await page.keyboard.type('/stop front\n');
-  await page.getByText('it was lost without a shutdown').first().waitFor();
+  await page.locator('.reasons').getByText('n2 is lost').waitFor();
+  await expectPlainWords();
+
+  await page.keyboard.type('gw');
+  await page.getByRole('treegrid').waitFor();
   await expectPlainWords();
 }

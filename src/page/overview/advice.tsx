@@ -1,6 +1,7 @@
 import { Fragment, type ReactNode } from 'react';
 import type { Ability } from '../../core/api/inventory.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
+import { propose } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
 import { MaintenanceDialog } from '../draft/forms/settings.tsx';
 import { Button, Link } from '../parts/controls.tsx';
@@ -35,7 +36,7 @@ export function Advice({ text }: { readonly text: string }): ReactNode {
 function findAbility(action: Action): Ability | undefined {
   if (action.kind === 'step') return getStepAbility(action.step);
   if (action.kind === 'check') return 'operate';
-  return action.kind === 'maintenance' ? 'configure' : undefined;
+  return action.kind === 'maintenance' || action.kind === 'update' ? 'configure' : undefined;
 }
 
 function ActionButton(action: Action): ReactNode {
@@ -56,7 +57,13 @@ function ActionButton(action: Action): ReactNode {
       return <CheckButton />;
     case 'fencing-history':
       return <Link to={{ page: 'fencing' }}>the page Fencing</Link>;
+    case 'update':
+      return (
+        <Button onClick={() => propose({ update: action.update })}>
+          Set {action.update.split(' ').at(-1)}…
+        </Button>
+      );
     case 'name':
-      return `“${action.title}”`;
+      return action.words;
   }
 }

@@ -164,10 +164,12 @@ function Remedy({ kind, commands, subject }: Cause): ReactNode {
   const mayConfigure = abilities.includes('configure');
   if (step !== undefined && abilities.includes(getStepAbility(step)))
     return <StepButton {...step} further={further} />;
+  // Its text has the button, beside the limits of its effect.
+  if (kind === 'healing-disabled') return null;
   if (update !== undefined && mayConfigure)
     return (
       <Button title={command} onClick={() => propose({ update })}>
-        {kind === 'healing-disabled' ? 'Switch it on…' : 'End it…'}
+        End it…
       </Button>
     );
   if (kind === 'node-offline' && abilities.includes('operate'))

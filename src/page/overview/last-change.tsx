@@ -4,6 +4,7 @@ import { useHistory, usePlanner } from '../data/queries.ts';
 import { UndoButton } from '../draft/undo.tsx';
 import { Link } from '../parts/controls.tsx';
 import { Time } from '../parts/text.tsx';
+import { findSuspect } from './suspects.ts';
 
 export const listDown = (
   entries: readonly JournalEntry[],
@@ -25,14 +26,7 @@ const findFirstSuspect = (entries: readonly JournalEntry[], ids: readonly string
 export function LastChange({ resource }: { readonly resource: string }): ReactNode {
   const { answer: ids = [] } = usePlanner('involved', resource);
   const entries = useHistory().answer ?? [];
-  const firstId = findFirstSuspect(entries, ids);
-  const change = entries.findLast(
-    ({ id, kind, isBackground, subjects }) =>
-      id >= firstId &&
-      kind === 'configuration' &&
-      !isBackground &&
-      subjects.some(subject => ids.includes(subject)),
-  );
+  const change = findSuspect(entries, ids, findFirstSuspect(entries, ids));
   return (
     change !== undefined && (
       <span className="last-change">

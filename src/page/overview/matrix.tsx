@@ -16,6 +16,7 @@ import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { Places } from '../../planning/places.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { CELL_TEXTS, type EmptyCell, NODE_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
+import { count } from '../parts/text.tsx';
 import { openPanel } from './actions.tsx';
 import { isNotWell, listVisibleRows, type MatrixRow, showOnHosts } from './matrix-rows.ts';
 
@@ -168,7 +169,7 @@ function Heading({ overview, selection }: Pick<MatrixProps, 'overview' | 'select
   return (
     <div className="row heading">
       <div className="name">
-        <span>{resources.filter(({ kind }) => kind === 'primitive').length} resources</span>
+        <span>{count(resources.filter(({ kind }) => kind === 'primitive').length, 'resource')}</span>
         <span className="filter">
           <button
             type="button"

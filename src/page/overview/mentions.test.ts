@@ -31,6 +31,15 @@ test('a move to any node opens the choice of a node', () =>
     { kind: 'step', step: { verb: 'move', subject: 'web' } },
   ]));
 
+test('the advice to switch self-healing on has a button, and names the form for a resource', () => {
+  const text =
+    'After "crm configure rsc_defaults self-heal=true", … needs "crm resource meta ID set self-heal true".';
+  assert.deepEqual(listActions(text), [
+    { kind: 'update', update: 'rsc_defaults self-heal=true' },
+    { kind: 'name', words: 'self-heal=true, under “Edit” in its panel' },
+  ]);
+});
+
 /** These need a terminal, or a form with several choices. */
 const WITHOUT_BUTTON = /^"crm (?:resource meta|ra list|cluster stop|script run|cluster roll) ?/;
 

@@ -9,8 +9,10 @@ export type Action =
   | { readonly kind: 'step'; readonly step: Step }
   | { readonly kind: 'reasons' | 'maintenance'; readonly resource: string }
   | { readonly kind: 'check' | 'fencing-history' }
-  /** The text names a command without its subject, so it gets the name of the button. */
-  | { readonly kind: 'name'; readonly title: string };
+  /** A statement in crm syntax, for the draft. */
+  | { readonly kind: 'update'; readonly update: string }
+  /** The text names a command without its subject, so it gets the place of the button in words. */
+  | { readonly kind: 'name'; readonly words: string };
 
 /** A part of a text. `action` can take the place of `text`. */
 export interface Passage {
@@ -29,8 +31,13 @@ const FORMS: readonly (readonly [pattern: RegExp, toAction: (subject: string) =>
   [/^stonith_admin --confirm[ =](\S+)$/, subject => toStep('confirm', subject)],
   [/^stonith_admin --history (\S+)$/, () => ({ kind: 'fencing-history' })],
   [/^crm cluster health$/, () => ({ kind: 'check' })],
-  [/^crm node online$/, () => ({ kind: 'name', title: 'End standby' })],
-  [/^crm configure monitor$/, () => ({ kind: 'name', title: 'Operations' })],
+  [/^crm node online$/, () => ({ kind: 'name', words: '“End standby”' })],
+  [/^crm configure monitor$/, () => ({ kind: 'name', words: '“Operations”, under “More” in its panel,' })],
+  [/^crm configure ((?:property|rsc_defaults) \S+)$/, update => ({ kind: 'update', update })],
+  [
+    /^crm resource meta ID set (\S+) true$/,
+    name => ({ kind: 'name', words: `${name}=true, under “Edit” in its panel` }),
+  ],
 ];
 
 function findAction(command: string): Action | undefined {

@@ -60,8 +60,10 @@ const MUST_BE_FENCED = 'must be fenced';
 
 /** The tools call a node "unclean". The page has the word of the grid and of the problem. */
 export function formatReason({ kind, node, text }: AnswerReason): string {
-  if (kind !== 'node-unclean') return text;
-  const { state, phrase = '' } = live.get().overview?.nodes.find(({ name }) => name === node) ?? {};
+  if (kind !== 'node-unclean' && kind !== 'fencing') return text;
+  const { state, phrase = '', host } = live.get().overview?.nodes.find(({ name }) => name === node) ?? {};
+  // A guest, and a node that a person wants fenced, have other reasons.
+  if (kind === 'fencing' && (state !== 'lost' || host !== undefined)) return text;
   return state === 'lost' && phrase !== MUST_BE_FENCED ? `${node} is ${phrase}` : `${node} ${MUST_BE_FENCED}`;
 }
 
