@@ -133,7 +133,10 @@ test('an absent primary of an abandoned timeline leaves no hole', async context 
   const db = createCopy(context);
   db.write('side/archive-debts', JSON.stringify([{ node: 'c', timeline: 3, end: 400 }]));
   await publishConsumers(db.context, beside([]));
-  assert.match(db.attributes.get('db-wal-archive') ?? '', /^pending: the copy on c/);
+  assert.match(
+    db.attributes.get('db-wal-archive') ?? '',
+    /^pending: the copy on c .* "crm resource cleanup db c"/,
+  );
   await publishConsumers(db.context, beside([SUCCESSOR]));
   assert.equal(db.attributes.get('db-wal-archive'), undefined);
 });

@@ -137,7 +137,7 @@ function settleDebts(instance: Instance, peers: readonly Report[]): readonly Deb
 
 /** No restore of the database needs WAL outside of `history`. While that is unknown, all WAL counts. */
 function describeHole(
-  { instance, run }: Context,
+  { instance, run, cluster }: Context,
   peers: readonly Report[],
   history: Position | undefined,
 ): string | undefined {
@@ -156,7 +156,9 @@ function describeHole(
   if (last !== undefined)
     return `pending: its WAL up to ${last.name} is not archived yet; ${run.read('archive-problem') ?? 'the agent sends it in the background'}`;
   if (debt === undefined) return undefined;
-  const remedy = `start it there, or make a new backup and delete ${getSidePath(instance, 'archive-debts')}`;
+  // A start by hand would count as a failure of that copy.
+  const cleanup = `crm resource cleanup ${cluster.resource} ${debt.node}`;
+  const remedy = `repair that node, bring it online and run "${cleanup}", or make a new backup and delete ${getSidePath(instance, 'archive-debts')}`;
   return `pending: the copy on ${debt.node} may not have archived the last WAL of timeline ${debt.timeline}; ${remedy}`;
 }
 
