@@ -82,6 +82,7 @@ export const LAB_SETTINGS: Readonly<Record<string, LabSettings>> = {
   'lab/healthy-guides': { minutes: 15 },
   'lab/installation': { needs: [RPM], minutes: 8 },
   'lab/interrupted-upgrade': { minutes: 20 },
+  'lab/lasting-alerts': { minutes: 11 },
   'lab/late-names': { needs: [RPM] },
   'lab/matrix': { minutes: 60, runsAlone: true },
   'lab/newer-clients': { needs: [DEBIAN_13], minutes: 8 },
