@@ -17,7 +17,7 @@ const ALERTS = [
       ['`incident`, `incident_state`', 'an id that all alerts of an incident share; `open` or `resolved`'],
       [
         '`story`',
-        'the story of the incident, without the output of agents, in at most 100 lines and 20,000 characters',
+        'the story of the incident and the advice for its problems, without the output of agents, in at most 100 lines and 20,000 characters',
       ],
       ['`rc`', '0 after a successful fencing; the exit status of an operation'],
       ['`rsc`, `task`, `target_rc`', 'the resource, its operation, and the expected exit status'],
@@ -25,7 +25,7 @@ const ALERTS = [
       ['`recipient`, `timestamp`', 'the recipient, and the time of the event'],
     ],
   ),
-  '`open` comes a few seconds after the cluster has done what it can, or else about 30 s after the fault. It comes again if the incident hits a further service or node, or a fencing fails. `resolved` comes when the services run, the lost nodes have joined, and the cluster has quorum.',
+  '`open` comes a few seconds after the cluster has done what it can, or else about 30 s after the fault. It comes again if the incident hits a further service or node, a service becomes unstable, or a fencing fails. `resolved` comes when the services run, the lost nodes have joined, and the cluster has quorum. A service that has failed must also have run for a minute.',
   'The DC runs the agent. If the network splits, each partition reports its own view. If the DC dies at that moment, the alert can be lost or repeated. After a power cut of all hosts, it comes when the cluster is back. A lost gateway during requested work gives no alert, unless an operation fails.',
   'The sample for a webhook posts JSON with the fields `text`, `cluster`, `kind`, `incident`, `state` and `story`.',
 ];

@@ -58,7 +58,7 @@ for (const agent of ['nginx', 'mysql'])
     assert.deepEqual(listStates(runAndListAlerts(60_000)), ['open']);
     repair();
     cluster.send({ kind: 'cib', ...createRetryRequest('webs') });
-    assert.deepEqual(listStates(runAndListAlerts(20_000)), ['resolved']);
+    assert.deepEqual(listStates(runAndListAlerts(80_000)), ['resolved']);
     assert.deepEqual(listStates(runAndListAlerts(900_000)), []);
     assert.deepEqual(cluster.locate('web').toSorted(), ['n1', 'n2']);
   });

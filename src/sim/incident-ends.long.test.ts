@@ -59,7 +59,7 @@ for (let seed = 1; seed <= Number(process.env.INCIDENT_SEEDS ?? 6); seed += 1) {
     );
     assert.deepEqual(findIncidentProblems(cluster.world), []);
     crashService(cluster);
-    const alerts = take(30_000);
+    const alerts = take(90_000);
     assert.deepEqual(
       alerts.map(alert => alert.CRM_alert_incident_state),
       ['open', 'resolved'],

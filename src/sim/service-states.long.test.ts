@@ -83,8 +83,7 @@ test('a single crash is over with the next start, and so is another one after a 
   const cluster = new WatchedCluster('shop', SHOP);
   for (let i = 0; i < 2; i += 1) {
     cluster.kill('shop');
-    assert.deepEqual(cluster.takeAlerts(25_000), ['open', 'resolved']);
-    cluster.run(55_000);
+    assert.deepEqual(cluster.takeAlerts(80_000), ['open', 'resolved']);
   }
   assert.deepEqual(cluster.states, ['running', 'down', 'running', 'down', 'running']);
   assert.equal(cluster.listIncidents().length, 2);
@@ -293,7 +292,7 @@ test('the alert after a cleanup without a repair has the whole outage', () => {
   cluster.isBroken = false;
   cleanUp();
   assert.match(
-    take(20_000)
+    take(80_000)
       .map(alert => alert.CRM_alert_desc)
       .join('\n'),
     /^start of shop .*; shop was away for 3 min/m,

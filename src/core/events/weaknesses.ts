@@ -27,6 +27,15 @@ export interface AssessmentRequest {
   /** The weaknesses that have begun and not ended. */
   readonly open: readonly Pick<Weakness, 'id' | 'subjects'>[];
   readonly lostNodes: readonly string[];
+  /** The nodes whose last fencing has failed. */
+  readonly unfencedNodes: readonly string[];
+}
+
+/** A problem that a fault has left, with its advice. It has no alert of its own, so the alerts of that fault name it. */
+export interface Remedy {
+  /** Primitives, or else nodes. */
+  readonly subjects: readonly string[];
+  readonly text: string;
 }
 
 /** The answer of `health/assessment.ts`. An open weakness in neither list is unknown. */
@@ -37,6 +46,7 @@ export interface Assessment {
     readonly delayMs: number;
     readonly isIntermittent: boolean;
   }[];
+  readonly remedies: readonly Remedy[];
   /** By the clock of the host. Then the answer can differ for the same CIB. */
   readonly validUntil: Instant | undefined;
 }

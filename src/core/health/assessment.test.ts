@@ -37,7 +37,8 @@ test('a broken spare alerts by the result of its check, with its advice', () =>
     {
       ...SPARE,
       text: 'node2 is not ready for shop: /bin/shop is missing',
-      advice: 'After a repair, "crm cluster health" checks again.',
+      advice:
+        'After a repair, "crm cluster health" checks again. See /usr/share/doc/pacemaker-ts/docs/operating/health.md#is-the-spare-node-ready',
       delayMs: 60_000,
     },
   ]));

@@ -3,12 +3,15 @@
 import { lookUp } from '../base/table.ts';
 import { instant } from '../base/time.ts';
 import type { Assessment, AssessmentRequest, Weakness } from '../events/weaknesses.ts';
+import type { FencingEvent } from '../report/status/fencing-history.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import type { AlertRule } from './problem-row.ts';
 import { PROBLEM_TABLE, type ProblemKind } from './problem-table.ts';
 import { type Finding, type Problem, runFinders } from './problems.ts';
+import { formatAlertAdvice, isLeftToFault, listRemedies } from './remedies.ts';
 import { listRows } from './rows.ts';
-import { formatAdvice } from './summary.ts';
+import { addServiceStates } from './service-rows.ts';
+import { judgeServices } from './service-states.ts';
 import { listAbsentNodes } from './unknown-subjects.ts';
 
 /** The id of a weakness begins with its kind and its cause. These words are from earlier releases, whose events stay in the history. */
@@ -33,18 +36,10 @@ function findRule(kind: string, cause: string): AlertRule | undefined {
   return ofCause !== undefined && 'no' in ofCause ? undefined : { ...alerts, ...ofCause };
 }
 
-function toWeakness({
-  kind,
-  cause,
-  resources,
-  nodes,
-  text,
-  details,
-  command,
-  weakness,
-}: Problem & Finding): Weakness {
+function toWeakness(finding: Problem & Finding): Weakness {
+  const { kind, cause, resources, nodes, text, weakness } = finding;
   const subjects = [...resources, ...nodes];
-  const advice = formatAdvice({ details, command });
+  const advice = formatAlertAdvice(finding);
   return { id: [kind, cause, ...subjects].filter(Boolean).join(' '), text, subjects, advice, ...weakness };
 }
 
@@ -55,12 +50,22 @@ function mergeWeaknesses<Entry extends Weakness>(weaknesses: readonly Entry[]): 
   });
 }
 
+const toFailedFencing = (target: string): FencingEvent => ({
+  target,
+  action: 'off',
+  state: 'failed',
+  client: '',
+  origin: '',
+});
+
 export function assessProblems(
   status: ClusterStatus,
-  { open = [], lostNodes }: Partial<AssessmentRequest> = {},
+  { open = [], lostNodes, unfencedNodes = [] }: Partial<AssessmentRequest> = {},
 ): Assessment {
-  const rows = Object.values(PROBLEM_TABLE).filter(({ alerts }) => !('no' in alerts));
-  const findings = runFinders(status, { rows: listRows(status), fencing: [], lostNodes }, rows);
+  const rows = Object.values(PROBLEM_TABLE).filter(row => !('no' in row.alerts) || isLeftToFault(row));
+  const fencing = unfencedNodes.map(toFailedFencing);
+  const resources = addServiceStates(listRows(status), judgeServices(status));
+  const findings = runFinders(status, { rows: resources, fencing, lostNodes }, rows);
 
   const present = findings.flatMap(finding => {
     const rule = findRule(finding.kind, finding.cause);
@@ -78,6 +83,7 @@ export function assessProblems(
   return {
     present: mergeWeaknesses(present),
     absent,
+    remedies: listRemedies(status, findings),
     validUntil: deadlines.length === 0 ? undefined : instant(Math.min(...deadlines)),
   };
 }

@@ -46,6 +46,7 @@ function describeFailure(
     nodes: [node.name],
     text: `${resource} failed on ${node.name}`,
     details: `The ${record.operation}${interval} ${formatOutcome(record)}.${advice}`,
+    alertDetails: `That failure counts there until a cleanup. Repair its cause.${advice}`,
     command: `crm resource cleanup ${resource} ${node.name}`,
     since: formatIsoTime(getChangeTime(record)),
   };

@@ -53,6 +53,8 @@ export interface Finding extends Partial<Omit<Problem, 'warns' | 'page'>> {
   readonly noWarning?: Silence | undefined;
   /** Likewise for the alert. A `passing` finding does not end an open alert either. */
   readonly noAlert?: Silence | undefined;
+  /** Replaces `details` in an alert, if these have the output of an agent. That can contain a secret, and an alert leaves the cluster. */
+  readonly alertDetails?: string | undefined;
   /** Its entry in the event history, where that differs from the fields above. Findings with one id share the entry. */
   readonly weakness?: Partial<Weakness> | undefined;
 }
@@ -66,14 +68,14 @@ export interface FinderContext extends Viewpoint {
   readonly lostNodes?: readonly string[] | undefined;
 }
 
-type JudgedFinding = Problem & Pick<Finding, 'noAlert' | 'weakness'>;
+type JudgedFinding = Problem & Pick<Finding, 'noAlert' | 'alertDetails' | 'weakness'>;
 
 const SEVERITIES: readonly Problem['severity'][] = ['failed', 'attention', 'note'];
 
 /** The most urgent problems first. */
 export function findProblems(status: ClusterStatus, context: FinderContext): readonly Problem[] {
   const problems = runFinders(status, context, Object.values(PROBLEM_TABLE)).map(
-    ({ noAlert: _noAlert, weakness: _weakness, ...problem }) => problem,
+    ({ noAlert: _noAlert, alertDetails: _alertDetails, weakness: _weakness, ...problem }) => problem,
   );
   return SEVERITIES.flatMap(severity => problems.filter(problem => problem.severity === severity));
 }

@@ -82,6 +82,7 @@ function describeFailedInstance({ now }: ClusterStatus, clone: ResourceStatus, n
   const isReplica = hasPart(clone, ({ role, activeOn }) => role === 'Promoted' && activeOn.some(isServing));
   return {
     ...describeLoss([clone], { node, subject: clone.id, cause }),
+    command: isBarring ? `crm resource cleanup ${clone.id} ${node.name}` : '',
     failure: { node: node.name, isBarring },
     noWarning: isReplica && isBarring ? undefined : 'incident',
     noAlert: isReplica && isServing(node) ? undefined : 'incident',

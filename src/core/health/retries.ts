@@ -38,6 +38,7 @@ export function findRetries(status: ClusterStatus): readonly Finding[] {
       subject: id,
       text: `${id} ${formatOutlook(retry, { now, zoneOffset: status.timeZone(now) })}`,
       details: `${formatCause(status, retry)} ${formatAdvice(status, retry)}`.trim(),
+      alertDetails: formatAdvice(status, retry),
       command: verb ? `crm resource ${verb} ${id}` : '',
       since: formatIsoTime(instant(retry.since)),
       retry: { attempts, next, hold },

@@ -72,7 +72,7 @@ export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
     // One for each primitive: a lost database concerns all instances of a clone, and follows a move.
     weakness: { id: `serving ${stripInstanceNumber(copy.id)}`, subjects: [stripInstanceNumber(copy.id)] },
     text: describeNotServing(copy),
-    details: 'It runs, but three checks of its check-url in a row have failed.',
+    details: `It runs, but three checks of its check-url in a row have failed. If the program hangs, run "crm resource restart ${stripInstanceNumber(copy.id)}".`,
     since: copy.note?.since === undefined ? null : formatIsoTime(instant(copy.note.since * 1000)),
   }));
 

@@ -90,10 +90,6 @@ export function qualifyOutageBegin(services: readonly DownService[]): string {
   return first.length === services.length ? '' : ` (the time of ${formatList(first)})`;
 }
 
-/** The advice for a reader that has no button for the command. Some details name it already, with its condition. */
-export const formatAdvice = ({ details, command }: Pick<Problem, 'details' | 'command'>): string =>
-  details.includes(command) ? details : `${details} To end this, run: ${command}`.trim();
-
 /** These explain other problems. */
 const ROOT_KINDS: readonly Problem['kind'][] = [
   'no-quorum',

@@ -270,7 +270,7 @@ function emptyReply(request: SchedulerRequest, message: string): SchedulerReply 
     return {
       kind: 'assessment',
       effect: ASSESSMENT,
-      assessment: { present: [], absent: [], validUntil: undefined },
+      assessment: { present: [], absent: [], remedies: [], validUntil: undefined },
     };
   const { effect } = request;
   if (request.kind === 'device-placement') return { kind: 'device-placement', effect, placement: [] };

@@ -19,6 +19,8 @@ const listPage = cluster =>
     state === 'routine' ? [] : `${state}: ${cost}`,
   );
 const BOTH = ['incident open', 'incident resolved'];
+/** A service must run for a minute after its failure. */
+const RECOVERY_MS = 85_000;
 
 test('each crash of a service gives one alert with its story, and one when it is resolved; routine work gives none', () => {
   const { cluster, take } = startCluster();
@@ -26,7 +28,7 @@ test('each crash of a service gives one alert with its story, and one when it is
   assert.deepEqual(take(15_000), []);
   cluster.printErrors(() => 'private words');
   cluster.kill('web');
-  const [open, resolved, ...others] = take(25_000);
+  const [open, resolved, ...others] = take(RECOVERY_MS);
   assert.ok(cluster.readEvents('node1').some(({ errorLine }) => errorLine === 'private words'));
   assert.doesNotMatch(JSON.stringify([open, resolved]), /private words/);
   assert.deepEqual(listStates([open, resolved, ...others]), BOTH);
@@ -35,7 +37,7 @@ test('each crash of a service gives one alert with its story, and one when it is
   assert.equal(resolved.CRM_alert_incident, open.CRM_alert_incident);
   cluster.run(60_000);
   cluster.kill('web');
-  const second = take(25_000);
+  const second = take(RECOVERY_MS);
   assert.deepEqual(listStates(second), BOTH);
   assert.notEqual(second[0].CRM_alert_incident, open.CRM_alert_incident);
 });
@@ -80,7 +82,7 @@ test('a replica that stays unready is an incident of its own, which a standby do
   assert.deepEqual(setAttributes('master-db=-1000', 20_000), []);
   assert.deepEqual(listTexts(take(20_000)), [`open: ${UNREADY}`]);
   cluster.kill('mail');
-  assert.deepEqual(listStates(take(25_000)), BOTH);
+  assert.deepEqual(listStates(take(RECOVERY_MS)), BOTH);
   assert.deepEqual(setAttributes('master-db=-1000 standby=on', 40_000), []);
   assert.deepEqual(setAttributes('master-db=-1000 standby=off', 50_000), []);
   assert.deepEqual(setAttributes('master-db=90', 20_000), [`resolved: ${UNREADY}`]);
@@ -132,7 +134,7 @@ test('the failure of a further service gives an alert while a long start keeps t
 test('a failure just after the resolution opens the incident again', () => {
   const { cluster, take } = startCluster();
   cluster.kill('web');
-  assert.deepEqual(listStates(take(25_000)), BOTH);
+  assert.deepEqual(listStates(take(RECOVERY_MS)), BOTH);
   cluster.breakFencing();
   // The recorder has no event for a request of the web server, and this failure starts no transition.
   cluster.request(cluster.node('node2'), {
@@ -163,7 +165,7 @@ test('a fault gives its alerts after the clocks were set back', () => {
   for (const node of cluster.world.nodes) node.setClock(-3_600_000);
   take(40_000);
   cluster.kill('web');
-  assert.deepEqual(listStates(take(25_000)), BOTH);
+  assert.deepEqual(listStates(take(RECOVERY_MS)), BOTH);
 });
 
 test('the alerts of both sides of a split are resolved, once each', () => {
@@ -348,7 +350,7 @@ test('the incident of a fence device is open on the page until the device runs',
   assert.deepEqual(listPage(cluster), ['open: ']);
   world.fencingBehaviour = behave;
   cluster.send(CLEANUP, 'crm');
-  assert.deepEqual(listStates(take(30_000)), ['incident resolved']);
+  assert.deepEqual(listStates(take(RECOVERY_MS)), ['incident resolved']);
   assert.deepEqual(listPage(cluster), ['resolved: ']);
 });
 

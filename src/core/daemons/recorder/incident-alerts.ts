@@ -15,8 +15,7 @@ import { findNotesElement, RETRIES } from '../../cib/healing-notes.ts';
 import { SERVICE_NOTES } from '../../cib/service-notes.ts';
 import type { RecordedAbsence } from '../../events/absences.ts';
 import { type ClusterEvent, type EventOfKind, listSubjects } from '../../events/event.ts';
-import { listRecordedIncidents, type RecordedIncident } from '../../events/incidents.ts';
-import { describeIncident, formatIncident, formatSection } from '../../events/story.ts';
+import { isAside, listRecordedIncidents, type RecordedIncident } from '../../events/incidents.ts';
 import {
   describeCause,
   describeCost,
@@ -32,12 +31,13 @@ import {
   listPrimitives,
   listTroubles,
 } from '../../events/trouble.ts';
-import { listOpenBegins, QUORUM_WAIT } from '../../events/weaknesses.ts';
+import { QUORUM_WAIT } from '../../events/weaknesses.ts';
 import { formatTimestamp } from '../../model/iso8601.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { createAlerts } from '../alerts.ts';
 import { hostNow, ruleTime } from '../host-clock.ts';
-import { isInTrouble } from './service-states.ts';
+import { formatAlertStory } from './alert-story.ts';
+import { isInTrouble, isOnProbation } from './service-states.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
 import {
   type AlertedIncident,
@@ -54,9 +54,6 @@ const CHECK_INTERVAL_MS = 2000;
 const MAX_DELAY_MS = 30_000;
 /** Agents run in parallel: the second alert must not overtake the first. */
 const MIN_GAP_MS = 5000;
-const MAX_STORY_LINES = 100;
-/** Linux limits a variable to 128 KiB. */
-const MAX_STORY_LENGTH = 20_000;
 
 /** Ends each step: plans a check of the incidents if they can have changed. `before` is the state at the begin of the step. */
 export function watchIncidents(turn: Turn, before: State): void {
@@ -105,7 +102,6 @@ export function sendDueAlerts(turn: Turn): void {
   const { cib, record, incidents: watch } = turn.state;
   if (cib === undefined || watch?.checkAt === undefined || watch.checkAt > turn.env.now) return;
 
-  const now = hostNow(turn.env);
   const incidents = listRecordedIncidents(record.events);
   const alerted = new Map<string, AlertedIncident>();
   let needsNextCheck = false;
@@ -128,7 +124,7 @@ export function sendDueAlerts(turn: Turn): void {
       for (const { id } of troubles)
         if (lastAlert !== undefined && watch.alerted.has(id)) alerted.set(id, lastAlert);
     } else {
-      needsNextCheck ||= !alert.isResolved && isRecent(Math.max(alert.time, incident.end), now);
+      needsNextCheck ||= !alert.isResolved && mayEndUnseen(turn, incident, alert.time);
       for (const { id } of troubles) alerted.set(id, alert);
     }
   }
@@ -141,12 +137,17 @@ export function sendDueAlerts(turn: Turn): void {
   updateState(turn, { incidents: { ...watch, alerted, checkAt } });
 }
 
-/** Whether the passing of time alone can still make an alert due. */
-const isRecent = (time: number, now: Instant): boolean => now - time < MAX_DELAY_MS;
+/** Whether the passing of time alone can still make an alert due for an open incident. */
+const mayEndUnseen = (turn: Turn, incident: RecordedIncident, alertedAt: Instant): boolean =>
+  hostNow(turn.env) - Math.max(alertedAt, incident.end) < MAX_DELAY_MS || awaitsProbation(turn, incident);
 
 /** A time far in the future is from a clock that was wrong, and must not hold an alert back. */
 const hasPassed = (durationMs: number, since: Instant, { env }: Turn): boolean =>
   Math.abs(hostNow(env) - since) >= durationMs;
+
+/** A program that dies some seconds after each start also looks well after its first recovery. No event marks the end of this wait. */
+const awaitsProbation = ({ state: { cib }, env }: Turn, incident: RecordedIncident): boolean =>
+  cib !== undefined && listAffected(incident).some(id => isOnProbation(cib, id, hostNow(env)));
 
 /** Whether the cluster has dealt with an incident, and whether that is over. */
 function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident): Finding {
@@ -172,7 +173,8 @@ function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident):
     !listAffected(incident).some(id => isInTrouble(cib, id) || failedAgain.includes(id));
 
   const losses = findLosses(incident, record.events);
-  const isWell = isSettled && isServed && isResolved(incident, record.events, losses);
+  const isWell =
+    isSettled && isServed && !awaitsProbation(turn, incident) && isResolved(incident, record.events, losses);
   return { incident, troubles, losses: omitOnlineNodes(losses, cib), isSettled, isWell };
 }
 
@@ -199,7 +201,7 @@ function resolveOtherAlerts(
     const finding = judgeIncident(turn, cib, incident);
     if (finding.isWell && hasPassed(MIN_GAP_MS, time, turn))
       sendAlert(turn, finding, { id, state: 'resolved' });
-    else isWaiting ||= isRecent(Math.max(time, incident.end), hostNow(turn.env));
+    else isWaiting ||= mayEndUnseen(turn, incident, time);
   }
   return isWaiting;
 }
@@ -224,10 +226,9 @@ function isOfEndedSplit(
 
 /** The names that an incident has cost so far. A further one is worth another alert. */
 function listLost({ incident, troubles, losses }: Finding): readonly string[] {
-  const missing = Object.values(losses).flat();
-
-  // The services that depend on an unstable one come and go with it.
-  const followers = incident.unstable.length === 0 ? [] : incident.absences.map(({ resource }) => resource);
+  // A crash loop is worse than its first crash. The services that depend on an unstable one come and go with it, so they do not count.
+  const unstable = incident.unstable.map(id => `unstable ${id}`);
+  const services = unstable.length === 0 ? losses.services : unstable;
 
   // A fencing can time out long after the first alert, and then needs a person.
   const unfenced = listLastFencings(incident.events).flatMap(({ node, failure }) =>
@@ -236,7 +237,7 @@ function listLost({ incident, troubles, losses }: Finding): readonly string[] {
 
   // A service that fails during a long incident counts, even if it is back at once.
   const failed = troubles.flatMap(trouble => listSubjects(trouble).slice(0, 1));
-  return [...new Set([...missing, ...followers, ...unfenced, ...failed])];
+  return [...new Set([...services, ...losses.nodes, ...losses.weaknesses, ...unfenced, ...failed])];
 }
 
 /** Sends the alert that is due for an incident, if any. Returns its last alert after that, or `undefined` while a new trouble waits for one. */
@@ -264,7 +265,8 @@ function sendNextAlert(
     lastAlert === undefined || lastAlert.isResolved || lost.some(name => !lastAlert.lost.includes(name));
   if (newTrouble !== undefined && isWorse) {
     // The alert waits for the end of the recovery, so that it has the whole story.
-    if (!isSettled && !hasPassed(MAX_DELAY_MS, newTrouble.time, turn)) return undefined;
+    const isReady = isSettled && hasAdvice(turn, finding);
+    if (!isReady && !hasPassed(MAX_DELAY_MS, newTrouble.time, turn)) return undefined;
 
     // The other side of a split may fence this node in a moment. An alert that is not on the disk by then would stay open.
     // So it is recorded first, and sent at the next check.
@@ -279,6 +281,12 @@ function sendNextAlert(
   if (!isOpen || !isWell || !hasPassed(MIN_GAP_MS, lastAlert.time, turn)) return lastAlert;
   sendAlert(turn, finding, { id, state: 'resolved' });
   return { ...alert, isResolved: true };
+}
+
+/** Whether the DC has assessed the state in which the incident has left the cluster. A weakness has its advice in its event. */
+function hasAdvice({ state: { weaknesses: watch } }: Turn, { incident }: Finding): boolean {
+  const lastOrder = incident.events.findLast(event => !isAside(event))?.order ?? 0;
+  return watch === undefined || watch.assessedOrder >= lastOrder;
 }
 
 /** Adds the event for an alert of this node, unless the record has it. Returns whether it was added. */
@@ -307,8 +315,7 @@ function sendAlert(
 
   // An agent can print a secret, and an alert leaves the cluster.
   const publicIncident = { ...incident, events: omitAgentOutput(incident.events) };
-  const story = describeIncident(publicIncident);
-  const text = formatIncident({ ...story, inputs: [] }, time =>
+  const story = formatAlertStory(publicIncident, turn.state.weaknesses?.remedies ?? [], time =>
     formatTimestamp(time, turn.env.host.zoneOffset),
   );
 
@@ -329,7 +336,7 @@ function sendAlert(
     id,
     state,
     summary,
-    story: shorten(text + formatAdvice(publicIncident.events)),
+    story,
   } as const;
   turn.effects.push(...createAlerts(cib, event, turn.env));
 }
@@ -351,10 +358,6 @@ function listReportedAbsences({ state }: Turn, incident: RecordedIncident): read
   return [...counted, ...unreachable].map(doubt);
 }
 
-/** Further lines of the story: the remedies for the problems that last. */
-const formatAdvice = (events: readonly ClusterEvent[]): string =>
-  formatSection('next', [...new Set(listOpenBegins(events).flatMap(({ advice }) => advice ?? []))]).join('');
-
 /** The record has no absence for a loss without quorum, because the author may be the isolated side. */
 function listUnreachable({ events }: RecordedIncident, cib: XmlElement): readonly RecordedAbsence[] {
   const online = listNodeStates(cib).filter(isOnline).map(nameOf);
@@ -367,12 +370,3 @@ function listUnreachable({ events }: RecordedIncident, cib: XmlElement): readonl
 
 /** Another partition may run the services that this one has stopped. */
 const doubt = (absence: RecordedAbsence): RecordedAbsence => ({ ...absence, isUncertain: true });
-
-/** Cuts the middle out of a long story, because its end has the downtimes. */
-function shorten(text: string): string {
-  const lines = text.split('\n');
-  const half = MAX_STORY_LINES / 2;
-  const gap = `           … ${lines.length - MAX_STORY_LINES} more lines; "crm history story" shows all`;
-  const kept = lines.length > MAX_STORY_LINES ? [...lines.slice(0, half), gap, ...lines.slice(-half)] : lines;
-  return kept.join('\n').slice(0, MAX_STORY_LENGTH);
-}

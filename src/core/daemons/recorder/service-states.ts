@@ -68,6 +68,12 @@ export function isInTrouble(cib: XmlElement, resource: string): boolean {
   return down.has(id) || probations.some(({ service, isUnstable }) => isUnstable && service === id);
 }
 
+/** Whether the primitive runs again after a failure, but not yet for long enough to rule out a crash loop. */
+export const isOnProbation = (cib: XmlElement, resource: string, now: number): boolean =>
+  readServiceNotes(cib).probations.some(
+    probation => probation.until > now && probation.resource === stripInstanceNumber(resource),
+  );
+
 function listTroubled({ cib, foundDown }: Turn['state'], events: readonly ClusterEvent[]): readonly string[] {
   if (cib === undefined || foundDown.size + readServiceNotes(cib).down.size + listUnstable(cib).length === 0)
     return [];

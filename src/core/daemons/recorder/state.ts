@@ -4,6 +4,7 @@ import type { Instant } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { ClusterEvent, Decision, Fact } from '../../events/event.ts';
 import { EMPTY_RECORD, type EventRecord, hashText } from '../../events/record.ts';
+import type { Remedy } from '../../events/weaknesses.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { ComputedTransition } from '../contract.ts';
@@ -71,8 +72,11 @@ export interface WeaknessWatch {
   readonly change: { readonly firstAt: Instant; readonly lastAt: Instant } | undefined;
   /** When an assessment is due without a change. */
   readonly dueAt: Instant | undefined;
-  /** The pending request. `isQuiet`: the cluster had nothing to do. */
-  readonly request: { readonly isQuiet: boolean } | undefined;
+  /** The pending request. `isQuiet`: the cluster had nothing to do. `order` is that of the last event before it. */
+  readonly request: { readonly isQuiet: boolean; readonly order: number } | undefined;
+  /** Those of the last assessment, which knows the events up to `assessedOrder`. */
+  readonly remedies: readonly Remedy[];
+  readonly assessedOrder: number;
   /** Since when each weakness of the last assessment has been present or absent, by its id. */
   readonly presentSince: ReadonlyMap<string, Instant>;
   readonly absentSince: ReadonlyMap<string, Instant>;

@@ -36,6 +36,7 @@ class AssessedRecorder extends LoneRecorder {
       };
     });
     const assessment = {
+      remedies: [],
       present: entries.filter(({ answer }) => answer === 'present'),
       absent: entries.filter(({ answer }) => answer === 'absent' || answer === 'paused'),
     };

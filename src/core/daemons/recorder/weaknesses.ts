@@ -7,6 +7,7 @@
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
+import { listLastFencings } from '../../events/trouble.ts';
 import { type Assessment, identifyWeakness, listOpenBegins } from '../../events/weaknesses.ts';
 import { hostNow, toDeadline } from '../host-clock.ts';
 import {
@@ -30,6 +31,8 @@ const NEW_WATCH: WeaknessWatch = {
   change: undefined,
   dueAt: undefined,
   request: undefined,
+  remedies: [],
+  assessedOrder: 0,
   presentSince: new Map(),
   absentSince: new Map(),
 };
@@ -71,9 +74,15 @@ export function watchWeaknesses(turn: Turn, before: State): void {
   const { isSettled } = turn.state;
   const isQuiet = isSettled && (watch.change === undefined || now - watch.change.lastAt >= QUIET_TIME);
   const change = isSettled && !isQuiet ? { firstAt: now, lastAt: now } : undefined;
-  updateState(turn, { weaknesses: { ...watch, change, dueAt: undefined, request: { isQuiet } } });
+  const events = listKnownEvents(turn);
+  const order = events.reduce((latest, event) => Math.max(latest, event.order), 0);
+  updateState(turn, { weaknesses: { ...watch, change, dueAt: undefined, request: { isQuiet, order } } });
 
-  const request = { open: listOpenWeaknesses(turn), lostNodes: [...turn.state.goneNodes] };
+  const lostNodes = [...turn.state.goneNodes];
+  const unfencedNodes = listLastFencings(events).flatMap(({ node, failure }) =>
+    failure === undefined ? [] : node,
+  );
+  const request = { open: listOpenWeaknesses(turn), lostNodes, unfencedNodes };
   turn.effects.push({ kind: 'assess-problems', cib, now: hostNow(turn.env), request });
 }
 
@@ -114,7 +123,10 @@ export function recordAssessment(turn: Turn, assessment: Assessment): void {
     watch.request.isQuiet && turn.state.isSettled ? recordEnds(turn, assessment, absentSince) : undefined;
 
   const dueAt = earliest(nextBegin, nextEnd, findReviewTime(turn, assessment));
-  updateState(turn, { weaknesses: { ...watch, dueAt, request: undefined, presentSince, absentSince } });
+  const advice = { remedies: assessment.remedies, assessedOrder: watch.request.order };
+  updateState(turn, {
+    weaknesses: { ...watch, ...advice, dueAt, request: undefined, presentSince, absentSince },
+  });
 }
 
 /**
