@@ -21,6 +21,7 @@ const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   'the manual needs no other server, obeys the policy, and leads back to the cluster': readManual,
   'each page of the manual fits a phone, and passes axe-core': checkAllPages,
   'a form opens its section of the manual, and keeps its values': followLink,
+  'the form of a resource begins with the options for its kind': orderOptions,
   'the dialog shows the configuration while the user types, and names each wrong field': typeMistakes,
   'one dialog and one commit add an application for all hosts': addStateless,
   'a cancelled dialog leaves no draft, and an existing draft is not committed unseen': keepDraft,
@@ -95,6 +96,17 @@ async function followLink({ page }: Scene): Promise<void> {
   const manual = await openTab(page, () => dialog.getByRole('link', { name: 'Manual' }).click());
   assert.match(await manual.locator(':target').textContent(), /location/);
   await dialog.getByText(/^location .* -inf: /).waitFor();
+}
+
+async function orderOptions({ page }: Scene): Promise<void> {
+  await goTo(page, 'Draft');
+  await press(page, 'Form');
+  await page.getByRole('combobox', { name: /^Resource/ }).selectOption('res-Www-IP');
+  await page.locator('h4:text("Options for the cluster") + .field').getByLabel('reset-connections').waitFor();
+
+  await page.getByRole('combobox', { name: /^Resource/ }).selectOption('res-Apache');
+  await page.getByLabel('check-url', { exact: true }).waitFor();
+  await inspect(page, 'resource-form');
 }
 
 const fill = (page: Page, label: string, text: string) => page.getByLabel(label, { exact: true }).fill(text);

@@ -36,6 +36,7 @@ const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     useForms,
   'a move is stated as its intent, and its undo offers the move back': moveAndReturn,
   'a reader has no buttons that change the cluster': read,
+  'the demo delivers the manual': openManual,
   'assumed failures show the recovery': assumeFailures,
   'fence devices and alerts are tested, and a token is created': administer,
   'an export that is imported into the emptied cluster is exported with the same bytes': exportAndImport,
@@ -268,6 +269,12 @@ async function useKeyboard({ page, demo }: Scene): Promise<void> {
       .first()
       .waitFor({ state: verb === 'manage' ? 'detached' : 'visible' });
   }
+}
+
+async function openManual({ page }: Scene): Promise<void> {
+  const [manual] = await Promise.all([page.waitForEvent('popup'), goTo(page, 'Manual')]);
+  await manual.getByRole('link', { name: 'Troubleshooting', exact: true }).click();
+  await manual.getByRole('heading', { name: 'Troubleshooting', exact: true }).waitFor();
 }
 
 async function useMetadata({ page }: Scene): Promise<void> {
