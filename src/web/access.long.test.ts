@@ -70,7 +70,10 @@ test('the list of writes covers each route and verb', async context => {
   );
   const patterns = [
     // api/procedures.test.ts has the routes that need an earlier change, or continue after their reply.
-    ...lines.filter(line => !/^get|plan|session|log(in|out)|switchover|drain|procedures|undo/.test(line)),
+    // api/node-tasks.test.ts has those that need a unit or a host.
+    ...lines.filter(
+      line => !/^get|plan|session|log(in|out)|switchover|drain|procedures|undo|reload|check/.test(line),
+    ),
     ...VERBS.map(verb => `/${verb}`),
   ];
   for (const pattern of patterns)

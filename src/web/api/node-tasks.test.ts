@@ -56,3 +56,11 @@ test('a reader can neither reload nor check', async context => {
   for (const path of ['resources/store/reload', 'nodes/hamper/check'])
     assert.equal((await call(`POST ${path}`, as(viewer))).status, 403, path);
 });
+
+test('the check of an operator reaches the host', async context => {
+  const { call } = await startServer(context, cluster);
+  assert.match(
+    (await call('POST nodes/hamper/check', as(operator))).body.message,
+    /^hamper has stored no result/,
+  );
+});
