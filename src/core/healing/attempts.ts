@@ -3,6 +3,8 @@
  * A scheduler run has at most two rehearsals, so that a failover never waits long for the scheduler's thread.
  *
  * A *wave* is a set of attempts that are rehearsed together. The *scope* of an attempt names the failures that it clears, usually those of one node.
+ * A *retry* is the note on the outage of a service. It is `probing` during the probes of an attempt, and `isRequested` after `crm resource retry`.
+ * A *family* is a set of resources that groups, clones or constraints connect. A *spare* is a node with only old failures.
  */
 
 import { assert } from '../base/assert.ts';
@@ -63,7 +65,7 @@ function judgeWave(
 ): Verdict {
   const { status } = plan;
 
-  // A host runs a copy that the cluster cannot take over, so the start would add a second one.
+  // A probe of this attempt has found a copy that the cluster cannot take over, so the start would add a second one.
   if (candidates.some(({ retry }) => retry.state === 'probing' && hasMissedCopy(status, retry)))
     return { isHarmless: false };
 
@@ -73,6 +75,7 @@ function judgeWave(
     .filter(place => !(isProbed && endsWithFault(status, place)));
   if (clearings.length === 0) return { isHarmless: false };
 
+  // The running address of a group may move with its application, which then is no interruption.
   const following = candidates.flatMap(({ service, retry }) => listFollowingAddresses(plan, service, retry));
   const rehearsal = rehearseRetry(plan, clearings, following);
 
@@ -82,6 +85,8 @@ function judgeWave(
 
   // The repetition of a relative's failed stop would end the started resource again.
   if (isUndoneByRepeatedStop(rehearsal)) return { isHarmless: false };
+
+  // The address would move to a node that has lost a connection, where no client could reach it.
   if (movesOutOfReach(plan, following, rehearsal.started)) return { isHarmless: false };
 
   // An attempt takes nothing from a running service.

@@ -2,6 +2,8 @@
  * The brake on fencing. Suppose a resource fails its start and its stop. The fencing deletes its failures, so the rebooted node would try
  * again, and be fenced without end. So the DC notes each failure for which a node is fenced. After two such notes, or one for the stop of
  * an attempt, the node is *braked*: the resource does not start there. `status/fenced-failures.ts` has that effect.
+ * An *attempt* is a new start that `self-heal` makes after failures. A failure in it is *confined*: by itself it fences no node,
+ * unless it is a stop that other work needs (`failed-stops.ts`).
  */
 
 import {
@@ -48,7 +50,7 @@ export function followFencedFailures(plan: Schedule): readonly FencedFailure[] {
   if (attribute(status.cib, OUTDATED_PEERS) !== undefined) return deferFencings(plan, fenced);
 
   for (const failed of [...status.failures, ...listStopsOnLostGuests(status)]) {
-    // A guest is fenced by the restart of its machine or container.
+    // An unclean node is about to be fenced. A guest is fenced by the restart of its machine or container, which `remoteReset` requests.
     const isFenced = failed.node.unclean || (failed.node.kind === 'guest' && failed.node.remoteReset);
     const failure = isFenced ? describeFencedFailure(status, failed) : undefined;
     if (failure !== undefined) fenced = addFencedFailure(status, fenced, failure);
@@ -67,6 +69,7 @@ function addFencedFailure(
   const earlier = fenced.filter(other => isSamePlace(other, failure));
 
   // A fencing deletes the operation history. So if the record of an earlier note is still there, this is the same fencing.
+  // A node that is already braked needs no further note.
   const isNoted = earlier.some(other => isRecorded(status, other));
   if (isNoted || isBraked(earlier, failure.node)) return fenced;
 
@@ -180,17 +183,23 @@ function describeFencedFailure(
   status: ClusterStatus,
   { resource: id, node, record }: FailedOperation,
 ): NewFailure | undefined {
+  // A deleted resource has no `self-heal` either.
   const resource = status.resourceById.get(id);
   if (resource === undefined || !healsItself(resource)) return undefined;
 
-  // The node can have other failures, too. To count those would brake a resource that has caused no fencing.
+  // The node can have other failed records, too. To count those would brake a resource that has caused no fencing.
+  // A probe that has found its service is recorded like a failure, but is no fault. After a probe without the software,
+  // or with a wrong parameter, a resource outside a bundle counts as stopped, although its `on-fail` may be `fence`.
   if (!isFault(record) || isFailedProbe(record)) return undefined;
+
+  // `limitReaction` turns `fence` into a restart or a block for a failure that is confined, on a braked node, or whose fencing is deferred.
   const failure = { resource, node, record };
   const reaction = limitReaction(status, failure, findOnFail(status, resource, node, record));
   if (reaction !== 'fence') return undefined;
 
   // Two notes with one boot count as one fencing, so a note has the incarnation only if each fencing changes its boot.
-  // The incarnation of a remote node is that of its connection. A node that needs unfencing can rejoin in the boot that was fenced.
+  // The incarnation of a remote node is that of its connection, and all nodes that have never joined have the same one.
+  // A node that needs unfencing can rejoin in the boot that was fenced.
   const hasBootId =
     node.kind === 'cluster' &&
     hasIncarnation(status.cib, node.name) &&
@@ -203,9 +212,13 @@ function describeFencedFailure(
     time: status.now,
     incarnation: hasBootId ? readIncarnation(status.cib, node.name) : '',
     definition: digestDefinition(resource),
+    // One such fencing engages the brake: without `self-heal`, the node would not have been fenced at all.
     isOfAttempt: isConfined(status, failure),
+    // Only the notes of release 0.5.0 bar other nodes than their own.
     countsForAllNodes: false,
     isDeferred: false,
+    // If all other members are shutting down, this one would boot alone and get no quorum. An attempt must not cause that,
+    // so their shutdowns wait for its return (`held-shutdowns.ts`).
     isAwaited: isConfined(status, failure) && isLastToStay(status, node),
   };
 }
@@ -221,10 +234,11 @@ function isInForce(status: ClusterStatus, failure: FencedFailure): boolean {
   if (!status.nodeByName.has(failure.node) || !failures.includes(failure)) return false;
 
   // The failure has expired while its fencing waited, so that fencing never takes place.
+  // A node that has left may have lost the record by that fencing, so its note stays.
   if (failure.isDeferred && status.nodeByName.get(failure.node)?.online && !isRecorded(status, failure))
     return false;
 
-  // Good running on another node neither releases the brake, nor ends a fencing that waits.
+  // Good running on another node neither releases the brake, nor ends a fencing that waits, nor the fail count that a counted note stands for.
   if (failure.isCounted || failure.isDeferred || isBraked(failures, failure.node)) return true;
 
   // Two fencings a year apart are no loop, so a single one is dropped after an hour of good running.

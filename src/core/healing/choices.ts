@@ -1,4 +1,9 @@
-/** Which failures an attempt clears. Unasked, it takes one node, so that the other failures still keep a recovered service where it is. */
+/**
+ * Which failures an attempt clears. Unasked, it takes one node, so that the other failures still keep a recovered service where it is.
+ *
+ * A failure *bars* its node if the resource may no longer start there, and a *fatal* one bars all nodes. An *obstacle* is a failure that keeps
+ * a part of its service down. A *hold* forbids attempts, as a maintenance does. A *family* is a set of resources that groups, clones or constraints connect.
+ */
 
 import { memoize } from '../base/memoize.ts';
 import type { Clearing } from '../cib/healing-notes.ts';
@@ -69,6 +74,7 @@ export function listAttemptClearings(
   const { status } = plan;
   if (scope.kind === 'node' || scope.kind === 'service') return listClearings(plan, service, scope, request);
 
+  // The failures of a relative that runs, or that has a hold, stay.
   const isDownWithoutHold = (other: Service): boolean =>
     listObstacles(other).length > 0 && findHold(status, other, listObstacles(other)) === undefined;
   const ofFamily = listFailedServices(plan)
@@ -99,13 +105,15 @@ export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry)
   const obstacles = listClearableObstacles(plan, service, retry ?? UNASKED);
 
   const findIndex = (node: string | undefined): number => nodes.findIndex(({ name }) => name === node);
+
+  // The forecast for the loss of a node passes no retry. Then, and after a scope that is no node, the turns begin with the first node.
   const lastTried = retry && formatScope(retry.scope);
   const firstIndex = retry?.isRequested
     ? findIndex(findFirstFailedNode(obstacles))
     : findIndex(lastTried) + 1;
   const nodesInTurn = [...nodes.slice(firstIndex), ...nodes.slice(0, firstIndex)];
 
-  // A fatal failure bars all nodes, so a node without a failure of its own is a choice, too.
+  // A fatal failure bars all nodes, so a node without a failure of its own is a choice, too, unless it cannot take the service anyway.
   const isFatal = obstacles.some(failure => failure.isFatal);
   const barredNodes = nodesInTurn.filter(
     node =>

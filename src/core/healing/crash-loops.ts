@@ -9,6 +9,9 @@
  * 4. No service avoids a node for one that has lost a connection of its family: it would run out of reach of its clients.
  * 5. As a default, only a unit moves whose start Pacemaker would count as failed. Any other service works between its crashes, and the
  *    spare node may be worse.
+ *
+ * The note of a resource has the nodes that have had their `turns`, and the `avoided` ones, which it takes only if no other is left.
+ * `moved`, `spares` and `failedStarts` belong to `spare-nodes.ts`. A *family* is a set of resources that groups, clones or constraints connect.
  */
 
 import { withEntry } from '../base/map-edits.ts';
@@ -120,6 +123,8 @@ function readCrash(
   { resource: id, node, record }: FailedOperation,
 ): Crash | undefined {
   const resource = status.resourceById.get(id);
+
+  // The status still lists a failure after its recovery, but the resource is no longer `failed` then. A failed start, stop or probe is no crash.
   if (resource === undefined || !resource.flags.failed || record.interval === 0) return undefined;
   if (!isMovable(resource) || isInitScript(resource, record)) return undefined;
 
@@ -167,6 +172,8 @@ function chooseMove(
   // The service moves on to a node that has not had its turn (invariant 2).
   const turns = [...new Set([...loop.turns, loop.node])];
   const onward = rehearseMove(plan, resource, { ...loop, turns, avoided: turns }, all);
+
+  // If no such move is harmless, a service on its first node stays there.
   if (onward !== undefined || loop.node === turns[0]) return onward;
 
   // The fault of the first node may pass, while the spare nodes have never been able to run the service.

@@ -6,6 +6,9 @@
  * 2. The stop is repeated after the usual pauses, and at once when other work needs it.
  * 3. The node is fenced only for a stop that has failed while other work needed it.
  * 4. Before that fencing, a node that is being emptied stops its other services cleanly.
+ *
+ * An *attempt* is a new start that `self-heal` makes after failures. A failure in it, or on a node that the brake bars (`brake.ts`), is *confined*:
+ * by itself it fences no node. A *late probe* has outlasted its attempt.
  */
 
 import { assert } from '../base/assert.ts';
@@ -105,7 +108,8 @@ function choosePhase(
   const { status } = plan;
   assert(record.operation === 'stop', 'only a stop is repeated');
 
-  // Invariants 3 and 4.
+  // A fencing takes other work that needs the stop (invariant 3), and waits for the clean stops of the node (invariant 4).
+  // In a cluster without fencing, the reaction is `block`.
   const mayFence =
     isNeeded && findOnFail(status, resource, node, record) === 'fence' && !awaitsCleanStops(plan, failure);
   if (mayFence) {

@@ -4,6 +4,7 @@
  * A service that lacks a working part is *interrupted*. It counts as *changing* if that is intended, as in a move, and otherwise as *down*.
  * The operation history cannot tell these apart, so the notes carry the answer from one transition to the next.
  * A *supply* is a service with its present copies. A *probation* follows a failure: another failure during it makes the service unstable.
+ * A *family* is a set of resources that groups, clones or constraints connect.
  */
 
 import { earliest, type Instant, instant } from '../base/time.ts';
@@ -127,6 +128,7 @@ function followDowntimes(
   const previous = readServiceNotes(status.cib);
 
   // A missing result does not prove that a service has ended, even while a tied service is recovered or a node awaits its fencing.
+  // But a service that was down before, or has a failed or lost copy, is down without that result.
   const mayRun = (supply: Supply): boolean =>
     isUnprobed(status, supply) || (fresh.has(supply.top.id) && awaitsProbe(status, supply));
   const down = supplies.filter(
@@ -177,6 +179,7 @@ function listChanging(plan: Schedule, supplies: readonly Supply[], situation: Si
   // Any start may wait for the fencing.
   if (status.nodes.some(({ unclean }) => unclean)) return [];
 
+  // A new or refreshed service has only probes, and seems to be stopped until their results. If it works, they are no change.
   const inWork = supplies.filter(
     supply =>
       busy.has(supply.top.id) ||
@@ -206,16 +209,21 @@ function isRecovering(
 ): boolean {
   const { status } = plan;
   const { id } = supply.top;
+
+  // A copy has failed or is lost with its node, or a resource runs twice.
   if (hasFault(status, supply) || hasSecondCopy(status, supply)) return true;
   if (supply.copies.some(({ node }) => faultyNodes.has(node.name))) return true;
   if (lacksConnection(plan, supply)) return true;
+
+  // The work on a service that lacks no part is a recovery only while the service is unstable.
   if (!interrupted.has(id)) return judgeStability(status, supply) !== undefined;
 
   // An attempt or a cleanup does not end an outage.
   const previous = readServiceNotes(status.cib);
   if (previous.down.has(id)) return true;
 
-  // A service that has ended without any note was on a fenced node.
+  // An interruption is explained if it was intended before, if the service was stopped on purpose, or if its probes are due.
+  // A service that has ended without any such note was on a fenced node.
   const isExplained = previous.changing.has(id) || wasOff(status, supply) || fresh.has(id);
   return !isExplained;
 }

@@ -1,4 +1,8 @@
-/** A person's decision stands: the situations in which `self-heal` neither retries a service nor clears its old failures. */
+/**
+ * A person's decision stands: the situations in which `self-heal` neither retries a service nor clears its old failures.
+ *
+ * Such a situation is a *hold*. A *family* is a set of resources that groups, clones or constraints connect.
+ */
 
 import { formatList } from '../base/text.ts';
 import { findConfinedFailure, OUTDATED_PEERS } from '../cib/healing-notes.ts';
@@ -66,10 +70,13 @@ const FINAL_REACTIONS: readonly OnFail[] = ['block', 'stop', 'standby', 'fence']
 /** The hold for a failed stop, or for a failure whose `on-fail` asks for no restart. */
 function judgeFailure(status: ClusterStatus, failure: Failure): Hold | undefined {
   const { instances, host, record } = failure;
+
+  // A fail count without a record has no operation whose `on-fail` could apply. After a probe without the software,
+  // or with a wrong parameter, a resource outside a bundle counts as stopped.
   if (record === undefined || isFailedProbe(record)) return undefined;
 
   if (record.operation === 'stop') {
-    // A repetition has succeeded.
+    // The DC notes a failed stop that it repeats (`failed-stops.ts`). If the resource is no longer active there, a repetition has succeeded.
     const note = findConfinedFailure(status.cib, failure);
     if (note !== undefined && !isActiveAt(failure)) return undefined;
 

@@ -1,6 +1,7 @@
 /**
  * Suppose a clone has fewer instances than nodes, and its instance moves to the next node after each crash. No node sees two failures,
  * so the probation of that instance moves with it.
+ * A *probation* is the time after a failure in which another failure makes the service unstable.
  */
 
 import { formatPlace, isSamePlace, type Place } from '../cib/note-fields.ts';
@@ -39,8 +40,11 @@ export function moveProbations(plan: Schedule, probations: readonly Probation[])
 
   return probations.map(probation => {
     const place = formatPlace(probation);
+
+    // An instance that restarts on its node keeps its probation there.
     if (probation.node === '' || started.has(place)) return probation;
 
+    // An instance leaves by a planned stop, or is already gone. Without a start elsewhere, its probation waits for a later transition.
     const isLeaving = stopped.has(place) || listCopiesOn(plan.status, probation).length === 0;
     const target = [...arrivals].find(({ resource }) => resource === probation.resource);
     if (!isLeaving || target === undefined) return probation;

@@ -1,4 +1,8 @@
-/** The services that the loss of nodes would leave down, after the recovery and after the last resort of `self-heal`. */
+/**
+ * The services that the loss of nodes would leave down, after the recovery and after the last resort of `self-heal`.
+ *
+ * That last resort is an *attempt*: a new start on a node where the service has failed before. A *casualty* is a resource or a primary that would be missing.
+ */
 
 import { memoize } from '../base/memoize.ts';
 import { assumeRepeatedStops, readHealingNotes } from '../cib/healing-notes.ts';
@@ -108,7 +112,8 @@ export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): 
   const { status: future, retried: attempted } = tryLastResorts(present, settled, findCasualties);
   const retried = [...new Set([...attempted, ...listReturnsToAvoidedNodes(present, future)])];
 
-  // A service that the configuration pins to the lost nodes is no problem, and neither is one that is already down.
+  // A service that the configuration pins to the lost nodes is no problem, and neither is one that is already down: it has no `workingParts`.
+  // A casualty without any `parts` is a fence device.
   const casualties = findCasualties(future);
   const services = casualties.filter(({ parts }) => parts.length > 0);
   const pinnedParts = services.length === 0 ? new Set() : findPinnedParts(firstPlan.cluster, nodes);
@@ -196,7 +201,7 @@ function tryLastResorts(
   settled: SettledCluster,
   findCasualties: (status: ClusterStatus) => readonly Casualty[],
 ): { readonly status: ClusterStatus; readonly retried: readonly string[] } {
-  // Without a failure no attempt has anything to clear, so no further schedule is computed.
+  // Without a failed record or a fail count, no attempt has anything to clear, so no further schedule is computed.
   if (present.failures.length === 0 && !present.nodes.some(hasFailures))
     return { status: settled.status, retried: [] };
 
@@ -215,11 +220,13 @@ function tryLastResorts(
     hasProgress = false;
     for (const retry of followOutages(plan, [])) {
       const { id } = retry;
+
+      // In any other state, a hold such as a maintenance forbids the attempt. Each service is tried once, so that the passes end.
       if (retry.state !== 'waiting' || alreadyDown.includes(id) || tried.includes(id)) continue;
       const end = rehearseOutage(plan, retry);
       if (end === undefined) continue;
 
-      // A clone that survives the loss does not need the instance that the attempt adds.
+      // A clone that survives the loss does not need the instance that the attempt adds, unless that lets another service return.
       const casualties = findCasualties(plan.status);
       const isNeeded =
         casualties.some(casualty => casualty.id === id) || findCasualties(end).length < casualties.length;

@@ -82,6 +82,8 @@ export function clearOldFailures(
     notes.kept.map(place => [formatPlace(place), Math.min(place.due, now + RECHECK_MS)]),
   );
   const oldFailures = listOldFailures(plan, rechecks);
+
+  // A failure that was postponed before keeps its note, so that it is not rehearsed with each transition.
   const kept = oldFailures.filter(place => place.due === rechecks.get(formatPlace(place)));
   const ripe = oldFailures.filter(place => place.due <= now);
   const due = earliest(...oldFailures.map(place => (ripe.includes(place) ? undefined : instant(place.due))));
@@ -90,6 +92,7 @@ export function clearOldFailures(
   if (first === undefined || !mayRehearse) return { clearings: [], kept, due };
 
   // If the deletion of all moves something, that of the first one alone may be harmless.
+  // A start counts as harm, too: only an attempt, which probes first, may start a resource.
   const choices = ripe.length === 1 ? [ripe] : [ripe, [first]];
   const clearings = choices.find(places => {
     const { interrupted, started } = rehearseClearing(plan, places);

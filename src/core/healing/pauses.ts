@@ -1,4 +1,10 @@
-/** Follows each outage: its begin, the outcome of each attempt, the pause until the next one, and its end. Nothing is rehearsed here. */
+/**
+ * Follows each outage: its begin, the outcome of each attempt, the pause until the next one, and its end. Nothing is rehearsed here.
+ *
+ * A *retry* is the note on an outage. It is `waiting` during a pause, `probing` and then `trying` during an attempt, and `held` while a *hold*
+ * such as a maintenance forbids attempts. These states are *open*. After a good attempt it is `recovered`, for a *probation*.
+ * An *obstacle* is a failure that keeps a part of the service down. A *family* is a set of resources that groups, clones or constraints connect.
+ */
 
 import { memoize } from '../base/memoize.ts';
 import { md5Of } from '../cib/digest.ts';
@@ -102,7 +108,7 @@ function followOutage(
   const hold = findAttemptHold(plan, service, next);
   if (hold !== undefined) return holdAttempts(next, hold);
 
-  // The reason of an earlier hold is gone. But a refusal by rehearsals stays until the next rehearsal, or a request.
+  // The reason of an earlier hold is gone. But if rehearsals have refused all attempts, that hold stays until the next rehearsal, or a request.
   const isReleased = next.state === 'held' && (!isRefused(next) || next.isRequested);
   return isReleased ? resumeAttempts(next) : next;
 }
@@ -135,6 +141,7 @@ function describeOutage(
   const hasNoNewFailure = earlier !== undefined && findLastFailure(service) <= earlier.failedAt;
 
   // A service that fails again during its probation continues the earlier outage, with its longer pauses.
+  // So does one whose attempt is still `trying`, and has started only a part of it.
   const isNewOutage =
     earlier === undefined ||
     (earlier.state === 'recovered' && (hasNoNewFailure || isOfOtherInstance(service, earlier)));

@@ -4,6 +4,7 @@
  *
  * A *place* is a resource on a node. An attempt notes the call id of the last operation at each of its places. The probe there is
  * *outstanding* until that id changes.
+ * A *discovery* is a probe that has found a copy. A failure *bars* its node if the resource may no longer start there, and a *fatal* one bars all nodes.
  */
 
 import { type Clearing, type LateProbe, listResources, readHealingNotes } from '../cib/healing-notes.ts';
@@ -127,6 +128,8 @@ export function requestProbes(cib: XmlElement): XmlElement {
 
     for (const place of retry.places) {
       const last = readLastRecord(cib, place);
+
+      // At a place without a probe of this attempt, a discovery is older. The scheduler must still see that copy.
       const hasFoundCopy = place.call !== NO_CALL && last !== undefined && isDiscovery(last);
       if (outstanding.includes(place)) editHistory(place, markForProbe);
       else if (hasFoundCopy) editHistory(place, dropHistory);

@@ -1,4 +1,9 @@
-/** Healing interrupts nothing: each deletion of failures is made on paper first. */
+/**
+ * Healing interrupts nothing: each deletion of failures is made on paper first.
+ *
+ * A *clearing* deletes the failures of a resource on a node. An *attempt* is a set of clearings that lets a failed service start again.
+ * A *family* is a set of resources that groups, clones or constraints connect.
+ */
 
 import { memoize } from '../base/memoize.ts';
 import {

@@ -5,6 +5,8 @@
  * 2. A request outlasts a fencing, a lost quorum, a procedure and the join of a node, but for five minutes at most.
  *    Later, another repair may have begun.
  * 3. Any other hold ends it, so a maintenance withdraws it.
+ *
+ * A *retry* is the note on an outage, and is *open* until the service has recovered. A *hold* forbids its attempts.
  */
 
 import { formatList } from '../base/text.ts';
@@ -93,6 +95,7 @@ function findObstacle(plan: Schedule, service: Service, retry: OpenRetry): Obsta
  * If that step has ended a request without a start, the note gets the reason.
  */
 export function noteUnmetRequest(plan: Schedule, before: Retry | undefined, after: Retry): Retry {
+  // Without `before`, the outage has just begun, and has had no request. A service that is no longer down needs no reason.
   const wasRequested = before !== undefined && isOpenRetry(before) && before.isRequested;
   if (!wasRequested || !isOpenRetry(after)) return after;
   const service = findDownService(plan, after);

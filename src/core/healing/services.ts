@@ -1,4 +1,8 @@
-/** The failures of the resources with `self-heal`. A *service* is a top-level resource with all its parts; it is retried as a whole. */
+/**
+ * The failures of the resources with `self-heal`. A *service* is a top-level resource with all its parts; it is retried as a whole.
+ *
+ * A *family* is a set of resources that groups, clones or constraints connect.
+ */
 
 import { memoize } from '../base/memoize.ts';
 import type { Place } from '../cib/note-fields.ts';
@@ -123,6 +127,8 @@ function readFailure(
 ): Failure | undefined {
   const [first] = instances;
   const place = { resource: getPlaceId(first), node: host.name };
+
+  // The record of the last failure can also be a probe that has found its service, which is no fault.
   const record = listRecordsAt(status, place).find(other => isLastFailure(other) && isFault(other));
   const { count, lastFailure } = getFailCount(first, host, { now: cluster.now, effective: true });
   if (record === undefined && count === 0) return undefined;
@@ -134,6 +140,7 @@ function readFailure(
   };
   // A hard error, such as "not installed", bans the node whatever the fail count is.
   const isBanned = instances.every(({ allowedNodes }) => allowedNodes.get(host.id)?.score === MINUS_INFINITY);
+  // A failure with `on-fail=standby` bars its node, too. So does a fail count that has reached the `migration-threshold`.
   // With `on-fail=ignore`, only the instance with the failure ignores the threshold. The others bar the node for the clone.
   // The failures of a guest's connection count for its machine, which is the launcher.
   const isBarring =
@@ -142,9 +149,11 @@ function readFailure(
     instances.some(hasReachedThreshold) ||
     hasReachedThreshold(first.launcher);
 
+  // The failed instance may no longer run on this node. Any other one has the same failures.
   const localInstance = instances.find(({ activeOn }) => activeOn.includes(host)) ?? first;
   const barsPromotion = isBarredFromPromotion(status, localInstance, host);
 
+  // The result "not configured" bans all nodes. `barsAllNodes` has the exceptions, such as a result in an attempt of `self-heal`.
   const isFatal =
     isBanned &&
     record?.exitStatus === OCF.notConfigured &&

@@ -1,6 +1,10 @@
 /**
  * Whether other work needs a failed stop that `failed-stops.ts` has blocked. Only such a need gets the node fenced.
  * A wrong "yes" reboots a host with running services; a wrong "no" leaves another service waiting for ever.
+ *
+ * A failure is *confined* if it comes from an *attempt*, a new start that `self-heal` has made, or is *under the brake*: on a node that
+ * is barred because it was fenced for this resource before. An *arrival* is a start or a promotion.
+ * A *relative* is a resource that groups, clones or constraints connect with the blocked one.
  */
 
 import {
@@ -67,12 +71,14 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
   // A standby asks for an empty node. Neither that need nor an agent's wait for the blocked instance shows in the comparison.
   if (node.standby || blocksPromotion(status, failure, changes)) return true;
 
+  // The actions at the blocked place are in the first future only, so they would make each stop a needed one.
   const ofOthers = changes.filter(
     action => !isSamePlace(toPlace(action), note) && servesOthers(plan, action, { note, notes }),
   );
   if (ofOthers.length === 0) return false;
 
   // A stop that is ordered after this one can be in both futures: the scheduler would unmount a file system under a blocked group.
+  // An arrival that is possible in both futures is no need, so it is left to the comparison.
   const followers = future.transitions.flatMap(transition => listFollowers(transition, note));
   if (ofOthers.some(action => !ARRIVALS.includes(action.operation) && followers.includes(action)))
     return true;
@@ -212,6 +218,6 @@ export function awaitsCleanStops(plan: Schedule, { resource, node }: RecordedFai
     place => place.node === node.name && !isStopRepeated(status.cib, place),
   );
 
-  // A relative must not stop before the blocked resource.
+  // The fencing waits only while a stop is left, and not for that of a relative, which must not stop before the blocked resource.
   return leaving.length > 0 && !leaving.some(place => isRelative(place.resource));
 }

@@ -1,6 +1,7 @@
 /**
  * Chooses the attempts that take their next step in this scheduler run. They form a *wave*, and share one rehearsal.
  * An attempt has two steps: the begin of its probes, and the clearing of its failures after them.
+ * A *family* is a set of resources that groups, clones or constraints connect.
  */
 
 import {
@@ -64,7 +65,7 @@ function chooseScope(plan: Schedule, service: Service, retry: Waiting | Held): S
 export function listCandidates(plan: Schedule, retries: readonly Retry[]): readonly Candidate[] {
   const { status } = plan;
 
-  // A planned or running action of the family can still change what the attempt would do.
+  // A planned or running action of the family can still change what the attempt would do. A service without failures has nothing to clear.
   const services = new Map(listFailedServices(plan).map(service => [service.id, service]));
   const idle = retries.flatMap(retry => {
     const service = services.get(retry.id);
@@ -81,6 +82,8 @@ export function listCandidates(plan: Schedule, retries: readonly Retry[]): reado
 
   const due = idle.flatMap(({ retry, service }) => {
     if (retry.state !== 'waiting' && retry.state !== 'held') return [];
+
+    // A hold such as a maintenance forbids the attempt. Only one that rehearsals have caused is rehearsed again.
     const scope = awaitsAttempt(retry) ? chooseScope(plan, service, retry) : undefined;
     return scope === undefined ? [] : { retry, service, scope };
   });
@@ -101,6 +104,8 @@ function selectWave(
   due: readonly Candidate[],
 ): readonly Candidate[] {
   const running = retries.filter(isAttempting);
+
+  // A new wave waits `WAVE_MS` after the last one, so that the attempts of that time share one rehearsal.
   const isWaveRunning = running.some(({ at }) => at + WAVE_MS > status.now);
 
   // Only recent attempts count against the limit: a start of hours must not end all healing.
@@ -113,7 +118,8 @@ function selectWave(
   for (const candidate of due) {
     const { id, attempts, spares } = candidate.retry;
 
-    // A service that has just lost its last good node does not wait for services that fail again and again.
+    // A service that has just lost its last good node has had no attempt yet, and tries a spare.
+    // It does not wait for services that fail again and again, even if those have used up the limit.
     const isFailover =
       attempts === 0 &&
       spares.includes(formatScope(candidate.scope)) &&
