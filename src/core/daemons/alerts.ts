@@ -66,6 +66,8 @@ export function createAlerts(
   env: Pick<DaemonEnv, 'now' | 'host'>,
 ): readonly SendToExecutor[] {
   const context = ruleTime(env);
+
+  // The alerts are configured in the CIB, so an event before the first CIB has none.
   const alerts = cib === undefined ? [] : readAlerts(cib, context).filter(alert => isSelected(alert, event));
   if (alerts.length === 0) return [];
 

@@ -1,7 +1,7 @@
 /**
  * Keeps the table of transient node attributes identical on all nodes, and writes it to the CIB's `status`. Invariants:
  *
- * 1. A value changes only when a message arrives in the cluster's total order. Increments (`value++`) are evaluated
+ * 1. A value changes only when a message or a membership arrives in the cluster's total order. Increments (`value++`) are evaluated
  *    then, too, so that no count is lost.
  * 2. Peers that were separated merge their tables (`merge.ts`) before any of them writes to the CIB.
  * 3. A node that leaves the membership loses its values; a node without a running `pacemakerd` keeps them. Each node
@@ -15,6 +15,8 @@
  * 7. Attributes that a client writes into the CIB become updates of the table (`client-writes.ts`).
  *
  * A *member* is a node that is up. A *peer* is a member with a running `pacemakerd`, this node included.
+ * The *synced peers* have the same table as this node. A table is *outdated* from the start of `pacemakerd` until it is known to have
+ * the newest values. A merge ignores outdated tables, unless it has no other.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -165,20 +167,25 @@ function handleEvent(turn: Turn, event: Event): void {
 function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: EventOf<'membership'>): void {
   const { node, now } = turn.env;
   const previous = turn.state;
+
+  // The event promises no order of the peers, and all nodes must take the same one for the writer (invariant 4).
   const peers = unsorted.toSorted();
   turn.state = { ...turn.state, members, peers };
   purgeDepartedNodes(turn, previous.members);
 
-  // A peer that has left misses updates, so its table no longer counts as identical. At the start, only the own one does.
+  // A peer that has left misses updates, so its table no longer counts as identical.
+  // Before its first membership, this node has no synced peers. It then begins as a group of its own.
   const remaining = previous.syncedPeers.filter(peer => peers.includes(peer));
   const syncedPeers = remaining.includes(node.name) ? remaining : [node.name];
   turn.state = { ...turn.state, syncedPeers };
 
   // With the quorum and the tables of all members, no merge is left that could bring newer values.
+  // Without the quorum, another partition can have some. So can a peer that is not synced, or a member whose `pacemakerd` restarts.
   const isSynced = peers.every(peer => syncedPeers.includes(peer));
   if (isSynced && quorate && hasAllTables(turn.state)) turn.state = { ...turn.state, isOutdated: false };
 
   // Cancels the running merge if a peer left: its response must not be taken for that of its next incarnation.
+  // If all peers are synced, a running merge comes from a late request, and has nothing to add.
   const hasLostPeer = previous.peers.some(peer => !peers.includes(peer));
   if (hasLostPeer || isSynced) turn.state = { ...turn.state, merge: undefined };
 

@@ -1,4 +1,8 @@
-/** The CIB writes that bring the transient attributes in `status` in line with the attribute table. */
+/**
+ * The CIB writes that bring the transient attributes in `status` in line with the attribute table.
+ *
+ * The changes of a *damped* attribute wait for the end of its dampening. A *private* attribute is in the table only.
+ */
 
 import { memoize } from '../../base/memoize.ts';
 import type { Instant } from '../../base/time.ts';

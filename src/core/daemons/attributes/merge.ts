@@ -100,6 +100,7 @@ function mergeAttribute(name: string, ranked: readonly AttributeSyncResponse[], 
     settings ??= groupSettings;
 
     for (const [node, value] of groupValues) {
+      // A node that is no member has one source for all its values, so the other responses must not bring back a deleted one.
       const source = sources.get(node);
       if (source !== undefined && source !== response) continue;
 

@@ -117,11 +117,13 @@ export function createMessage(
   body: AttributeRequest,
   { env, state }: Turn,
 ): AttributeUpdate | { readonly kind: 'refresh' } {
+  // A query is answered without a message, and is named here only for the types.
   if (body.operation === 'refresh' || body.operation === 'query') return { kind: 'refresh' };
 
   const { operation, name, pattern, dampening, set, node = env.node.name } = body;
 
   // An amount with a sign, such as `value+=-2`, is added here: peers of earlier releases would take that text for the new value.
+  // A request with a pattern, or for all nodes, has no single present value, so its amount is added to 0.
   const presentValue =
     name === undefined || node === 'all' ? undefined : state.table.get(name)?.values.get(node);
   const value = evaluateSignedAmount(body.value, presentValue) ?? body.value;

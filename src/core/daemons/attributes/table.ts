@@ -1,4 +1,9 @@
-/** The table of attribute values. It is identical on all nodes: all apply the same messages in the same order. */
+/**
+ * The table of attribute values. It is identical on all nodes: all apply the same messages in the same order.
+ *
+ * The *dampening* of an attribute delays the write of its changes to the CIB. The operation `update-delay` sets only the dampening,
+ * and `update-both` also the value.
+ */
 import { assert } from '../../base/assert.ts';
 import { parsePattern } from '../../base/pattern.ts';
 import { addDuration, type Duration, type Instant, milliseconds } from '../../base/time.ts';

@@ -1,4 +1,8 @@
-/** Events for the agents of this node: one that takes unusually long, a slow notification, and the output of one that has failed. */
+/**
+ * Events for the agents of this node: one that takes unusually long, a slow notification, and the output of one that has failed.
+ *
+ * The agents include those that this node runs for a remote node. The event then names that node, which is in `CRM_meta_on_node`.
+ */
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
@@ -89,6 +93,8 @@ function reportNotification(turn: Turn, result: ExecutorResult): void {
       event.resource === resource &&
       event.node === node,
   );
+
+  // Without an earlier event, the record has no slow notification to outdate.
   const lastDurationMs = last?.kind === 'result' ? last.durationMs : 0;
   if (durationMs < MIN_NOTIFICATION_MS && lastDurationMs < MIN_NOTIFICATION_MS) return;
   const subject = { resource, operation, node, notification };
@@ -130,6 +136,8 @@ function checkAction(turn: Turn, entry: RunningAction): readonly RunningAction[]
       event.operation === operation &&
       event.outcome === 'ok',
   );
+
+  // Without an earlier success in the record, only the timeout sets the limit.
   const usualMs = lastSuccess?.kind === 'result' ? lastSuccess.durationMs : undefined;
   const limitMs = Math.ceil(
     Math.min(timeoutMs / 2, usualMs === undefined ? timeoutMs : SLOW_FACTOR * usualMs),

@@ -5,6 +5,7 @@ export type ChangedChild = readonly [before: XmlElement | undefined, after: XmlE
 /**
  * The children that differ between two versions of an element, paired by name and id.
  * An unchanged child is the same object in both, and costs one comparison.
+ * A new element has no `before`, and a deleted one no `after`. The same holds for the children in the result.
  */
 export function listChangedChildren(
   before: XmlElement | undefined,

@@ -118,6 +118,7 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
   const keepsDifferences = !hasTooMany && size <= MAX_DIFFERENCES_SIZE;
 
   // Promotion scores and the note on dropped changes are written by programs, and have sentences of their own.
+  // Those replace the summaries. So they are not used for scores beside another change, or for a person's edit of the note.
   const scores = changes.length === 1 ? describeScores(first.old, first.current) : undefined;
   const drop = write.isByCluster ? describeDrop(first.old, first.current) : undefined;
 
@@ -232,6 +233,7 @@ function summarize(
   const isOptionSet = /^(?:property|rsc_defaults|op_defaults)$/.test(kind);
   if (old === undefined && !isOptionSet) return `added ${statement}`;
 
+  // A change without a new or deleted value, and any change of a constraint, is shown as the whole statement.
   const settings = describeSettings(old, current);
   if (settings.length === 0 || isConstraint(kind)) return `changed ${id} to: ${statement}`;
   return `${settings.join(' and ')} for ${nameOwner(current)}`;

@@ -4,6 +4,8 @@
  *
  * A *subject* is a resource or a node of a decision.
  * `decided` has the *open* decisions of each subject: those that the record has, and that still hold.
+ * A decision is *provisional* while an open probe or a long action can still change it, and is not recorded until then (`provisional.ts`).
+ * A *blocked* decision is one that the scheduler cannot carry out. A node is *gone* after its recorded loss or fencing.
  */
 
 import { withEntry } from '../../base/map-edits.ts';
@@ -67,9 +69,11 @@ export function noteTransition(turn: Turn, transition: number): void {
 export function reportConfirmedDecisions(turn: Turn, active: ActiveTransition | undefined): void {
   const { unreported } = turn.state;
   if (unreported === undefined) return;
+
+  // `transition` is absent if the started one has ended, or another has replaced it.
   const transition = active?.graph.id === unreported.transition ? active : undefined;
 
-  // No probe can change the decisions any more.
+  // No probe can change the decisions any more: the transition has none, or all have had the expected result.
   if (!unreported.awaitsProbes || (transition !== undefined && isConfirmed(transition))) {
     updateState(turn, { unreported: undefined });
     reportDecisions(turn, { ...unreported, awaitsProbes: false }, transition);
@@ -82,7 +86,7 @@ export function reportConfirmedDecisions(turn: Turn, active: ActiveTransition | 
     return;
   }
 
-  // While probes are open, a decision is certain when one of its actions begins.
+  // While probes are open, a decision is certain when one of its actions begins. Without a new running action, nothing has changed.
   const running = listRunningChanges(transition);
   if (running.every(id => unreported.running.has(id))) return;
   updateState(turn, { unreported: { ...unreported, running: new Set(running) } });
@@ -134,6 +138,7 @@ function reportDecisions(
     updateState(turn, { recordedTransition: transition });
     reportFact(turn, { kind: 'decision', transition, cibVersion: version, decisions });
     // A transition with probes can have several such events, and only the first is followed by its input.
+    // An input that is not saved yet gets its event later.
     if (inputFile !== undefined && recordedTransition !== transition) noteInput(turn, transition, inputFile);
   }
 
@@ -178,6 +183,8 @@ function selectNews(decision: Decision, decided: Decided): readonly Decision[] {
     ),
   );
   const [formerTarget] = formerTargets;
+
+  // All subjects share one reason, so they must have the same former target. A blocked start keeps the reason why it cannot run.
   const isRedirected =
     decision.action === 'start' &&
     !decision.isBlocked &&
@@ -198,9 +205,10 @@ function isUnused(
   // These decisions lead to no result of a resource, so the lack of one proves nothing.
   if (decision.isBlocked || /^(?:block|fence|unfence)$/.test(decision.action)) return false;
 
-  // A fencing ends the resources of its node without any result.
+  // A fencing ends the resources of its node without any result. But the start on a target would have had one.
   if (goneNodes.has(decision.from ?? '') && decision.to === undefined) return false;
 
+  // An action that is still running has no result yet, but has begun.
   const hasPendingAction = listNodeStates(cib).some(state => {
     const history = findHistory(state, subject);
     return (

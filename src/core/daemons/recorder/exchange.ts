@@ -91,7 +91,8 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
     return;
   }
 
-  // This node has already logged the facts that it has observed itself, and each node logs its own quorum.
+  // This node has already logged the facts that it has observed itself, and those of which its record had another version (`replacedIds`).
+  // Each node logs its own quorum.
   const news = added.filter(
     ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
   );

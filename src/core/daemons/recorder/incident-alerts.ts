@@ -5,6 +5,7 @@
  *
  * An *incident* is a run of related events. Its *troubles* are the events that need an alert, such as a failure or the loss of a node.
  * The *order* of an event is its place in the record, in microseconds. The DC has the *rank* 0.
+ * A *weakness* is a lasting problem that alerts, such as a missing spare node (`weaknesses.ts`).
  */
 
 import { formatList } from '../../base/text.ts';
@@ -157,9 +158,11 @@ function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident):
   const settledOrder = record.events.findLast(({ kind }) => kind === 'settled')?.order ?? 0;
 
   // A trouble after the last event `settled` waits for the scheduler, but not for ever. Some faults start no transition, such as the
-  // failure of a fencing that an administrator has requested.
+  // failure of a fencing that an administrator has requested. A weakness starts none either, and so does not wait.
   const awaitsScheduler = last !== undefined && last.kind !== 'weakness' && last.order > settledOrder;
   const quietMs = awaitsScheduler ? MAX_DELAY_MS : CHECK_INTERVAL_MS;
+
+  // An incident is complete when the cluster has no action left for it. The quiet time lets its last events arrive.
   const isSettled = incident.isComplete && hasPassed(quietMs, incident.end, turn);
 
   // The reader of an alert takes it for the present state, and a service that has returned can be down again for a later incident.
@@ -168,6 +171,8 @@ function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident):
   const failedAgain = listKnownEvents(turn)
     .filter(event => event.order > judgedOrder && event.kind === 'result' && isFault(event))
     .flatMap(listPrimitives);
+
+  // Without quorum, this node cannot judge the services.
   const isServed =
     membership?.quorate === true &&
     !listAffected(incident).some(id => isInTrouble(cib, id) || failedAgain.includes(id));
@@ -257,6 +262,7 @@ function sendNextAlert(
   );
 
   // The incident is older than this watch. The node that ran the agents then has reported it, unless no alert was configured.
+  // If a service or a node is still missing, the incident counts as open, so that its end gets an alert.
   if (lastAlert === undefined && newTrouble === undefined)
     return { ...alert, isResolved: Object.values(losses).flat().length === 0 };
 
@@ -264,12 +270,12 @@ function sendNextAlert(
   const isWorse =
     lastAlert === undefined || lastAlert.isResolved || lost.some(name => !lastAlert.lost.includes(name));
   if (newTrouble !== undefined && isWorse) {
-    // The alert waits for the end of the recovery, so that it has the whole story.
+    // The alert waits for the end of the recovery and for the DC's advice, so that it has the whole story. That wait has a limit.
     const isReady = isSettled && hasAdvice(turn, finding);
     if (!isReady && !hasPassed(MAX_DELAY_MS, newTrouble.time, turn)) return undefined;
 
     // The other side of a split may fence this node in a moment. An alert that is not on the disk by then would stay open.
-    // So it is recorded first, and sent at the next check.
+    // So without quorum, or with work left, it is recorded first, and sent at the next check.
     const mayBeFenced = !isSettled || turn.state.membership?.quorate !== true;
     if (mayBeFenced && recordAlert(turn, id, 'open')) return undefined;
 
@@ -277,6 +283,7 @@ function sendNextAlert(
     return { ...alert, isResolved: false };
   }
 
+  // Only an open alert is resolved, and not so soon that the two alerts could change places.
   const isOpen = lastAlert !== undefined && !lastAlert.isResolved;
   if (!isOpen || !isWell || !hasPassed(MIN_GAP_MS, lastAlert.time, turn)) return lastAlert;
   sendAlert(turn, finding, { id, state: 'resolved' });

@@ -43,6 +43,7 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
   const members = membership.members.map(({ name }) => name);
   const lostNodes = previous?.members.map(({ name }) => name).filter(name => !members.includes(name)) ?? [];
 
+  // A node that is already gone, as after its fencing, keeps the time at which it was last seen.
   const newLastSeen = lostNodes
     .filter(name => !goneNodes.has(name))
     .map(name => [name, dateLoss(lastSeen.get(name), membership, now)] as const);
@@ -53,7 +54,8 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
     lastSeen: new Map([...lastSeen, ...newLastSeen]),
   });
 
-  // A node that has shut down cleanly is no longer expected, and its end is no loss.
+  // A node that has shut down cleanly is no longer expected, and its end is no loss. Neither is that of a node that has never joined.
+  // Before this membership, a member has a time in `lastSeen` only if its fencing was requested, or its loss is already recorded.
   for (const node of lostNodes) {
     const state = findNodeState(cib, node);
     if (state !== undefined && attribute(state, 'expected') === 'member')
@@ -194,7 +196,7 @@ function isRepeatedFailure(
 export function observeFencing(turn: Turn, ended: FencingEnded): void {
   const { id, target: node, action, ok, origin, client, delegate, isManual, failure } = ended;
 
-  // The node has outlived this fencing. So its later loss is a fault, and does not date from the request.
+  // After a failure, a node that is not gone has outlived this fencing. So its later loss is a fault, and does not date from the request.
   if (!ok && !turn.state.goneNodes.has(node))
     updateState(turn, { lastSeen: withoutEntry(turn.state.lastSeen, node) });
 
@@ -202,6 +204,8 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
   if (isRepeatedFailure(turn, ended, reason)) return;
 
   // A late result can name an incarnation that has been replaced since. It ends no service of the present one.
+  // A manual confirmation names none if its target still runs, and then ends no service either.
+  // Any other result without one counts for the present one.
   const isPresentTarget =
     ended.targetIncarnation === undefined
       ? !isManual
@@ -219,6 +223,7 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
     ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
     ...(reason !== undefined && { failure: reason }),
     services,
+    // A node without an incarnation has never joined, so no time is known at which it has run.
     ...(lastSeen !== undefined && hasIncarnation(turn.state.cib, node) && { lastSeen }),
   });
 }
@@ -240,7 +245,7 @@ export function observeNodeState(
   if (hasJoined(old) && hasJoined(state)) observeAttributes(turn, cib, old, state);
 }
 
-/** Records a join or a departure. */
+/** Records a join or a departure. `old` is absent for the first `node_state` of a node. */
 function observePresence(turn: Turn, cib: XmlElement, old: XmlElement | undefined, state: XmlElement): void {
   const node = nameOf(state);
   const oldIncarnation = old && attribute(old, 'incarnation');
@@ -250,6 +255,8 @@ function observePresence(turn: Turn, cib: XmlElement, old: XmlElement | undefine
   // After a quick restart, only the incarnation changes.
   const isJoin = hasJoined(state) && (!hasJoined(old) || oldIncarnation !== incarnation);
   if (isJoin) {
+    // A restart is a new `pacemakerd` in the same boot, on a node that has counted as present throughout.
+    // After a recorded departure, loss or fencing, the join is a start. Without an old incarnation, nothing shows a reboot.
     const isRestart =
       hasJoined(old) && !isGone && isSameBoot(oldIncarnation ?? incarnation ?? '', incarnation ?? '');
     const howOfMember = isRestart ? 'restart' : 'start';

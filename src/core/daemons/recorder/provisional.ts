@@ -45,7 +45,7 @@ export function createProvisionalTest(
   transition: ActiveTransition | undefined,
   { awaitsProbes }: { readonly awaitsProbes: boolean },
 ): (decision: Decision, subject: string) => boolean {
-  // `graph` is the scheduler's result, and `transition` has the actions of it that the DC has taken on.
+  // `graph` is the scheduler's result, and `transition` has the actions of it that the DC has taken on. It is absent after its end.
   const isCertain = ({ resource, operation, node }: GraphAction): boolean =>
     transition !== undefined &&
     (groupChanges(transition.graph).get(resource?.id) ?? []).some(
@@ -64,6 +64,8 @@ export function createProvisionalTest(
 
     // A pending promotion replaces the record of the start, so an old failure seems to need a recovery.
     const proofs = actions.filter(({ operation }) => action !== 'recover' || operation !== 'promote');
+
+    // A decision without such an action in the graph, as that to fence a node, has no proof to wait for.
     return proofs.length > 0 && !proofs.some(isCertain);
   };
 }

@@ -1,4 +1,8 @@
-/** Events for the results in the CIB. Probes and monitors with the expected result have none. */
+/**
+ * Events for the results in the CIB. Probes and monitors with the expected result have none.
+ *
+ * A *recurring* operation is a monitor with an interval. The *downtime* of a service lasts while no node provides it.
+ */
 
 import { type Instant, instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
@@ -116,7 +120,11 @@ function observeResult(turn: Turn, result: Result): void {
 
   // A stop that has succeeded can have waited for a process, or have had a command that failed.
   const needsReason = outcome === 'failed' || operation === 'stop';
+
+  // A relapse is a crash soon after the recovery from an earlier failure. It continues the incident of that failure.
   const relapseOf = outcome === 'failed' && isRecurring(record) ? findRelapse(result, time) : undefined;
+
+  // The DC takes the resource from a node that has lost a carrier or a gateway, so clients may have missed it before this result.
   const isCutOff = turn.state.decided
     .get(subject.resource)
     ?.some(({ decision }) => decision.isCutOff && decision.from === node);
@@ -131,6 +139,7 @@ function observeResult(turn: Turn, result: Result): void {
     ...(errorLine && outcome === 'failed' && { errorLine: toPrintableLine(errorLine) }),
     ...(isCutOff && { isCutOff }),
     ...(relapseOf && { relapseOf }),
+    // A fence device is no service, and has no downtime. A reload is recorded as a start, but ends none.
     ...(isService(history) && operation !== 'reload' && judgeService(result, time)),
   };
 
@@ -168,17 +177,19 @@ function findEndTime(turn: Turn, { node, record }: Result): Instant {
   const latestEnd = (record.lastChange + 1) * 1000 + (isRecurring(record) ? 0 : (record.executionTime ?? 0));
   const delay = arrivalTime - latestEnd;
 
-  // The node has just arrived, and the operation has ended before that.
+  // The node has just arrived, and the operation has ended before that. After its join, its time in `arrivals` is 0.
   const peerAge = turn.env.now - (arrivals.get(node) ?? 0);
   const wasAway = peerAge < JOIN_TIME_MS && delay > peerAge;
 
   // While a member is silent, Corosync holds all messages for up to the detection time. It releases them with the new membership.
+  // That cannot explain a longer delay, which so counts as a difference of the clocks.
   const detectionTime = membership?.detectionTime ?? 0;
   const membershipAge = turn.env.now - membershipAt;
   const wasHeldForMembership =
     membershipAge < RELEASE_TIME_MS && delay > membershipAge && delay < membershipAge + detectionTime;
 
   // After the fencing of a member, the held messages can also precede the membership without it.
+  // `lastSeen` has the lost nodes and the targets of fencings. A target is not gone before its result, and can still be a member after it.
   const isFencingMember = [...lastSeen.keys()].some(
     name => !goneNodes.has(name) || membership?.members.some(member => member.name === name),
   );
@@ -221,6 +232,7 @@ function judgeService(result: Result, time: Instant) {
     : operation === 'start' || operation === 'migrate_from';
   const isAvailable = isFoundServing || (outcome === 'ok' && beginsService);
   if (isAvailable) {
+    // A resource that is no clone has only this copy, so the histories of the other nodes are not read.
     const isAlone = !isCloned(cib, resource) || !isProvidedElsewhere(cib, resource, [node]);
     return { isAvailable, ...(isAlone && { isAlone }) };
   }
@@ -232,6 +244,8 @@ function judgeService(result: Result, time: Instant) {
   const hasEnded = needsPromotion
     ? operation === 'demote' || (hasFailed && expectedExitStatus === OCF.runningPromoted)
     : operation === 'stop' || operation === 'migrate_from' || hasFailed;
+
+  // The end of one copy is no downtime while another node provides the service.
   if (!hasEnded || isProvidedElsewhere(cib, resource, [node])) return {};
 
   return {

@@ -24,6 +24,8 @@ export function observeRetries(turn: Turn, before: XmlElement, after: XmlElement
     if (old !== undefined && summarize(old) === state) continue;
 
     const { id: resource, attempts } = retry;
+
+    // A recovered note no longer has the request, so that comes from the note of the attempt.
     const isRequested = state === 'recovered' && old?.state === 'trying' && old.isRequested;
     observeFact(turn, `${outage} ${attempts} ${state}`, {
       kind: 'healing',
@@ -64,12 +66,13 @@ type Result = FactOfKind<'result'>;
 
 /** Marks the result of an attempt. Returns `undefined` for one that only repeats the known failure. */
 export function markAttempt(turn: Turn, cib: XmlElement, result: Result): Result | undefined {
+  // The DC repeats the failed stop of an attempt until it succeeds, and the record has its first failure.
   if (result.outcome === 'failed' && isStopRepeated(cib, result)) return undefined;
   const retry = findAttempt(cib, result);
   if (retry === undefined) return result;
 
   const { resource, node, operation, outcome } = result;
-  // The resource is blocked now.
+  // The first failure of the stop is news: the resource is blocked now.
   if (operation === 'stop' && outcome === 'failed') return result;
 
   const [outage, attempt] = [nameOutage(retry), retry.attempts];
@@ -80,7 +83,8 @@ export function markAttempt(turn: Turn, cib: XmlElement, result: Result): Result
     event.resource === resource &&
     event.node === node;
 
-  // An attempt that fails leaves the service as it was. But after a recorded result, the record also needs those that undo it.
+  // An attempt that fails leaves the service as it was, and so does the stop after that failure. The stop of an address that moves with
+  // the attempt (`leavesPlace`) is a change. And after a recorded result, the record also needs those that undo it.
   const isNews =
     (outcome !== 'failed' && (operation !== 'stop' || leavesPlace(retry, result))) ||
     listKnownEvents(turn).some(isEarlierResult);

@@ -23,7 +23,10 @@ export function reportEnd(turn: Turn, { hasLateEvents } = { hasLateEvents: false
   const troubles = describeTroubles(turn.state, events);
 
   // Each recheck and each attempt ends with an empty transition, too. Those must not fill the record.
+  // So the events that show no new work are skipped: inputs, results of attempts, and asides such as alerts.
   const last = events.findLast(event => event.kind !== 'input' && !isAside(event) && !('attempt' in event));
+
+  // A record without other events has no work to end. The event of another DC is no proof that this one has finished.
   const isRecorded =
     last === undefined ||
     (last.kind === 'settled' &&

@@ -3,6 +3,7 @@
  * An *assessment* lists the weaknesses that are present, and the open ones
  * that are absent; any other is unknown, and stays as it is. The health judges them in the scheduler's thread; the recorder only
  * keeps the time. It compares with the record, so a new DC continues without a message.
+ * The cluster is *settled* if the last scheduler run has found nothing to do, and *quiet* if nothing has changed for `QUIET_TIME` since.
  */
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
@@ -119,6 +120,7 @@ export function recordAssessment(turn: Turn, assessment: Assessment): void {
     ]),
   );
   // No weakness ends while the cluster has work to do: a replica that is about to start has no finding either.
+  // That work can have been there at the request, or have begun since.
   const nextEnd =
     watch.request.isQuiet && turn.state.isSettled ? recordEnds(turn, assessment, absentSince) : undefined;
 
