@@ -91,6 +91,7 @@ function sendVerdict(turn: Turn, verdict: CheckVerdict): void {
   const { sentVerdicts } = local;
   const value = serves ? '1' : '0';
 
+  // The dampening is the delay before the CIB gets a value. A changed dampening is sent even with the same value.
   // A value counts as in flight only during one join: a `pacemakerd` that has just started is alone at first, and the merge with its
   // peers drops the values of that time.
   const sent = sentVerdicts.get(name);
@@ -98,7 +99,8 @@ function sendVerdict(turn: Turn, verdict: CheckVerdict): void {
   const isInFlight = isSent && sent.join === join && turn.env.now < sent.dueAt;
   if (isInFlight || (isSent && readValue(turn, name) === value)) return;
 
-  // The address stays on the other node until the end of the rest (invariant 4).
+  // The address stays on the other node until the end of the rest (invariant 4). Only a 1 waits. `isTaken` records that the
+  // wait has begun.
   if (serves && sent?.rest !== undefined && mustRest(turn, name, sent.rest)) {
     const resting = { ...sent, rest: { ...sent.rest, isTaken: true } };
     if (!sent.rest.isTaken) updateLocal(turn, { sentVerdicts: withEntry(sentVerdicts, name, resting) });

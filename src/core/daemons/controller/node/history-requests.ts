@@ -50,6 +50,8 @@ export function executeHistoryRequests(turn: Turn): void {
 function recordSimulatedFailure(turn: Turn, resource: string): void {
   const { history, nextCall, runningParameters } = turn.state.local;
   const agent = history?.get(resource)?.agent;
+
+  // The history was deleted since the request was accepted. A record needs the agent from it.
   if (agent === undefined) return;
 
   const key = { action: 0, transition: OUTSIDE_TRANSITION, expectedExitStatus: OCF.ok, run: NO_DC };
@@ -70,6 +72,7 @@ function recordSimulatedFailure(turn: Turn, resource: string): void {
     exitStatus: OCF.unknownError,
     exitReason: 'Simulated failure',
     changedAt: hostNow(turn.env),
+    // A resource that has not run on this node has no parameters here.
     parameters: runningParameters.get(resource) ?? {},
     origin: 'do_update_resource',
   });

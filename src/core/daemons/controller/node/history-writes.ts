@@ -51,19 +51,21 @@ export function writeResourceHistory(
   const purpose = { kind: 'history', resource, results, ...orders } as const;
   const xpath = xpathOfResource(id, resource);
 
+  // This node has deleted the history of the resource, so the CIB loses it, too.
   if (history === undefined) {
     writeCib(turn, { operation: 'delete', xpath }, { ...purpose, isDeletion: true });
     return;
   }
 
-  // A merge would leave deleted records and attributes in the CIB.
+  // A merge would leave deleted records and attributes in the CIB. It is used only for a new resource, which has no element to replace.
   if (isInCib(turn.state, id, resource)) {
     const input = formatResource(resource, history);
     writeCib(turn, { operation: 'replace', xpath, input }, purpose, sendBy);
     return;
   }
 
-  // An order needs the answer to this very write. Other results can wait for the whole history.
+  // An order needs the answer to this very write: a start for its pending record, and an erased order, whose result this write
+  // deletes, for its report to the DC. Other results can wait for the whole history.
   const hasWaitingOrder = orders.order !== undefined || (orders.erasedOrders?.length ?? 0) > 0;
   if (!hasWaitingOrder && awaitsWholeHistory(turn)) {
     updateLocal(turn, { unsavedResults: [...turn.state.local.unsavedResults, ...results] });
@@ -143,16 +145,21 @@ export const scheduleRewrite = (turn: Turn): void => updateLocal(turn, { rewrite
 export function rewriteHistory(turn: Turn): void {
   const { cib, cibAgreed, local } = turn.state;
   const { history, rewriteAt, unsavedResults } = local;
+  // The history is absent until the first list of the executor was compared with the CIB.
   if (rewriteAt === undefined || rewriteAt > turn.env.now || history === undefined) return;
 
-  // The comparison needs a CIB that stays and that has all earlier writes. Only an accepted node writes its history.
+  // The comparison needs a CIB that stays and that has all earlier writes. The scheduler takes a history in the CIB for up to
+  // date, so only a node whose join is accepted writes it.
   if (!isJoinAccepted(turn.state) || !cibAgreed || isWriting(turn.state, 'history')) return;
   updateLocal(turn, { rewriteAt: undefined, unsavedResults: [] });
 
   const { id } = turn.env.node;
   const nodeState = nodeStateOf(cib, id);
   const newLrm = formatHistory(history, id);
+  // Unsaved results are those without a successful write. The executor keeps them until this write is answered.
   const purpose = { kind: 'history', results: unsavedResults } as const;
+
+  // A new or fenced node has no `lrm` that could be replaced.
   if (nodeState === undefined || child(nodeState, 'lrm') === undefined) {
     addToCib(turn, newLrm, purpose);
     return;

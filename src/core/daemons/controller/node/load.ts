@@ -22,7 +22,7 @@ export function reportLoad(turn: Turn): void {
   const { dc, local, options } = turn.state;
   const last = local.lastLoadCheck;
 
-  // The next DC needs a report, even if the load is the same.
+  // The report belongs to a join. The next DC needs one, even if the load is the same.
   if (dc === undefined || !isJoinAccepted(turn.state)) {
     if (last?.isReported) updateLocal(turn, { lastLoadCheck: { ...last, isReported: false } });
     return;
@@ -31,6 +31,7 @@ export function reportLoad(turn: Turn): void {
   const { host, now } = turn.env;
   const isDue = last !== undefined && last.nextAt <= now;
   const level = isDue ? measureLevel(turn, last.level) : (last?.level ?? 'normal');
+  // `PCMK_node_action_limit` of the host wins over the cluster option. A limit of 0 selects the default.
   const configuredLimit = host.actionLimit ?? options.nodeActionLimit;
   const actionLimit = configuredLimit || host.processors * ACTIONS_PER_PROCESSOR;
   const nextAt = last === undefined || isDue ? addDuration(now, CHECK_INTERVAL) : last.nextAt;

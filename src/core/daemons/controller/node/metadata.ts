@@ -76,7 +76,10 @@ export function handleMetadata(turn: Turn, reply: Extract<ExecutorReply, { kind:
   updateDigests(turn, agentName, rules, request.actions);
 }
 
-/** Gives the records of an agent's resources the digests that follow from its new rules (invariant 2). */
+/**
+ * Gives the records of an agent's resources the digests that follow from its new rules (invariant 2). With outdated ones, the
+ * scheduler would restart a resource that can be reloaded, or the reverse. `waitingActions` were recorded without any rules.
+ */
 function updateDigests(
   turn: Turn,
   agentName: string,
@@ -84,11 +87,14 @@ function updateDigests(
   waitingActions: readonly ExecutorAction[],
 ): void {
   const actionsByResource = Map.groupBy(waitingActions, ({ resource }) => resource);
+  // The history is absent only while this node has not compared it with the executor's list, and then there is no record to correct.
   const { history = [], runningParameters } = turn.state.local;
   for (const [resource, old] of history) {
     if (formatAgent({ ...old.agent, standard: old.agent.class }) !== agentName) continue;
 
-    // A record has only the digest of its parameters. That digest selects them among these candidates.
+    // A record has only the digest of its parameters. That digest selects them among these candidates: those of the running
+    // service, or else none, and those of the waiting actions. A record that fits no candidate keeps its digests, except that it
+    // loses its permission to reload if the agent can no longer reload.
     const actions = actionsByResource.get(resource) ?? [];
     const candidates = [
       runningParameters.get(resource) ?? {},
@@ -96,9 +102,11 @@ function updateDigests(
     ];
     const records = new Map(old.records);
     for (const [id, record] of records) records.set(id, withRuleDigests(record, rules, candidates));
+
+    // A record with the right digests is the same object, and needs no write.
     if ([...records].every(([id, record]) => record === old.records.get(id))) continue;
 
-    // The corrections for all resources of the agent share a message.
+    // The write acknowledges no result. It waits for 1 ms, so that the corrections for all resources of the agent share a message.
     setResourceHistory(turn, resource, { ...old, records });
     writeResourceHistory(turn, resource, [], { sendBy: addDuration(turn.env.now, milliseconds(1)) });
   }

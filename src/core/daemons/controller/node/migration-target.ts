@@ -49,15 +49,19 @@ export function trackIncomingMigrations(turn: Turn): void {
 function followMigration(turn: Turn, key: string, migration: OutgoingMigration): void {
   const { resource, transitionKey, hasEnded, isOpen } = migration;
   const incoming = turn.state.local.incomingMigrations.get(key);
+  // `incoming` is this node's note of a migration. With another key, it is that of an earlier attempt from the same source.
   const isFollowed = incoming?.transitionKey === transitionKey;
 
   // With `on-fail=ignore`, a `migrate_from` follows the failure. Its record must not become a pending one again.
   const isContinued =
     hasEnded && (migrateFromRecord(turn, resource)?.transitionKey ?? transitionKey) !== transitionKey;
 
-  // While the resource can arrive, this node has a pending record for it (invariant 1).
+  // The migration is open while `migrate_to` runs, and after its failure until the stop on the source. Until then the resource can
+  // arrive, and this node has a pending record for it (invariant 1).
   if (isOpen && !isContinued) {
     if (isFollowed && hasPendingRecord(turn, resource)) return;
+
+    // The results from `firstCall` on prove nothing. An earlier attempt keeps its call, because its results prove nothing either.
     const firstCall = incoming?.firstCall ?? turn.state.local.nextCall;
     setMigration(turn, key, { resource, transitionKey, firstCall });
     recordMigration(turn, migration);
@@ -97,7 +101,8 @@ function recordMigration(turn: Turn, { resource, agent, source, transitionKey }:
 function handleEnd(turn: Turn, key: string, migration: IncomingMigration): void {
   const { resource, firstCall } = migration;
 
-  // The result of `migrate_from` shows whether the resource is here.
+  // The result of `migrate_from` shows whether the resource is here. A lower call is that of an earlier migration, or the -1
+  // of a pending record.
   const record = migrateFromRecord(turn, resource);
   if (record !== undefined && record.call >= firstCall) {
     removeMigration(turn, key, migration);
@@ -139,6 +144,9 @@ function discardResults(turn: Turn, key: string, migration: IncomingMigration): 
 
   // The DC probes a configured resource, and the connection of a guest, which has no element in the configuration.
   const isProbedByDc = isConfigured(cib, resource) || isRemoteNode(cib, nodeName(resource));
+
+  // Without a pending record, nothing could get a deleted resource stopped. Its history goes, too, and this node probes it itself
+  // if the executor may have left it active (`local-probes.ts`).
   if (isProbedByDc || !hasPendingRecord(turn, resource)) {
     const others = [...local.incomingMigrations].filter(([, incoming]) => incoming.resource !== resource);
     updateLocal(turn, { incomingMigrations: new Map(others) });

@@ -110,6 +110,7 @@ function takeOrders(turn: Turn): boolean {
   if (next === undefined) return false;
 
   // A retry of `self-heal` often hangs until its timeout, so it takes no slot from other work.
+  // The waiting orders have left the queue, and each will take a slot.
   const ordersAhead = isRetry(turn.state, next)
     ? waitingOrders
     : waitingOrders.filter(({ order }) => !isRetry(turn.state, order));

@@ -143,10 +143,11 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   addToBurst(turn, action.call);
   updateLocal(turn, { nextCall: local.nextCall + 1, running: withRunningAction(local.running, action) });
 
-  // A monitor would report the change of the resource as a failure.
+  // A monitor would report the change of the resource as a failure. The interval 0 marks an operation that does not recur.
   if (interval === 0 && !READ_ONLY_OPERATIONS.has(operation)) cancelRecurringOperations(turn, resource);
 
-  // The record of a monitor or a stop is written at the end of its burst. A notification has none, and an activation has it already.
+  // The record of a monitor or a stop is written at the end of its burst: the operations that start together (`burst.ts`).
+  // A notification has none, and a start, promotion or `migrate_to` has it already.
   if (isRecordedAfterBurst(operation)) addPendingRecord(turn, action);
   else if (operation !== 'notify' && !isWrittenAhead(operation)) recordPending(turn, action);
 
@@ -205,6 +206,7 @@ function deleteInterruptedMigration(turn: Turn, order: ResourceOrder): void {
 
 export function createExecutorAction(turn: Turn, order: ResourceOrder): ExecutorAction {
   const { resource, operation } = order;
+  // The expected exit status is no parameter of the agent. The transition key has it.
   const { CRM_meta_op_target_rc: _expected, ...parameters } = order.attributes;
   const { class: standard, provider, type } = selectAgent(turn, order);
   const agent = { standard, ...(provider === undefined ? {} : { provider }), type };
@@ -218,7 +220,8 @@ export function createExecutorAction(turn: Turn, order: ResourceOrder): Executor
     call: turn.state.local.nextCall,
     resource: resource.id,
     agent,
-    // The action for a reload depends on the agent's version of the OCF standard (`reload-rules.ts`).
+    // The action for a reload depends on the agent's version of the OCF standard (`reload-rules.ts`). If the metadata name none or
+    // could not be read, the operation of the order stays.
     operation: isReload(operation) ? (reloadRulesOf(turn, agent)?.reload?.action ?? operation) : operation,
     interval: intervalOf(order),
     timeout: timeoutOf(order),
@@ -300,7 +303,8 @@ const isInactiveAfterFailure = (records: readonly OperationRecord[]): boolean =>
 
 /** Adds the pending record to the history of this node, without a write to the CIB. */
 export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
-  // Until the result of its probe, the resource must count as running.
+  // `needsProbe` marks a history that was kept only to show a running service, as after a new connection to a remote node.
+  // Until the result of its probe, the resource must count as running, so no pending record replaces that history.
   if (action.operation === 'monitor' && turn.state.local.history?.get(action.resource)?.needsProbe) return;
 
   // The record of the probe would replace that of the stop, and the failed resource would count as active.
@@ -309,6 +313,7 @@ export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   // On a remote node, the next holder needs these parameters to stop the service.
   if (isActivation(action)) shareParameters(turn, action.resource, action.parameters);
 
+  // The rules are absent until the metadata of the agent arrive. `metadata.ts` then adds the digests to the record.
   const reloadRules = reloadRulesOf(turn, action.agent);
   const records = createRecords({
     ...action,

@@ -38,8 +38,9 @@ export function handleOwnFencing(turn: Turn, origin: NodeName): void {
 /** Stops all services in parallel: there is no time for orderings, and no DC that knows them. */
 function stopServices(turn: Turn): void {
   const { history, nextCall } = turn.state.local;
+  // The history is absent until the executor's first list was compared with the CIB. Until then no stop is sent.
   for (const [index, [resource, { agent, records }]] of [...(history ?? [])].entries()) {
-    // A fence device is no service that another node could duplicate.
+    // A fence device is no service that another node could duplicate, and a stopped resource needs no stop.
     if (agent.class === 'stonith' || !mayBeActive([...records.values()])) continue;
 
     const { class: standard, ...name } = agent;
@@ -75,6 +76,7 @@ export function handleQuorumLoss(turn: Turn): void {
 export function checkWatchdog(turn: Turn, cib: XmlElement): void {
   const { host, node } = turn.env;
   const timeout = readWatchdogFencingTimeout(cib, turn.env);
+  // The timeout 0 turns fencing by watchdogs off. A host without `sbd` has no watchdog timeout, and is never reset.
   if (timeout === 0 || (host.watchdogTimeout ?? Number.POSITIVE_INFINITY) <= timeout) return;
 
   // Without a list of targets, the watchdog fences every node.
@@ -88,7 +90,8 @@ export function checkWatchdog(turn: Turn, cib: XmlElement): void {
       : `it is shorter than the watchdog timeout of this node (${formatDuration(host.watchdogTimeout)})`;
   const problem = `fencing-watchdog-timeout is ${formatDuration(timeout)}, but ${reason}`;
 
-  // The other nodes would start the services of this node while these still run.
+  // The other nodes would start the services of this node while these still run. They rely on its watchdog if a device lists
+  // the node, or if the cluster uses `sbd`.
   if (isListed || reliesOnWatchdogs(cib)) {
     log(turn, 'crit', `${problem}: leaving the cluster`);
     startShutdown(turn);

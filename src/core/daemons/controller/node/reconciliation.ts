@@ -14,6 +14,10 @@
  *    cancelled, because the scheduler would never do that.
  * 4. A resource that may be active and has no history is probed by this node itself: if it is not configured either, the DC
  *    would never probe it.
+ *
+ * The list (`listing`) has the `running` and the `recurring` operations, and the `unacknowledged` results. `known` has an action for
+ * each resource that the controller has used since the start of the executor. `begun` has one for each resource that may be active
+ * by an action since the start of the host.
  */
 
 import type { ExecutorAction, ExecutorResult } from '../../../messages/executor.ts';
@@ -59,6 +63,7 @@ export function handleExecutorConnection(turn: Turn, kind: `executor-${'connecte
 export function reconcileHistory(turn: Turn): void {
   const { cibAgreed, local } = turn.state;
   const { listing } = local;
+  // Before the agreement, the CIB can lack records of this node that a peer has.
   if (listing === undefined || !cibAgreed) return;
 
   // The executor also lists the operations of the fencer.
@@ -91,6 +96,7 @@ export function reconcileHistory(turn: Turn): void {
 function restoreLocalState(turn: Turn, listing: Listing): void {
   const { cib, local } = turn.state;
   const recorded = findHistoryElement(nodeStateOf(cib, turn.env.node.id));
+  // A new `pacemakerd` has no history yet, and takes it from the CIB and from the files of its predecessor.
   const history = local.history ?? restoreHistory(recorded, local.savedHistory);
 
   // A later source replaces an earlier one. The monitors count only on a remote node, whose service another holder can have started.
@@ -170,6 +176,7 @@ function deleteOutdatedRecords(turn: Turn, listing: Listing, results: readonly E
   const currentOperations = new Set([...running, ...results.map(({ action }) => action)].map(operationKeyOf));
   const recurringOperations = new Set(recurring.map(operationKeyOf));
 
+  // `isLost`: invariant 1b. `isDropped`: invariant 3; the record of a failure stays, because it shows no running monitor.
   const isLost = (record: OperationRecord) =>
     isPending(record) && !isRecurring(record) && !currentOperations.has(record.operationKey);
   const isDropped = (record: OperationRecord) =>
@@ -181,6 +188,7 @@ function deleteOutdatedRecords(turn: Turn, listing: Listing, results: readonly E
 
     // A history that does not fit could show a running service as stopped. Without it, the resource is probed (invariants 1a to 1c).
     const records = [...history.records.values()];
+    // `holder` is set for a remote node, whose history can be from the executor of another node.
     const isUnknownToExecutor = turn.holder === undefined && !executorResources.has(resource);
     const hasLostResult = records.some(isLost);
     const hasLostStart = possiblyActive.has(resource) && !mayBeActive(records);

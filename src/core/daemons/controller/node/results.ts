@@ -38,6 +38,7 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
   const { action, status } = result;
   if (!isRepetition(turn, result)) sendAlerts(turn, { kind: 'resource', node: turn.env.node.name, result });
   const running = new Map(turn.state.local.running);
+  // A recurring operation counts as running only until its first result.
   if (running.delete(action.call)) updateLocal(turn, { running });
 
   // A cancellation shows nothing about the resource.
@@ -121,14 +122,15 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
   const { resource } = action;
   updateRunningParameters(turn, result);
 
-  // The new records depend on the earlier ones, so they are created before any deletion.
+  // The new records depend on the earlier ones, so they are created before any deletion. A superseded result is set aside under
+  // an id of its own, because the last record of the resource belongs to a later operation that is running.
   const superseded = hasRunningSuccessor(turn, action);
   const records = createRecords(createOperationResult(turn, result), { superseded });
   const erasedOrders = deleteEndedMigration(turn, result);
 
   // A new last record outdates the results that were set aside while a later operation was running.
   if (replacesLastRecord(action) && !superseded) {
-    // `addRecords` may have set the record of a promotion aside for this demotion.
+    // `addRecords` may have set the record of a promotion aside for this demotion. It shows that an earlier failure was recovered.
     const keptOperation = action.operation === 'demote' ? 'promote' : undefined;
     deleteRecords(turn, resource, record => isSuperseded(record) && record.operation !== keptOperation);
   }
@@ -264,7 +266,9 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     changedAt,
     executionTime: durationBetween(startedAt, endedAt),
     queueTime: durationBetween(queuedAt, startedAt),
+    // A hint is a report that the service may have failed, which has made its monitor run early.
     ...(result.hintedAt !== undefined && { hintAge: durationBetween(result.hintedAt, endedAt) }),
+    // The rules are absent until the metadata of the agent arrive. `metadata.ts` then adds the digests to the record.
     ...(reloadRules === undefined ? {} : { reloadRules }),
     earlierRecords: listRecords(turn.state, action.resource),
     origin: 'do_update_resource',

@@ -47,6 +47,7 @@ export function onServedNode(turn: Turn, name: NodeName, work: NodeWork): void {
 
   // The outer turn gets its own `local` and `pendingWrites` back. The remote node keeps its two in `servedNodes`.
   const { local, pendingWrites } = inner.state;
+  // The work must change other parts of the state only together with one of these two. Without such a change, nothing is copied.
   if (local !== before.local || pendingWrites !== before.pendingWrites) {
     turn.state = { ...inner.state, local: turn.state.local, pendingWrites: turn.state.pendingWrites };
     updateServedNode(turn, name, { local, pendingWrites });

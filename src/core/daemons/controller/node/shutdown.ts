@@ -43,7 +43,7 @@ export function continueShutdown(turn: Turn): void {
     return;
   }
 
-  // No DC can answer without an agreed CIB, and nothing needs a stop.
+  // The peers have refused an agreement on the CIB, so no DC can answer. Only an idle node exits: its services would be left running.
   if (turn.state.isCibRefused && isIdle(turn)) {
     stopController(turn, 'no active resources, and the nodes have the CIBs of different clusters');
     return;
@@ -57,13 +57,13 @@ export function continueShutdown(turn: Turn): void {
     return;
   }
 
-  // A node that has just started would wait for `dc-deadtime`, although it has nothing to stop.
+  // A node that has just started would wait for `dc-deadtime`, although it has nothing to stop. A running election brings a DC soon.
   if (dc === undefined && turn.state.election.kind === 'none' && canLeaveUnannounced(turn)) {
     stopController(turn, 'no active resources and no DC');
     return;
   }
 
-  // This node cannot join, so it would wait for `shutdown-escalation`.
+  // Without an executor this node cannot join, so it would wait for `shutdown-escalation`. No peer expects it, so none fences it.
   if (isUnexpectedWithoutExecutor(turn)) {
     stopController(turn, 'this node has no executor and has not joined');
     return;

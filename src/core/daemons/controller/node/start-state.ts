@@ -41,6 +41,7 @@ export function writeStartState(
     ]),
   ]);
 
+  // Only a remote node has a type. Its holder writes the state and the log, so the line names the node.
   const subject = type === undefined ? '' : `${name} is `;
   const text = `${subject}joining the cluster in the state ${startState}, as PCMK_node_start_state requires`;
   log(turn, 'notice', text);

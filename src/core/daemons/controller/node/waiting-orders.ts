@@ -58,7 +58,7 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
   // The end of a connection would make a running action on its node fail.
   if (isConnectionBusy(turn.state, order)) return waitingOrder;
 
-  // The failure of this move would have the remote node fenced.
+  // The order moves a connection that has ended since. The failure of this move would have the remote node fenced.
   if (isOutdatedHandover(turn.state, order))
     return void rejectOrder(turn, waitingOrder, 'the connection has ended');
 
@@ -68,12 +68,14 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
     const target = checkMigrationTarget(turn, order);
     if (target === 'offline') return void rejectOrder(turn, waitingOrder, 'the target node is not online');
 
+    // The order has no pending record yet.
     if (record === undefined) return recordOrder(turn, waitingOrder);
 
     // After a cleanup, the CIB would not show that the resource may be active.
     if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
 
-    // An unconfirmed record can vanish with this node, and the next DC would start the resource elsewhere.
+    // An unconfirmed record can vanish with this node, and the next DC would start the resource elsewhere. A migration also waits
+    // for the record of its target, which shows the resource if this node is lost. `repeatRecord` writes only a provisional record again.
     if (!record.isConfirmed || target === 'unrecorded') return repeatRecord(turn, waitingOrder);
   }
 

@@ -34,7 +34,7 @@ export function routeExecutorReply(turn: Turn, reply: ExecutorReply, handleReply
   }
   if (reply.kind === 'certificates') writeCertificateExpiries(turn, reply.expiries);
 
-  // A reply about this node can open or end connections, because these are resources of this node.
+  // A reply without a node is about this node. It can open or end connections, because these are resources of this node.
   const node = findNode(reply);
   if (node === undefined) {
     if (reply.kind === 'listed') handleListings(turn, reply.connections);
@@ -46,7 +46,8 @@ export function routeExecutorReply(turn: Turn, reply: ExecutorReply, handleReply
     return;
   }
 
-  // Only the holder writes the history of a remote node. After a restart, the listing keeps the results until it is the holder again.
+  // Only the holder (`isHeld`) writes the history of a remote node. After a restart of `pacemakerd`, the executor's list
+  // (`listing`) keeps the results until this node is the holder again.
   // Any other result is dropped: the node may be fenced, or have another holder.
   const { isHeld, local } = getServedNode(turn.state, nodeName(node));
   if (isHeld || local.listing !== undefined)
@@ -75,6 +76,7 @@ function handleListings(turn: Turn, listings: readonly ConnectionListing[] | und
     }
     updateServedNode(turn, name, { connection });
 
+    // The executor lists no connection to this remote node, and so no results.
     if (listing === undefined) continue;
 
     // Without a connection, this node cannot record the results. The executor would keep them for ever.
@@ -146,6 +148,7 @@ function stopInsteadOfFailure(turn: Turn, result: ExecutorResult): boolean {
 
 /** Derives the state of a connection from a result of its resource. */
 function followResult(turn: Turn, { action, status, exitStatus, daemon }: ExecutorResult): void {
+  // A cancelled operation has changed nothing. A recurring monitor is left out: `handleChange` gets the loss of a connection.
   if (!isConnectionAgent(action.agent) || status === EXECUTION.cancelled || action.interval > 0) return;
   const name = nodeName(action.resource);
   const { operation } = action;
@@ -158,11 +161,14 @@ function followResult(turn: Turn, { action, status, exitStatus, daemon }: Execut
     if (getServedNode(turn.state, name).isHeld) onServedNode(turn, name, dropMonitors);
   }
 
+  // A stop, a start and a `migrate_from` each end the old connection, also if they fail. A probe can find that it has ended.
   const isFoundStopped = operation === 'monitor' && exitStatus === OCF.notRunning;
   if (!endsConnection(operation) && !isFoundStopped) return;
 
   // The old connection has ended. A successful `start` or `migrate_from` has opened a new one.
   const isOpened = isSuccess && operation !== 'stop';
+
+  // Nodes that never had the connection probe it, too. They need no state for the remote node.
   if (!isOpened && !turn.state.servedNodes.has(name)) return;
   stopServing(turn, name);
   const opened = { node: name, phase: 'open', openedBy: action, ...(daemon && { daemon }) } as const;

@@ -15,6 +15,8 @@ export function isProbeCertain(cib: XmlElement, resource: string, node: NodeName
     const top = findResourcePart(cib, id)?.top;
     return top?.name === 'template' ? undefined : top;
   };
+
+  // `top` is the outermost group, clone or bundle of the resource, or the resource itself. The DC probes no deleted resource.
   const top = findTop(stripInstanceNumber(resource));
   if (top === undefined || areProbesDisabled(cib, node)) return false;
 

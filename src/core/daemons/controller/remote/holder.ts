@@ -106,6 +106,8 @@ function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void 
     return;
   }
 
+  // `isRecorded`: the CIB names this connection. `isHolder`: the CIB names this node. `isHeld`: this `pacemakerd` serves the node.
+  // `remote` is absent while the node has no `node_state`.
   const isRecorded = remote?.incarnation === connection.id;
   const isHolder = remote?.holder === turn.env.node.name;
   if (isRecorded && remote.isFenced) {
@@ -124,6 +126,7 @@ function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void 
   // A fencing above has marked the connection as lost.
   const current = getServedNode(turn.state, name).connection ?? connection;
   const successor = findSuccessor(turn.state, current);
+  // The connection has failed, has moved to a successor, or is being stopped or replaced.
   const isEnding =
     current.isLost || successor !== undefined || findEndingOperation(turn.state, current) !== undefined;
   if (isEnding) {
@@ -131,7 +134,8 @@ function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void 
   } else if (isRecorded && isHolder) {
     continueServing(turn, remote);
   } else if ((remote?.holder === undefined && !current.isLeaving) || isHolder) {
-    // The field is free, or the last holder has named this node. With any other name, the connection waits.
+    // The field is free, or the last holder has named this node. With any other name, the connection waits. So does one that is
+    // moving away (`isLeaving`): its target may have connected already (invariant 1).
     claim(turn, name, { remote, connection: current, nodeWork });
   }
 }
@@ -171,10 +175,13 @@ function claim(turn: Turn, name: NodeName, { remote, connection, nodeWork }: Cla
     // The new connection begins with the history in the CIB, which the writes of the last one still change.
     if (pendingWrites.size > 0) return;
 
+    // The history is complete only if the last holder has passed the field on. After its loss, a `migrate_from` counts as new.
     const hasMoved = connection.openedBy.operation === 'migrate_from' && remote?.holder !== undefined;
     const text = hasMoved ? `the connection to ${name} has moved here` : `connected to the node ${name}`;
     log(turn, 'notice', text);
     startServing(turn, name, hasMoved ? 'moved' : 'new');
+
+    // The daemon may have restarted before a new connection, and then its start state applies.
     if (!hasMoved) applyDaemonState(turn, name, remote);
   }
   onServedNode(turn, name, nodeWork);
@@ -193,6 +200,7 @@ interface Departure {
 /** Gives up a connection that has failed or moved, or that is stopping. */
 function leave(turn: Turn, name: NodeName, { remote, connection, successor }: Departure): void {
   const { local, connection: present } = getServedNode(turn.state, name);
+  // No further order may begin on this connection. The rejection lets the DC plan again at once.
   if (local.waitingOrders.length > 0)
     onServedNode(turn, name, inner => rejectOrders(inner, () => true, `the connection to ${name} is ending`));
 
@@ -200,6 +208,8 @@ function leave(turn: Turn, name: NodeName, { remote, connection, successor }: De
   if (hasRunningOperation(turn.state, name)) return;
 
   const ending = findEndingOperation(turn.state, connection);
+  // After a restart of `pacemakerd`, the executor's list can have results although the node is not held yet. They need their
+  // acknowledgement, too.
   if (getServedNode(turn.state, name).isHeld || local.listing !== undefined) stopServing(turn, name);
 
   // No other node can give orders until this one has passed the field on, or cleared it.
@@ -212,6 +222,8 @@ function leave(turn: Turn, name: NodeName, { remote, connection, successor }: De
   // A working connection is dropped with the result of the operation that ends it, and a lost one now.
   if (!connection.isLost || present === undefined) return;
   updateServedNode(turn, name, { connection: undefined });
+
+  // A move and an ending operation have results of their own. Any other loss needs one, or the DC would not notice it.
   if (successor === undefined && ending === undefined) probeUnmonitoredConnection(turn, connection);
 }
 

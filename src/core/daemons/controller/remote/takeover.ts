@@ -57,10 +57,13 @@ export function startServing(turn: Turn, name: NodeName, takeover: Takeover): vo
   updateServedNode(turn, name, { isHeld: true });
   onServedNode(turn, name, inner => {
     const { cib, local } = inner.state;
+    // Only a connection from before the last list of the executor has a listing. A later one has had no operations yet.
     updateLocal(inner, { executor: 'listing', listing: local.listing ?? EMPTY_LISTING });
+
+    // A resumed connection continues with its own history, which the reconciliation restores.
     if (takeover === 'resumed' || cib === undefined) return;
 
-    // The last holder has left the history in the CIB.
+    // The last holder has left the history in the CIB. A node that is new or fenced has none.
     const remote = readRemoteStates(cib).get(name);
     const history = remote && findLastHistory(remote);
     const resources = (history && child(history, 'lrm_resources'))?.children ?? [];
@@ -125,6 +128,7 @@ function selectRemainder(
   const records = [...history.records.values()];
   const needsRecord = mayBeActive(records) && !isProbeCertain(cib, resource, turn.env.node.name);
   const pending = needsRecord ? records.find(isPendingAction) : undefined;
+  // The pending record shows that the DC probes this resource here. It does so again while the resource is configured.
   const isProbeRepeated = pending?.operation === 'monitor' && isConfigured(cib, resource);
 
   // The agent of an action without a result may still run. The failure gets the resource stopped.
@@ -132,7 +136,7 @@ function selectRemainder(
   if (interrupted !== undefined)
     return { agent: history.agent, records: createFailure(turn, resource, interrupted) };
 
-  // Without its lock, the resource would start on another node.
+  // A shutdown lock reserves the resource for this node. Without it, the resource would start on another one.
   if (history.lock !== undefined) return withOnlyLock(history);
 
   // A running service must not look stopped before its probe. But its last record alone would hide a failure that no probe finds again.
@@ -182,6 +186,7 @@ function createFailure(turn: Turn, resource: string, cause: OperationRecord): Re
 
 /** Ends the orders for the node, and drops its state. Its history stays in the CIB. */
 export function stopServing(turn: Turn, name: NodeName): void {
+  // The calls below would create a state for a node that has none.
   if (!turn.state.servedNodes.has(name)) return;
   const reason = `${turn.env.node.name} does not have the connection to ${name}`;
 
@@ -189,6 +194,7 @@ export function stopServing(turn: Turn, name: NodeName): void {
     rejectOrders(inner, () => true, reason);
 
     // The DC would wait for the timeout of each order, and the executor would keep its results for ever.
+    // Among the requests to change the history, only a deletion by the DC has a transition key.
     const { running, cancelling, historyRequests, listing, unsavedResults, nextCall } = inner.state.local;
     const orders = [
       ...[...running.values()].map(({ userData }) => userData),
