@@ -64,6 +64,7 @@ export function handleClientRequest(
   }
 
   // Only the other node has its state. `handlePingReply` answers the client.
+  // `startedAt` identifies this `pacemakerd`: after a restart, another client can have the same id.
   if (startedAt !== undefined && view.peers.has(pingedNode)) {
     const reference = { run: startedAt, client: encodeClient(client), request };
     send(turn, pingedNode, { kind: 'ping', reference });
@@ -89,7 +90,11 @@ const refuseOffline = (node: NodeName) => createRefusal('no-such-object', `node 
 
 const xpathOfState = (node: NodeName): string => `/cib/status/node_state[@uname=${quoteXPath(node)}]`;
 
-/** The changes of the CIB that a client's ACLs must permit for this request. They are only checked. A query needs none. */
+/**
+ * The changes of the CIB that a client's ACLs must permit for this request. They are only checked. A query needs none.
+ * `fail` and `hint` (a report that a service may have failed) need the right to the history of their node, and `shut-down` that
+ * to its `node_state`. Without a CIB there are no ACLs to check.
+ */
 function describeChanges(turn: Turn, body: ControllerRequest): readonly CibCall[] {
   const { cib } = turn.state;
   if (cib === undefined) return [];
@@ -167,6 +172,7 @@ function describeCluster({ state, env }: Turn): XmlElement {
 
   // A member of the cluster layer has a vote, even without `pacemakerd`.
   for (const [name, id] of view.members) nodes.set(id, element('node', { id, name, state: 'member' }));
+  // Any other node of the configuration is listed as `lost`, also after a clean shutdown.
   for (const { id, name } of listClusterNodes(cib)) {
     if (!nodes.has(id)) nodes.set(id, element('node', { id, name, state: 'lost' }));
   }
@@ -249,7 +255,8 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
     const uname = attribute(state, 'uname');
     if (body.node !== undefined && body.node !== uname) continue;
 
-    // Only the history of a lost node shows which resources may be active there.
+    // A node is served if a peer writes its history: the node itself, or its holder. One that is not served but expected to be up
+    // is lost and not fenced. Only its history shows which resources may be active there.
     const isServed = findServingPeer(turn.state, nodeName(uname ?? '')) !== undefined;
     if (!isServed && isExpectedUp(state)) continue;
 
@@ -325,7 +332,11 @@ function failResource(turn: Turn, resource: ResourceId, node: NodeName): ClientR
   return { ok: true };
 }
 
-/** Deletes a node that has left from the CIB, and from the caches of the daemons on all nodes. */
+/**
+ * Deletes a node that is not connected from the CIB, and from the attribute managers and fencers of all nodes. As in Pacemaker,
+ * the request is the administrator's word that a cluster node is stopped: a lost one is removed without a fencing, and its
+ * services start elsewhere. An unknown name is no error. The answer does not wait for the writes.
+ */
 function removeNode(turn: Turn, node: NodeName): ClientReply {
   const { cib, view } = turn.state;
 
@@ -337,7 +348,8 @@ function removeNode(turn: Turn, node: NodeName): ClientReply {
     return createRefusal('invalid', message);
   }
 
-  // The DC deletes the `node_state` of a remote node after the last history of its connection.
+  // The connection of a remote node is a resource with its name. The refresh deletes the histories of that, and the DC then
+  // deletes the `node_state`. While such a history exists, the scheduler would fence a remote node without a `node_state`.
   if (remote !== undefined)
     refreshHistory(turn, { kind: 'controller', operation: 'refresh', resource: resourceId(node) });
 

@@ -130,10 +130,12 @@ const MAX_MESSAGES_TO_SELF = 100_000;
 const WRITE_RETRY_DELAY = seconds(1);
 
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
+  // The controller has requested the exit of `pacemakerd`, and must start nothing more until then.
   if (state.stopped) return [state, []];
   const turn: Turn = { state, effects: [], env, messagesToSelf: [] };
 
-  // While results wait to be read, no timeout is enforced. The passed deadlines then stay for the tick that follows them.
+  // While results wait to be read (`isReading`), no timeout is enforced. `lastStepAt` then stays, so that `deadline` still
+  // requests a tick for the deadlines that have passed.
   updateState(turn, {
     lastStepAt: env.isReading ? state.lastStepAt : env.now,
     startedAt: state.startedAt ?? env.now,
@@ -166,6 +168,7 @@ export function deadline(state: State): Instant | undefined {
     ...shutdownDeadlines(state),
     local.orderQueue.period?.returnAt,
     local.executorCheck?.until,
+    // The load is measured only for a report to the DC.
     state.dc === undefined ? undefined : local.lastLoadCheck?.nextAt,
     ...[state, ...state.servedNodes.values()].flatMap(({ local }) => [
       local.rewriteAt,
@@ -254,6 +257,7 @@ function handleEvent(turn: Turn, event: Event): void {
 
 /** Takes all further steps that the new state allows. Runs after each event and message. */
 function continueWork(turn: Turn): void {
+  // The event or message may have stopped the controller.
   if (turn.state.stopped) return;
 
   if (continueCrashLoop(turn)) renewCandidacy(turn);
@@ -328,6 +332,7 @@ function handleCibChange(turn: Turn, { before, after }: Extract<Event, { kind: '
   const isFirst = turn.state.cib === undefined;
 
   // Most changes are results, which leave the sections of the configuration identical.
+  // `before` is absent for the first CIB of this `pacemakerd`.
   const haveOptionsChanged =
     before === undefined || sectionOf(before, 'crm_config') !== sectionOf(after, 'crm_config');
   const options = haveOptionsChanged ? readOptions(after, ruleTime(turn.env)) : turn.state.options;
@@ -337,12 +342,15 @@ function handleCibChange(turn: Turn, { before, after }: Extract<Event, { kind: '
   const haveResourcesChanged =
     before === undefined || sectionOf(before, 'resources') !== sectionOf(after, 'resources');
   if (haveOptionsChanged || haveResourcesChanged) checkWatchdog(turn, after);
+
+  // Each node keeps the start parameters of the services on remote nodes, which a deleted resource may no longer need.
   if (haveResourcesChanged) dropObsoleteParameters(turn);
 
   // A node without a CIB neither votes nor joins, so it announces itself only now.
   if (isFirst) announceNode(turn);
   handleRemoteStateChanges(turn, before, after);
 
+  // Only the DC reacts to results and other changes with a transition.
   if (turn.state.dcState === undefined) return;
   const changes = findCibChanges(before, after);
   noteDeletedCrashes(turn, before, changes);

@@ -57,7 +57,8 @@ export function loadCrashLoop(turn: Turn, parts: readonly XmlElement[]): void {
   const isRecent = age < PERIOD;
   if (!isRecent) return;
 
-  // A refusal has to outlast the join limit (invariant 2).
+  // The node declines until the first error is old. A refusal to join lasts a whole period instead: it has to outlast the join
+  // limit, at which the DC has this node fenced (invariant 2).
   const refusesJoin = errors.every(error => attribute(error, 'under-other-dc') === 'true');
   const until = addDuration(turn.env.now, refusesJoin ? PERIOD : milliseconds(PERIOD - age));
   const text = attribute(last, 'text') ?? '';
@@ -72,10 +73,12 @@ export function loadCrashLoop(turn: Turn, parts: readonly XmlElement[]): void {
 /** Ends a crash loop (invariant 3), or reports it once. Returns whether the node has just become a candidate again. */
 export function continueCrashLoop(turn: Turn): boolean {
   const { crashLoop, cib, cibAgreed, local } = turn.state;
+  // Before the agreement, the CIB of this node can have another version than that of the cluster, without any change by a client.
   if (crashLoop === undefined || cib === undefined || !cibAgreed) return false;
   const { name: node, id: nodeId } = turn.env.node;
 
-  // Each DC can change the configuration before it crashes, so only the change of a client counts.
+  // `epochs` is the version of the configuration at the last error. Each DC can change that before it crashes, under the name
+  // `crmd`, so only the change of a client counts.
   const isChanged =
     formatConfigurationVersion(cib) !== crashLoop.epochs && attribute(cib, 'update-client') !== 'crmd';
   if (isChanged || crashLoop.until <= turn.env.now) {

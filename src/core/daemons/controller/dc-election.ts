@@ -160,6 +160,7 @@ function createUuid({ env }: Turn): string {
 /** The sender of an offer is the DC. If this node has another one, an election decides between them. */
 export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): void {
   const { dc, view, cib } = turn.state;
+  // A node without a CIB cannot join, and announces itself when it has one. A sender that has left cannot be the DC.
   if (cib === undefined || !view.peers.has(from)) return;
 
   // Two partitions have merged. Following both DCs could start a service twice (invariant 1).
@@ -181,7 +182,8 @@ export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): voi
     dc: from,
     dcDeadline: undefined,
     join: { id: joinId, phase: 'offered' },
-    // A DC that wins again keeps its limits, so that elections do not put off the fencing of a node that never joins.
+    // A member that has not joined at its limit is fenced. A DC that wins again keeps these limits, so that elections do not put
+    // that off. Any other node drops them: they would be outdated in its next term as the DC.
     joinLimits: from === turn.env.node.name ? turn.state.joinLimits : new Map(),
     peersWithoutDc: new Set(),
   });

@@ -28,12 +28,14 @@ export function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
       else addResultToListing(turn, reply.result);
       return;
     case 'check':
+      // The state of a resource's URL check has changed.
       handleCheckNote(turn, reply);
       return;
     case 'alert-ended':
       recordAlertResult(turn, reply);
       return;
     case 'nothing-to-cancel':
+      // The DC waits for the end of its order to cancel, also if the executor has no such operation.
       handleCancellation(turn, reply);
       return;
     case 'forgotten':

@@ -24,6 +24,7 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
   const previousView = turn.state.view;
   const view = updateView(previousView, event, {
     now: turn.env.now,
+    // For so long, a member without `pacemakerd` does not count as lost: that may be restarting.
     gracePeriod: event.restartTime ?? DEFAULT_RESTART_TIME,
   });
   const joined = findJoinedPeers(previousView, view);
@@ -33,7 +34,8 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
   sendMembershipAlerts(turn, previousView);
 
   if (previousView.quorate && !view.quorate) {
-    // A start waits for the confirmation of its pending record, which would now come from the minority alone.
+    // An order with a `record` is a start, promotion or migration that waits for the confirmation of its pending record. That
+    // would now come from the minority alone.
     onAllNodes(turn, node => rejectOrders(node, ({ record }) => record !== undefined, 'the quorum was lost'));
     handleQuorumLoss(turn);
   }
@@ -102,6 +104,9 @@ function updateDcMembership(turn: Turn, previous: View): void {
   const hasNewMember = [...view.members.keys()].some(name => !previous.members.has(name));
   const startsTimeout = hasNewMember && turn.state.options.nodePendingTimeout > 0;
   const hasUnplannedLoss = [...departed, ...lostNodes].some(name => !isShutDownByTransition(turn, name));
+
+  // The quorum decides what may run, a new peer can take resources, and a lost node needs a recovery. A node that the running
+  // transition has shut down is part of its plan.
   if (previous.quorate !== view.quorate || joined.length > 0 || hasUnplannedLoss || startsTimeout)
     requestTransition(turn, 'the membership changed');
 }

@@ -57,6 +57,7 @@ export function readOptions(cib: XmlElement | undefined, context: RuleContext): 
     fencingEnabled: flag('fencing-enabled'),
     startupFencing: flag('startup-fencing'),
     ignoresQuorum: quorumPolicy === 'ignore',
+    // `suicide` is the earlier name of `fence`.
     fencesWithoutQuorum: quorumPolicy === 'fence' || quorumPolicy === 'suicide',
     fencingReaction: text('fencing-reaction') === 'panic' ? 'panic' : 'stop',
     startFailureIsFatal: flag('start-failure-is-fatal'),

@@ -59,7 +59,8 @@ function mayHaveRoleOn(state: ControllerState, node: NodeName, id: string, role:
   const isLost = !view.members.has(node);
   if (isLost ? view.quorate : hasJoined(state, node)) return false;
 
-  // The CIB has no history of the node. Only `startup-fencing=false` declares an absent one as off.
+  // The CIB has no history of the node. Only `startup-fencing=false` declares an absent one as off. A banned node is one whose
+  // join the DC has refused: its history will never come, so no start waits for it.
   const nodeState = findNodeState(cib, node);
   if (nodeState === undefined || (hasNeverJoined(nodeState) && !isBanned(nodeState)))
     return options.startupFencing || !isLost;

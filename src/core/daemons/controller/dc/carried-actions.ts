@@ -86,6 +86,8 @@ export function carryActions(
   const previous = getTransition(turn);
   const configuration = getConfiguration(turn.state);
   const findOrigin = (id: number): CarriedAction =>
+    // An action that is carried for the first time is from the previous transition. If that has only adopted the actions of an
+    // earlier DC, no planned configuration may exist, and the present one stands in.
     dcState.carried.get(id) ?? {
       since: previous.graph.id,
       configuration: dcState.plannedConfiguration ?? configuration,
@@ -102,7 +104,8 @@ export function carryActions(
     cib: turn.state.cib,
   });
 
-  // The scheduler has to run after an action whose successors were held or aborted (invariant 3).
+  // The scheduler has to run after an awaited action: one whose transition was aborted (`abortPriority`), or for which this
+  // graph or an earlier one has held actions (invariant 3).
   const heldByCause = groupByCause(listActions(graph.synapses), held, inFlight);
   const isAwaited = (id: number) =>
     previous.abortPriority > 0 || findOrigin(id).isAwaited || heldByCause.has(id);
@@ -121,10 +124,12 @@ export function carryActions(
     'each running action is carried on with its id',
   );
 
+  // `adopted` leads from the keys of an earlier DC to ids. The id of an action that has ended can now belong to a new one.
   const adopted = new Map([...dcState.adopted].filter(([, id]) => carried.has(id)));
   updateDcState(turn, { carried, adopted });
   for (const cause of inFlight) logWaiting(turn, cause, findOrigin(cause.id), heldByCause.get(cause.id));
 
+  // The log counts these actions. A pseudo event only orders others, and runs nothing.
   const started = listActions(synapses.slice(openSynapses.length)).filter(
     ({ kind }) => kind !== 'pseudo_event',
   );

@@ -33,6 +33,8 @@ export function findCibChanges(before: XmlElement | undefined, after: XmlElement
 
   if (childOf(oldStatus, 'tickets') !== child(newStatus, 'tickets')) changes.push({ kind: 'tickets' });
 
+  // The notes of `self-heal` list the failures that have had a node fenced. These are the brake: they keep the resource off
+  // that node. With fewer of them, the resource may have a node again.
   if (concernsHealing(oldStatus, newStatus, after)) {
     changes.push({
       kind: 'healing',
@@ -42,6 +44,7 @@ export function findCibChanges(before: XmlElement | undefined, after: XmlElement
   }
 
   for (const [oldState, newState] of changedChildren(oldStatus, newStatus, 'node_state')) {
+    // A deleted `node_state` has no new version. Its attributes and histories count as deleted.
     const nodeState = newState ?? oldState;
     const node = nodeState && attribute(nodeState, 'uname');
     if (node === undefined) continue;
@@ -60,6 +63,7 @@ function concernsHealing(oldStatus: MaybeElement, newStatus: XmlElement, cib: Xm
 
 type MaybeElement = XmlElement | undefined;
 
+/** `crm resource retry` marks its request by the time 0 in `due`. */
 const listRequests = (cib: MaybeElement): readonly string[] =>
   readHealingNotes(cib).retries.flatMap(retry =>
     (retry.state === 'waiting' || retry.state === 'held') && retry.due === 0 ? retry.id : [],

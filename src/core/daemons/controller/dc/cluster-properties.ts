@@ -41,7 +41,8 @@ export function writeClusterProperties(turn: Turn, cib: XmlElement): void {
     .filter(([name]) => !names.has(name))
     .map(([name, value]) => element('nvpair', { id: `${BOOTSTRAP_SET}-${name}`, name, value }));
 
-  // One set at a time, since the set of the tools can be in the list twice.
+  // One set at a time, since the set of the tools (`BOOTSTRAP_SET`) can be in the list twice. The DC calls this function again
+  // after the write, until no set differs.
   const changed = [
     ...sets.map(set => createSet(idOf(set), listCorrections(set, properties))),
     createSet(BOOTSTRAP_SET, added),

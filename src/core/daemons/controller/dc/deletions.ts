@@ -51,7 +51,8 @@ export function endUnsafeShields(turn: Turn, graph: TransitionGraph): boolean {
   if (ignoresShields && shielded.length === 0) updateDcState(turn, { ignoresShields: false });
   if (ignoresShields || shielded.length === 0) return false;
 
-  // The client has planned for one situation of the cluster, and for the stops of these resources.
+  // The client has planned for the stops of these resources, and for one situation: the quorum, the tickets and the shutdowns.
+  // A change of that can require the stop of a shielded resource, which the graph would not show, because that is unmanaged.
   const foreseen = new Set(requests.flatMap(({ stopped, affected }) => [...stopped, ...affected]));
   const actions = graph.synapses.flatMap(synapse => synapse.actions);
   const isSafe =
@@ -78,13 +79,16 @@ export function endAbandonedDeletions(turn: Turn, actions: readonly GraphAction[
   const { now } = turn.env;
   if (cib === undefined) return;
   const requests = listDeletionRequests(cib);
+
+  // The deadline of a request that has ended still has to be dropped.
   if (requests.length === 0 && deletionDeadlines === undefined) return;
 
   const busyResources = new Set(listOwners(cib, actions, [...ENDING_OPERATIONS, 'start', 'promote']));
   const deadlines = new Map<string, Instant>();
   let changedCib = cib;
   for (const { key, stopped, affected } of requests) {
-    // The time of the client begins when the cluster has done its part.
+    // The time of the client begins when the cluster has done its part: for the resources that the request stops, and for the
+    // further ones that it names as `affected`. A request without a deadline has just reached that point.
     if ([...stopped, ...affected].some(id => busyResources.has(id))) continue;
 
     const deadline = deletionDeadlines?.get(key) ?? addDuration(now, CLIENT_TIMEOUT);

@@ -57,7 +57,8 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
   for (const action of actions) {
     assertDispatch(turn.state, action);
 
-    // A second order would make the executor run this delayed monitor at once.
+    // The scheduler repeats a monitor with a long `start-delay` until its first run. A second order would make the executor run it
+    // at once.
     if (isWaitingForFirstRun(turn.state.cib, action)) {
       completeAction(turn, action.id, { failed: false });
       continue;
@@ -73,7 +74,8 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
       continue;
     }
 
-    // A queued action gets more time, because it may wait for its start and for the results of others.
+    // The node queues all orders except migrations and those for remote nodes (`queues.ts`). A queued action gets more time,
+    // because it may wait for its start and for the results of others.
     const place = isQueued(turn.state, action) ? findQueuePlaces(index).get(action.id) : undefined;
     const message = messages.get(node) ?? { orders: [], queued: [] };
     messages.set(node, message);
@@ -192,7 +194,8 @@ function startClusterAction(turn: Turn, action: GraphAction): boolean {
     case 'lrm_delete': {
       if (resource === undefined) return false;
 
-      // A peer deletes the resource from its own history; for other nodes the DC deletes it from the CIB.
+      // A peer would write its history again after a deletion in the CIB, so it deletes the resource itself and acknowledges that.
+      // For other nodes the DC deletes it from the CIB, and the action ends at once.
       const transitionKey = transitionKeyOf(turn, action);
       const isSent = sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource, transitionKey });
       if (isSent) setActionDeadline(turn, action);

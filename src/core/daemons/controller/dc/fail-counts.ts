@@ -76,11 +76,12 @@ export function countFailure(
   if (parsed === undefined) return false;
   const { resource, operation, interval } = parsed;
 
-  // The failure of a probe or a notification does not count. Failures by `crm_resource --fail` count for all operations.
+  // Each failure of a recurring operation counts. That of a probe, a notification, a reload or a migration does not.
+  // Failures by `crm_resource --fail` count for all operations.
   const isReportedByTool = parseTransitionKey(record.transitionKey)?.transition === OUTSIDE_TRANSITION;
   if (interval === 0 && !COUNTED_OPERATIONS.includes(operation) && !isReportedByTool) return false;
 
-  // An infinite count keeps the resource away from this node.
+  // An infinite count keeps the resource away from this node. `start-failure-is-fatal=false` allows further starts there.
   const isFatal = operation === 'stop' || (operation === 'start' && turn.state.options.startFailureIsFatal);
   const count = isFatal ? 'INFINITY' : 'value++';
 

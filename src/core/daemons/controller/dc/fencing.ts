@@ -137,7 +137,7 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
     else countFencingFailure(turn, target, event.failure?.refusal ?? 'failed');
   }
 
-  // Only a success that names an incarnation proves that services have ended (invariant 1).
+  // Only a success that names an incarnation proves that services have ended (invariant 1). `on` is an unfencing, which ends none.
   if (!ok || action === 'on' || incarnation === undefined) return;
 
   if (target === turn.env.node.name) {
@@ -158,7 +158,9 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
     unrecordedFencings: withEntry(unrecordedFencings, target, { incarnation, isManual }),
   });
 
-  // A request of the DC continues its own transition. Any other fencing needs a new one, which recovers the services.
+  // A request of the DC continues its own transition. The fencing deletes the history of the target, so the DC first keeps its
+  // clone instances for the notifications. Any other fencing needs a new transition, which recovers the services, unless the CIB
+  // has the target as fenced already.
   const requests = [...(dcState?.fencingRequests.values() ?? [])];
   if (requests.some(request => request.target === target)) {
     addFencedNode(turn, target);

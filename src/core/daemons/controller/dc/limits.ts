@@ -34,11 +34,12 @@ export function limitsFor(state: ControllerState, transition: ActiveTransition, 
   const hasCapacity = createCapacityCheck(state, transition);
   return {
     batch: findBatchLimit(state, transition),
+    // A lane is a list of due actions that need the same capacity. If it is full, the selection skips its other actions.
     isLaneFull: (action, progress) => !ready || !hasCapacity(action, progress),
     hasRoom: (action, progress) => {
       if (!ready) return false;
 
-      // Invariant 1: a probe or a migration can still bring a resource that needs a stop.
+      // Invariant 1: an open probe of the node or a migration to it can still bring a resource that needs a stop.
       const node = nodeOf(action);
       if (action.operation === 'do_shutdown')
         return !hasOpenActions(transition, node) && !hasIncomingMigration(state, node);
@@ -53,7 +54,8 @@ export function limitsFor(state: ControllerState, transition: ActiveTransition, 
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
       if (!hasCapacity(action, progress)) return false;
 
-      // After an abort no connection starts. So the order is sent and rejected, which ends it.
+      // An action on a remote node waits while that has no holder, or its connection moves. But after an abort no connection
+      // starts, and the wait would not end. So the order is sent and rejected, which ends it.
       const isAborted = transition.abortPriority > 0;
       if (!isAborted && waitsForConnection(state, action, progress)) return false;
 

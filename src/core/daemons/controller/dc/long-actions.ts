@@ -57,7 +57,8 @@ export function findEarlyRun(
   const hasShortActions = (findLongAt(dcState) ?? now) > now;
   if (hasShortActions || transition.runningCount === 0) return undefined;
 
-  // A recovery must not wait for the long actions.
+  // A recovery must not wait for the long actions. The completion is `restart` after a change or a failure that needs a new
+  // transition. A recheck is a run at a set time, such as the end of a `failure-timeout`.
   const { carried, recheckAt, followUps, plannedConfiguration } = dcState;
   const isRecheckDue = recheckAt !== undefined && recheckAt <= now;
   if (transition.completion === 'restart' || isRecheckDue) return 'change';
@@ -66,10 +67,12 @@ export function findEarlyRun(
   for (const [id, { isAwaited }] of carried) if (isAwaited && !isOpen(transition, id)) return 'change';
 
   // Without a change, a family that has finished gets the follow-up that the end of the transition would bring.
+  // An abort without `restart` waits on purpose, as after an impossible fencing. A DC without a planned configuration has only
+  // adopted actions, and no families.
   const isAborted = transition.abortPriority > 0;
   if (followUps >= MAX_EARLY_FOLLOW_UPS || isAborted || plannedConfiguration === undefined) return undefined;
 
-  // An undisturbed transition runs as it was planned and shown to the administrator.
+  // A transition without carried actions is undisturbed, and runs as it was planned and shown to the administrator.
   if (carried.size === 0 || transition.runningCount > MAX_RUNNING_AT_FOLLOW_UP) return undefined;
   return hasFinishedFamily(plannedConfiguration)(transition) ? 'follow-up' : undefined;
 }

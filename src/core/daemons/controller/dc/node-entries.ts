@@ -30,11 +30,13 @@ export function writeNodeEntries(turn: Turn, cib: XmlElement): boolean {
   const listedNodes = dcState?.hasAddedListedNodes ? [] : selectListedNodes(turn, cib, members);
   const nodes = [...members, ...listedNodes];
 
-  // A member without `pacemakerd` gets an entry only in the place of one with its id or its name (invariants 1 and 2).
+  // A member without `pacemakerd` may be a host that is being set up. It gets an entry only in the place of one with its id or
+  // its name (invariants 1 and 2).
   const needsEntry = (node: NodeEntry): boolean =>
     view.peers.has(node.name) || listedNodes.includes(node) || entries.some(entry => overlaps(entry, node));
   const missing = nodes.filter(node => !entries.some(entry => isEqual(entry, node)) && needsEntry(node));
 
+  // An outdated element has the id or the name of a node, but not both: the node was renamed, or has a new id (invariant 1).
   const isOutdated = (entry: NodeEntry): boolean =>
     nodes.some(node => overlaps(entry, node)) && !nodes.some(node => isEqual(entry, node));
   const outdatedEntries = entries.filter(isOutdated);

@@ -69,7 +69,8 @@ export function writeNodeStates(turn: Turn): void {
   const nodes = listNodes(turn.state, getCib(turn));
   writeFields(turn, nodes);
 
-  // Without a `node_state`, the scheduler fences such a node before it starts a resource (invariant 3).
+  // The services of a lost node that has never joined are unknown. Without a `node_state`, the scheduler fences it before it
+  // starts a resource (invariant 3). `unrecordedFencings` has the fenced nodes whose record is being written: that must stay.
   for (const { id, name, nodeState } of nodes) {
     const isLost = !view.members.has(name) && !unrecordedFencings.has(name);
     if (isLost && nodeState && hasNeverJoined(nodeState)) deleteClusterState(turn, xpathOfNodeState(id));
@@ -140,7 +141,8 @@ function computeFields(turn: Turn, node: Node): MembershipFields | undefined {
   const { view, unrecordedFencings } = turn.state;
   const fencing = unrecordedFencings.get(name);
 
-  // A fencing comes first: Corosync can still list the dead host as a member.
+  // A fencing comes first: Corosync can still list the dead host as a member. A manual one is the word of an administrator that
+  // the node is off. Its origin spares the node in `deleteOutdatedNodeStates`.
   if (fencing?.isManual) return { ...OFFLINE, expected: 'down', 'crm-debug-origin': MANUAL_ORIGIN };
   if (fencing !== undefined) return { ...OFFLINE, expected: 'down', 'crm-debug-origin': FENCING_ORIGIN };
 
@@ -151,23 +153,26 @@ function computeFields(turn: Turn, node: Node): MembershipFields | undefined {
   // An overdue member counts as lost, so that the scheduler fences it (invariant 2).
   const isDown = (expected ?? (nodeState && attribute(nodeState, 'expected'))) === 'down';
   if (isOverdue(turn.state, name)) {
-    // A node that runs nothing is not fenced again and again. As a pending node, it would block all starts.
+    // A node that is expected to be down runs nothing, and is not fenced again and again. It gets `in_ccm="false"`, because as a
+    // pending node it would block all starts.
     return isDown ? { ...OFFLINE, expected } : { ...OFFLINE, in_ccm: 'true', expected: 'member' };
   }
 
-  // A lost node that returns during its fencing stays lost (invariant 2).
+  // A lost node that returns during its fencing stays lost (invariant 2). Unclean means offline but expected. A confirmed join
+  // has replaced the old history, so that node counts as online.
   const isUnclean = hasFields(nodeState, { crmd: 'offline', expected: 'member' });
   if (isUnclean && isBeingFenced(dcState, name) && !hasJoined(turn.state, name)) return undefined;
 
   if (view.peers.has(name)) return computePeerFields(dcState, node);
 
   // This member has no `pacemakerd`. A restart of that must not get the node fenced (invariant 1).
-  // The attribute manager may have created the `node_state`, without these fields.
+  // So it keeps its fields for a grace period, unless it is known to be down, or has none: the attribute manager may have created
+  // the `node_state`, without these fields.
   const recordedInCcm = nodeState && attribute(nodeState, 'in_ccm');
   const isInGracePeriod = (view.graceEnds.get(name) ?? turn.env.now) > turn.env.now;
   if (recordedInCcm !== undefined && isInGracePeriod && !isDown) return undefined;
 
-  // The time of a new member starts its `node-pending-timeout`.
+  // The time of a new member starts its `node-pending-timeout`. Any other member keeps its value, so that the timeout is not renewed.
   const isNew = recordedInCcm === undefined || recordedInCcm === 'false';
   return { ...OFFLINE, in_ccm: isNew ? String(epochSeconds(turn)) : recordedInCcm, expected };
 }

@@ -22,13 +22,15 @@ const findBelow = (
 export function deleteOutdatedScores(turn: Turn, node: NodeName, record: OperationRecord): void {
   const { cib, view } = turn.state;
 
-  // Only the successful promotion on a present node counts.
+  // Only a successful promotion counts, and only on a peer: the record of an absent node can be older than another promotion.
   const resource = /^(.+)_promote_0$/.exec(record.operationKey)?.[1];
   if (resource === undefined || cib === undefined || isFailure(record) || !view.peers.has(node)) return;
 
   const findHistory = (name: NodeName) =>
     findBelow(findNodeState(cib, name), entry => entry.name === 'lrm_resource' && idOf(entry) === resource);
   const history = findHistory(node);
+
+  // Only these agents, such as `pgsqlms`, set their permanent scores again.
   if (!hasPerishableScore(history && attribute(history, 'type'))) return;
 
   const score = `master-${resource}`;

@@ -50,7 +50,8 @@ export function findBatchLimit({ dcState, view }: ControllerState, transition: A
 export function createCapacityCheck(state: ControllerState, transition: ActiveTransition): Limits['hasRoom'] {
   const migrationLimit = Number(transition.graph.settings['migration-limit'] ?? -1);
 
-  // Under a batch limit, the queue of a busy node would take the places of the other nodes.
+  // A batch limit above 0 counts the running actions of the whole cluster, also the queued ones. Under such a limit, the queue
+  // of a busy node would take the places of the other nodes.
   const hasBatchLimit = findBatchLimit(state, transition) > 0;
   const queueLength = hasBatchLimit ? 0 : Math.ceil(MAX_QUEUED_ORDERS / Math.max(1, state.view.peers.size));
 
@@ -60,6 +61,7 @@ export function createCapacityCheck(state: ControllerState, transition: ActiveTr
     node => node,
   );
   const findLimit = (node: NodeName) =>
+    // A node reports its load and its limit during its join. Before that, the load is unknown.
     getNodeLimit(state.dcState?.loads.get(node) ?? UNKNOWN_LOAD, carriedByNode.get(node)?.length ?? 0);
 
   return (action, progress) => {
@@ -67,6 +69,7 @@ export function createCapacityCheck(state: ControllerState, transition: ActiveTr
     const queueFactor = action.operation === 'monitor' ? 1 : 2;
     const queuePlaces = isQueued(state, action) ? queueLength * queueFactor : 0;
 
+    // A migration needs room on its source and on its target. A `migration-limit` below 1 is no limit.
     return findBusyNodes(action).every(node => {
       const { actions, migrations } = getNodeWork(progress, node);
       if (actions >= findLimit(node) + queuePlaces) return false;
@@ -104,6 +107,7 @@ export const findQueuePlaces = memoize(
     for (const [place, { actions: positions, inputs }] of synapses.entries()) {
       for (const position of positions) {
         const { id, operation } = actions[position] as GraphAction;
+        // A first start waits only for probes. A start without any input belongs to a resource that was probed earlier.
         const isFirstStart = operation === 'start' && inputs.length > 0 && inputs.every(isProbeAt);
         // Recurring monitors come last, too.
         const isLate = isFirstStart || (operation === 'monitor' && !isProbeAt(position));

@@ -78,7 +78,7 @@ function cleanRemoteState(turn: Turn, cib: XmlElement, remote: RemoteState): voi
     }
   }
 
-  // The saved history stands in for a lost one, until the node has a new history or is fenced.
+  // The saved history stands in for one that the CIB has lost (`keepExpectedNodes`), until the node has a new history or is fenced.
   const hasHistory = child(xml, 'lrm') !== undefined;
   if (child(xml, SAVED_HISTORY) && (isFenced || hasHistory))
     deleteClusterState(turn, `${xpath}/${SAVED_HISTORY}`);
@@ -180,22 +180,26 @@ export function handleRemoteStateChanges(
 
 function handleRemoteStateChange(turn: Turn, previous: RemoteState | undefined, remote: RemoteState): void {
   const { name, isConnected, incarnation, holder, isExpectedUp } = remote;
+  // A node without a previous state has never had a connection, or its `node_state` was lost.
   const wasConnected = previous?.isConnected === true;
 
   // A transition from before was computed without the attributes of the node, even without its name.
   if (isConnected && !wasConnected) requestTransition(turn, `${name} is connected`);
 
-  // The DC and the holder send the alerts.
+  // The DC and the holder send the alerts. The end of a connection clears `holder`, so then the previous one counts.
   const isSender = turn.state.dcState !== undefined || (holder ?? previous?.holder) === turn.env.node.name;
   const state = isConnected ? 'member' : 'lost';
   if (isSender && isConnected !== wasConnected)
     sendAlerts(turn, { kind: 'node', node: name, nodeId: nodeId(name), state });
 
+  // A new connection, another holder and a change of `expected_up` (services may run there) each outdate the plan for this node.
+  // Its results and attributes change the same element, and are handled in `results.ts`.
   const isSameConnection = incarnation === previous?.incarnation && holder === previous?.holder;
   if (isSameConnection && isExpectedUp === previous?.isExpectedUp) return;
   endOutdatedActions(turn, remote);
 
-  // The scheduler runs again, but without an abort: the running transition has usually caused the change.
+  // The scheduler runs again, but without an abort: the running transition has usually caused the change. An earlier request
+  // keeps its reason.
   const { transitionRequest = `the connection to ${name} has changed` } = turn.state.dcState ?? {};
   updateDcState(turn, { transitionRequest });
 }

@@ -53,6 +53,7 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
         handleChangedNotes(turn, change);
         break;
       case 'attributes':
+        // The scheduler may be waiting for a new fail count, or for the end of those that `self-heal` has cleared.
         confirmFailCount(turn, change.node);
         confirmClearings(turn);
 
@@ -115,13 +116,14 @@ export function isShutDownByTransition({ state }: Turn, node: string): boolean {
 
 /** Handles a new or changed record of an operation: completes its action, and counts a failure. */
 function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void {
+  // The magic has the transition key and the outcome. Without it, the record cannot be matched with an action.
   const magic = parseTransitionMagic(record.transitionMagic);
   if (magic === undefined) return;
   const { dcState } = turn.state;
   const key = formatTransitionKey(magic.key);
   const running = findRunningAction(dcState, key);
 
-  // A pending record is no result. It only ends an action whose first run may be hours away (`long-delay.ts`).
+  // A pending record is no result. It only ends a delayed action: a monitor whose first run may be hours away (`long-delay.ts`).
   if (magic.executionStatus === EXECUTION.pending) {
     if (running !== undefined && isDelayedAction(running))
       completeAction(turn, running.id, { failed: false });
@@ -131,6 +133,7 @@ function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void
   deleteOutdatedScores(turn, node, record);
 
   const description = `${record.operationKey} on ${node}`;
+  // `ordered` is the action of this key in any phase. It is absent if the key is from no action of the present transition.
   const ordered = findOrderedAction(dcState, key);
   const ignored = isFailureIgnored(ordered);
   if (running !== undefined) {

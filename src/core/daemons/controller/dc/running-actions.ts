@@ -57,7 +57,7 @@ export function adoptActions(turn: Turn, node: NodeName, orders: readonly Resour
   const dcState = getDcState(turn);
 
   // Only an operation that does not recur has a key with `_0`. The first run of a monitor changes nothing, and may be hours away.
-  // A probe that no DC has ordered changes nothing either.
+  // A probe that no DC has ordered (`NO_DC`) changes nothing either.
   const unknown = orders.filter(
     ({ transitionKey, operationKey }) =>
       operationKey.endsWith('_0') &&

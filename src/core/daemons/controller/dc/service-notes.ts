@@ -1,4 +1,8 @@
-/** The DC writes the service notes that were computed with a transition, and adds the crashes that no transition has seen. */
+/**
+ * The DC writes the service notes that were computed with a transition, and adds the crashes that no transition has seen.
+ * The notes are a part of the status. A run lasts from one start of a resource to its end, and a crash is a failure of it that a
+ * monitor has found. A probation is the note of a resource that has failed, and names its last failed run.
+ */
 
 import { findNotesElement } from '../../../cib/healing-notes.ts';
 import { findNodeState } from '../../../cib/node-state.ts';
@@ -44,6 +48,7 @@ export function noteDeletedCrashes(
   changes: readonly CibChange[],
 ): void {
   const deletions = changes
+    // Only the deletion of a history or of a failure names a resource.
     .filter(change => 'resource' in change)
     // The services of a fenced node are down anyway, and their failover must not wait.
     .filter(({ node }) => !hasLeft(turn, node));

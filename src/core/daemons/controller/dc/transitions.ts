@@ -104,7 +104,7 @@ function prepareCib(turn: Turn): boolean {
   // Without an agreement, the CIB of another node can replace this one. While Corosync's ring changes, the quorum may be outdated.
   if (!cibAgreed || isRingChanging || cib === undefined) return false;
 
-  // The CIB does not show a pending write yet, so the comparisons below would repeat it.
+  // The CIB does not show a pending write of the DC (`cluster-state`) yet, so the comparisons below would repeat it.
   if (isWriting(turn.state, 'cluster-state')) return false;
 
   // A refused write is repeated after a pause.
@@ -122,6 +122,7 @@ function prepareCib(turn: Turn): boolean {
   if (writeNodeEntries(turn, cib)) return false;
   writeNodeStates(turn);
 
+  // The scheduler needs the writes above, and the history of each joining node.
   return !isWriting(turn.state, 'cluster-state') && !isAnyNodeJoining;
 }
 
@@ -157,10 +158,12 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
   dispatchActions(turn, selection.actions);
   if (selection.actions.length > 0) {
     recordDispatch(turn, selection.actions);
+    // The DC keeps the clone instances of a fenced node until a notification has named them.
     dropAnnouncedInstances(turn, selection.actions);
     return true;
   }
 
+  // `active`: some actions still run, or wait for a limit.
   if (selection.verdict === 'active') checkForStall(turn, ready);
   else finishTransition(turn, selection.verdict);
 
@@ -196,7 +199,8 @@ function finishTransition(turn: Turn, verdict: 'complete' | 'incomplete' | 'term
   const activeTransition = getTransition(turn);
   assert(activeTransition.runningCount === 0, 'a transition ends after its running actions');
 
-  // A graph that is being computed lacks the last results, and no carried action would hold it back. So it is replaced, too.
+  // An earlier graph has held actions back for each awaited action. A graph that is being computed lacks the last results, and no
+  // carried action would hold it back. So it is replaced, too.
   const { carried, computing } = getDcState(turn);
   const hasHeldActions = computing !== undefined || [...carried].some(([, { isAwaited }]) => isAwaited);
   updateDcState(turn, NO_TRANSITION);
@@ -206,6 +210,7 @@ function finishTransition(turn: Turn, verdict: 'complete' | 'incomplete' | 'term
   log(turn, level, `transition ${graph.id} is ${verdict}${reason === undefined ? '' : `: ${reason}`}`);
   publishTransition(turn, graph.id, verdict);
 
+  // `restart`: a change or a failure has aborted the transition, and needs a new one.
   if (completion === 'restart') {
     requestTransition(turn, reason ?? 'the transition was aborted');
   } else if (hasHeldActions) {
@@ -219,6 +224,8 @@ function finishTransition(turn: Turn, verdict: 'complete' | 'incomplete' | 'term
 
   // An aborted transition shows neither that the cluster is stalled nor that it works again.
   if (verdict === 'incomplete') return;
+
+  // After any progress, the next transition can differ from this one. Without it, the cluster is stuck.
   const isStalled = verdict === 'terminated' && !hasRunActions(activeTransition);
   recordStalledActions(turn, isStalled ? activeTransition.index.actions : []);
 }
@@ -296,6 +303,7 @@ function runScheduler(turn: Turn): void {
     awaitedFailCount: undefined,
     awaitedClearings: undefined,
     lastTransition: transition,
+    // Runs that no change has requested are limited, so that an unstable configuration causes no endless series.
     followUps: dcState.followUps + (reason === 'follow-up' ? 1 : 0),
     computing: { effect: nextEffect, transition, inFlightIds: inFlight.map(({ id }) => id) },
     notBefore: addDuration(intervalStart, SCHEDULER_INTERVAL),
@@ -372,6 +380,7 @@ export function startTransition(
   endAbandonedDeletions(turn, planned);
   keepPlannedInstances(turn, planned);
 
+  // Two results come with the graph: the notes about the services, and the failures that `self-heal` clears now.
   if (services !== undefined) writeServiceNotes(turn, services);
   if (healing !== undefined) takeHealingStep(turn, healing);
 }
@@ -393,6 +402,7 @@ export function dcDeadlines(state: ControllerState): readonly (Instant | undefin
   const { activeTransition, transitionRequest, computing } = dcState;
 
   // No scheduler run begins during another one, whose result causes the next step.
+  // A run can be due after a request, or beside the long actions of a transition.
   const mayRun =
     computing === undefined && (activeTransition !== undefined || transitionRequest !== undefined);
   return [
