@@ -7,6 +7,10 @@
  * 2. A write is confirmed only when enough peers have it in a final term, and never during a change of the ring: a departed
  *    peer may have applied other writes in the same term.
  * 3. One store runs at a time; the next one stores the newest CIB.
+ *
+ * A *round* is one comparison of the copies, and starts an *agreement*. A *term* numbers an agreement whose peers may confirm writes,
+ * and is *final* when enough of them have stored it. The *rank* of a copy is its term and the count of writes in it. A disk is *late*
+ * while it fails or is slow, and `/run` then stands in for it.
  */
 
 import { assert, unreachable } from '../../base/assert.ts';
@@ -158,6 +162,7 @@ function handleEvent(turn: Turn, event: Event): void {
       break;
     }
     case 'cib-flush':
+      // The writes of daemons that wait for further ones, to share a message, become due now.
       endWaiting(turn);
       break;
     case 'cib-stored':
@@ -224,6 +229,7 @@ function handleMessage(turn: Turn, from: NodeName, message: CibMessage): void {
       recordConfirmation(turn, message.confirmed);
       break;
     case 'progress-request':
+      // The sender gets its own request, too, but reads its own progress without a message.
       if (isOfAgreement && from !== turn.env.node.name) handleProgressRequest(turn);
       break;
     case 'round':

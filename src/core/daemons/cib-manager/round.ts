@@ -3,6 +3,9 @@
  * the round's id, every peer multicasts its position (version, lineage and fingerprint of its CIB), and every peer
  * selects the same winner from these positions. Peers that have the winner's CIB continue with it at once; the first
  * of them sends it to the others.
+ *
+ * A *term* numbers an agreement whose peers may confirm writes (`hasOwnTerm`). It is tentative, with the rank before it in `previous`,
+ * until enough peers have stored it; see `agreement/term.ts`. The *lineage* has the cluster's identity, the term and its count of writes.
  */
 
 import { assert, expectDefined } from '../../base/assert.ts';
@@ -157,6 +160,7 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
   const position = expectDefined(positions.get(winner), "the winner's position");
   const { fingerprint } = position;
   const result = concludeLineage(position, { round, view, positions, candidates });
+  // Peers without an own term start none, and an empty CIB gets its first one by a client's change.
   assert(
     !result.hasOwnTerm ||
       !position.isConfigured ||
@@ -175,6 +179,7 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
   // The winner's CIB may lack the unanswered writes of this node. The new agreement would confirm them all the same.
   log(turn, 'info', `replacing the local CIB with that of ${winner}`, { round });
   refuseAppliedWrites(turn, 'The write was lost: the CIB of another partition replaced the local one');
+  // The local CIB is of another cluster than the winner's. It is kept as a backup then, even if its version is lower.
   const isForeign = !candidates.has(name);
   updateState(turn, { agreement: { kind: 'awaiting-cib', ...result, fingerprint, isForeign } });
 }
@@ -273,10 +278,12 @@ function startAgreement(turn: Turn, { round, lineage, hasOwnTerm }: RoundResult)
     round,
     hasOwnTerm,
     hasRequestedRound: false,
+    // Peers without an own term must not finalize one that they have inherited. An empty CIB has no term to finalize.
     isTermTentative: hasOwnTerm && lineage.previous !== undefined,
     applied: 0,
     lastPersistentWrite: 0,
     hasClientChange: false,
+    // With -1, the disk lacks even the agreed CIB.
     storedUpTo: isStored ? 0 : -1,
     progress: new Map(),
     awaitedReports: [],

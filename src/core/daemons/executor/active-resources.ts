@@ -47,6 +47,7 @@ export function distrustProbe({ state }: Turn, action: ExecutorAction, outcome: 
 
 /** Updates the record of a resource after an action: the mark `unfinished` ends, or the record is deleted or created. */
 export function recordActionEnd(turn: Turn, action: ExecutorAction, { status, exitStatus }: Outcome): void {
+  // A fence device has no process that could stay active, so its actions need no record.
   if (!isClusterService(action)) return;
   const { operation, resource } = action;
   const record = turn.state.activeResources.get(resource);

@@ -82,6 +82,7 @@ export function updateVerdict(turn: Turn, { action, goodCount, missCount, reques
   // When a shared backend returns, one node can still wait for a request that is lost. The limit keeps a long timeout from delaying each return.
   const lostRequestMs = Math.min(TOLERATED_TIMEOUTS * checkTimeoutMs, 2 * intervalsMs);
   const dampeningMs = serves ? intervalsMs + lostRequestMs : intervalsMs;
+  // The verdict names a timeout as its cause, because that is the sign of an overload.
   const hasTimedOut = request?.overdue !== undefined;
   setVerdict(turn, action.resource, { attribute, serves, dampeningMs, ...(hasTimedOut && { hasTimedOut }) });
 }

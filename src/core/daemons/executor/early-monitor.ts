@@ -33,6 +33,7 @@ const MAX_FAILURE_WEIGHT = seconds(60);
 /** Makes the monitor of a resource due, after a hint that its service has failed. */
 export function handleHint(turn: Turn, resource: string, reason: string): void {
   const monitor = findMonitor(turn.state, resource);
+  // The resource has no monitor with a result (invariant 2), or lacks the option: a command can send a hint for any resource.
   if (monitor === undefined || !getOptions(turn.state, monitor.action).monitorsEarly) return;
 
   const { now } = turn.env;
@@ -45,7 +46,7 @@ export function handleHint(turn: Turn, resource: string, reason: string): void {
   const earlierHint = isDuringRun ? hints.lateSince : hints.openSince;
   if (earlierHint !== undefined) return;
 
-  // Invariant 6. The time of the hint is kept, because the downtime counts from it.
+  // Invariant 6. Only the first hint is logged, and its time is kept, because the downtime counts from it.
   if (keepsFailing(turn, monitor)) {
     const text = `no early monitor of ${resource}, which keeps failing: ${reason}`;
     if (hints.openSince === undefined) turn.effects.push({ kind: 'log', level: 'notice', text });

@@ -240,6 +240,7 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
       cancelRecurring(turn, request);
       return;
     case 'interrupt-start':
+      // A request without a node is for this host.
       if (request.node === undefined) interruptStart(turn, request.resource);
       else interruptRemoteStart(turn, request.node, request.resource);
       return;

@@ -19,6 +19,7 @@ export function listNode(work: NodeWork, results: readonly ExecutorResult[]): No
   const unacknowledged = new Set(results);
   for (const { reported } of recurring) if (reported !== undefined) unacknowledged.add(reported);
 
+  // A URL check has a note, which is its result for the CIB, only from the first monitor on.
   const checks = [...work.checks].flatMap(([resource, { note }]) =>
     note ? [[resource, note] as const] : [],
   );

@@ -73,7 +73,7 @@ function scheduleRecurring(turn: Turn, name: string, action: ExecutorAction): vo
   // The new entry has no reported result, so the next outcome is reported even if it is unchanged: the DC waits for it.
   setRecurring(turn, name, key, { action });
 
-  // A run that has begun answers this request, unless the executor is ending it.
+  // A run that has begun answers this request. With `ending` it was cancelled, dropped or timed out, so a new run must follow.
   const run = findActiveRun(turn.state, name);
   if (run !== undefined && isRunOf(run.action, key) && run.ending === undefined) {
     setRun(turn, { ...run, action: { ...run.action, ...action } });
@@ -154,6 +154,7 @@ function answerForFenceDevice(turn: Turn, name: string, action: ExecutorAction):
     reportExit(queue.deviceStarted === true ? OCF.ok : OCF.notRunning);
     return true;
   }
+  // The start and the recurring monitor run the agent, which tests the device.
   return false;
 }
 

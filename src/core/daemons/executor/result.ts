@@ -11,7 +11,9 @@ export interface FinishedAction {
   readonly outcome: Outcome;
   readonly queuedAt: Instant;
   readonly startedAt: Instant;
+  /** The time at which the outcome of a recurring operation has changed. */
   readonly changedAt?: Instant;
+  /** The time of the hint that this monitor answers; see `early-monitor.ts`. */
   readonly hintedAt?: Instant | undefined;
 }
 

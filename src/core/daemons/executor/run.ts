@@ -1,4 +1,10 @@
-/** One run of an agent, from its start to its end, timeout or cancellation. */
+/**
+ * One run of an agent, from its start to its end, timeout or cancellation. The fields of a run that are usually absent:
+ *
+ * - `ending`: the executor is ending the run, because it has timed out, was cancelled, or was dropped by a stop or a cleanup.
+ * - `remains`: the processes, addresses and mounts that the last run of a stop has left, for which `verify-stop` repeats it.
+ * - `flightRecord`: the host's record of where the agent hung at its timeout.
+ */
 
 import { assert } from '../../base/assert.ts';
 import {
@@ -102,6 +108,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   // The trial before the start of a route is only a query, so it leaves no part of a service that the host would have to track.
   const tracking = run.isRouteTrial ? {} : selectTracking(turn.state, action);
   const isVerifiedStop = tracking.stopsService && tracking.listsParts;
+  // An option lets the host reset the connections of an address that moves, so that its clients connect again at once.
   const isStartOrStop = action.operation === 'start' || action.operation === 'stop';
   const resetsConnections = isStartOrStop && getOptions(turn.state, action).resetsConnections;
   // The host waits for late processes, and resets connections, within the timeout of the action.
@@ -274,6 +281,7 @@ function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
 
   // `followRun` can end the URL check, so its time is read first. With `check-restart`, it can turn a good monitor into a failure.
   const servedAt = findOutageStart(turn, action.resource);
+  // A cancelled monitor has found nothing, so it must not end the check.
   const outcome = isCancelled ? agentOutcome : followRun(turn, run, agentOutcome);
 
   // A cancelled operation does not run again, and the controller waits for its last result.
@@ -283,6 +291,7 @@ function recordOutcome(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   }
 
   logActionRun(turn, run, outcome, errorOutput);
+  // The probe of a fence device runs no agent, and reads only this record.
   if (action.agent.standard === 'stonith' && action.operation === 'start')
     recordDeviceStart(turn, run, outcome);
   reportResult(turn, { action, outcome, queuedAt, startedAt });
@@ -305,15 +314,18 @@ function recordRecurringOutcome(turn: Turn, run: ActionRun, ended: RecurringOutc
 
   const { action, reported, misses, hints } = recurring;
   const isSame = reported !== undefined && isSameOutcome(reported, outcome);
+  // `early-monitor` counts the failures of a service. A failure that lasts for several runs is only one.
   if (!isSame) countFailure(turn, run.action, outcome);
 
-  // An agent that prints the same in each run would fill the log. After a repetition, the log needs the outcome that has counted.
+  // An agent that prints the same in each run would fill the log. With `misses`, `monitor-retries` has repeated a failed run, and the log
+  // needs the outcome that has counted.
   const isWorthLogging = !isSame || misses !== undefined || recurring.errorOutput !== errorOutput;
   if (isWorthLogging) logActionRun(turn, run, outcome, errorOutput);
 
-  // Each result is a write to the CIB of all nodes, so an unchanged outcome is not reported again.
+  // Only a failure is dated back to the last good answer of the URL.
   const onset = dateOnset(run, recurring, isActive(outcome) ? undefined : servedAt);
   const times = { ...onset, startedAt: run.startedAt, changedAt: turn.env.now };
+  // Each result is a write to the CIB of all nodes, so an unchanged outcome is not reported again.
   const result = isSame ? reported : reportResult(turn, { action, outcome, ...times });
 
   const next = { action, nextAt: addDuration(turn.env.now, action.interval), reported: result, errorOutput };

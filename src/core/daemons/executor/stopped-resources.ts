@@ -5,8 +5,14 @@
  * 1. Only the agent proves that a resource is stopped: by a probe or a stop. A cleanup deletes that proof, and so does the
  *    crash of the executor.
  * 2. The stop is tried all the same, and its result counts if the agent runs: somebody may have started the service by hand.
- * 3. A stop that executes nothing succeeds only directly after such a start of a stopped resource, or after a probe
- *    that finds the agent still unusable. Any other stop can be for a migration that has failed on the other node.
+ * 3. A stop that executes nothing succeeds only with the proof `nothing-executed`. Any other stop can be for a migration
+ *    that has failed on the other node.
+ *
+ * | proof | the last of these has happened |
+ * | --- | --- |
+ * | `stopped` | The agent has reported the resource as stopped. |
+ * | `nothing-executed` | A start of the stopped resource has executed nothing, or a later probe has found the agent still unusable. |
+ * | `agent-unusable` | The stop after such a start has executed nothing either. |
  */
 
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
@@ -72,7 +78,8 @@ function findNextProof(
     case 'monitor':
       // A recurring monitor also reports "not running" for a crashed service, whose workers may be left.
       if (hasReturned(OCF.notRunning)) return isProbeAction(action) ? 'stopped' : proof;
-      // `self-heal` probes before each attempt. That probe must not bring the fencing that the start has avoided.
+      // `self-heal` probes before each attempt. That probe must not bring the fencing that the start has avoided. With `stopped`, no such
+      // start has happened since the agent last worked, so the probe is an ordinary failure, like that of a recurring monitor.
       if (executedNothing && isProbeAction(action) && proof !== 'stopped') return proof && 'nothing-executed';
       // A cancelled monitor has found nothing. After any other outcome, the service may run.
       return status === EXECUTION.cancelled ? proof : undefined;

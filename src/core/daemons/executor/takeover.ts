@@ -83,6 +83,7 @@ function takeOverNode(turn: Turn, listing: NodeListing, unsaved: readonly Execut
   for (const action of known) recordResourceAction(turn, action);
 
   for (const [i, action] of recurring.entries()) {
+    // The listing has the last result of each recurring operation, unless its first run has not ended.
     const reported = unacknowledged.find(result => isResultOf(action, result));
     takeOverRecurring(turn, action, { reported, position: i });
   }

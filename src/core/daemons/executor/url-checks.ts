@@ -9,6 +9,9 @@
  * 6. Slow is not silent. Each `check-timeout` without an answer is a bad outcome, but a request waits for `check-restart`, and any
  *    answer ends the silence.
  * 7. `check-restart` fails only the monitor of a service that has served during this check, and is silent now.
+ *
+ * The *note* is the state of a check for the CIB: `starting` until the service has served or failed, then `serves` or `not-serving`.
+ * The *verdict* is the value of `check-attribute`, by which an address moves. It has its own counts: see `check-verdicts.ts`.
  */
 import { formatSeconds } from '../../base/duration-text.ts';
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
@@ -111,7 +114,7 @@ export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome:
   if (getOptions(turn.state, action).checkUrl === undefined) return outcome;
 
   const { resource, operation, timeout } = action;
-  // Invariant 4: a new run of the service has the timeout of its start to warm up.
+  // Invariant 4: after a start, promotion, demotion, migration or reload, the service has the timeout of that action to warm up.
   if (STARTING.has(operation))
     setCheck(turn, resource, createCheck(turn, action, addDuration(startedAt, timeout)));
 
@@ -119,9 +122,10 @@ export function followRun(turn: Turn, { action, startedAt }: ActionRun, outcome:
   const isFoundDown = operation === 'monitor' && outcome.status === EXECUTION.done && !isActive(outcome);
   if (isFoundDown) recordServiceDown(turn, action);
 
-  // Invariant 1. The failure of an inactive service is reported by its monitor, and needs no check.
+  // Invariant 1: any other action, or a less frequent monitor, causes no request.
   const monitor = findMonitor(turn.state, resource, action)?.action;
   if (monitor === undefined || formatRecurringKey(monitor) !== formatRecurringKey(action)) return outcome;
+  // The failure of an inactive service is reported by its monitor, and needs no check.
   if (!isActive(outcome)) {
     endCheck(turn, resource);
     return outcome;
@@ -174,6 +178,7 @@ function selectTimes(options: ExecutorOptions): Pick<PendingRequest, 'timeoutMs'
 function requestUrl(turn: Turn, monitor: ExecutorAction): void {
   const { now } = turn.env;
   const { resource, call } = monitor;
+  // A check that no start has begun, as after a cleanup or a change of the URL, gets no time to warm up.
   const old = turn.state.checks.get(resource) ?? createCheck(turn, monitor, now);
   if (old === undefined) return;
 
@@ -223,7 +228,8 @@ export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered)
   setCheck(turn, resource, check);
   updateVerdict(turn, check);
 
-  // Only an ended request makes room for the next one.
+  // Only an ended request makes room for the next one. That follows at once if a monitor has ended meanwhile, or if one more good outcome
+  // would take back the verdict "no".
   const beginsHang = describeHang(turn, old) === undefined && describeHang(turn, check) !== undefined;
   if (beginsHang) advanceMonitor(turn, resource);
   else if (!isOverdue && (check.isDue || awaitsConfirmation(turn, check))) requestUrl(turn, check.action);
@@ -245,8 +251,9 @@ function countOutcome(
       servedAt: env.now,
     };
 
-  // Invariant 4: many programs answer only some time after their start.
+  // This outcome is about the time since the request, or since its last outcome `overdue`.
   const waitsSince = overdue?.at ?? sentAt;
+  // Invariant 4: many programs answer only some time after their start.
   const isWarmingUp = note?.state === 'starting' && waitsSince < countsFrom;
   if (isWarmingUp) return {};
 

@@ -5,6 +5,9 @@
  * 2. The timeout of a call begins when its agent starts. A failed agent is started again within that timeout, up to
  *    `pcmk_ACTION_retries` attempts in all.
  * 3. Each call ends once, also if its device is removed, or the executor is lost or does not answer.
+ *
+ * A call is `delayed` until its start or its next attempt, `waiting` while its device is at the limit, or `running`. With the purpose
+ * `run`, it switches a node for a fencing. It fails if it still waits at `startBy`, and no attempt lasts beyond `endBy`.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -82,6 +85,7 @@ function findFailure(
       : undefined;
   }
 
+  // A fencing has priority over this test of the device; see `power-status.ts`.
   if (isAbandoned) return fail('the result is no longer needed');
 
   // The device or the executor can be back at the end of a delay.
@@ -89,7 +93,7 @@ function findFailure(
   if (findDevice(state, device) === undefined) return fail('the device was removed');
   if (!state.executorConnected) return fail('no connection to the executor');
 
-  // After its fencing has ended, a delayed `off` or `reboot` could hit a node that has rejoined.
+  // After its fencing has ended, a delayed `off` or `reboot` could hit a node that has rejoined. A late `on` stops no node.
   const switchesOff = purpose.kind === 'run' && purpose.order.action !== 'on';
   if (switchesOff && !state.operations.has(purpose.order.id)) return fail('the fencing has already ended');
 
@@ -139,6 +143,7 @@ function startAgent(turn: Turn, call: AgentCall, device: Device): void {
         operation: getAgentAction(device, action),
         interval: milliseconds(0),
         timeout,
+        // `list` and `monitor` are about the device itself, and have no target.
         parameters: target === undefined ? device.parameters : createAgentParameters(device, target),
       },
     },

@@ -181,9 +181,10 @@ function findCandidates(
   });
   const others = users.filter(({ peer }) => !isSameNodeName(peer, target));
 
-  // A target that switches itself off cannot report that. But a level keeps its place even if only the target has its device.
+  // A target that switches itself off cannot report that, so it is the last resort. But a fencing level keeps its place in the order even
+  // if only the target has its device.
   const needsTarget = plan.isLastResort || (plan.levels !== undefined && others.length === 0);
-  // The target is off when a reboot switches it on again.
+  // The target may run its own unfencing, which some agents even require. For the `on` of a reboot (`mayFail`), it is off.
   const mayUseTarget = !step.mayFail && (step.action === 'on' || needsTarget);
 
   const hasFailed = (peer: NodeName) =>

@@ -1,6 +1,10 @@
 /**
  * Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device.
  * docs/internals/fencing-protocol.md describes the protocol.
+ *
+ * An *offer* lists the devices with which a peer can fence the target. It is partial, and still awaited, while an agent is slow to answer.
+ * A *step* is one action of one device, and a *run* is the order to one peer to perform it. An *attempt* is the steps that must all
+ * succeed: a fencing level, or without levels one device. The *delegate* is the node that has performed the last successful step.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -126,6 +130,7 @@ function takeStep(
     return;
   }
 
+  // An earlier fencing or unfencing of the target ends first. `advanceFencings` tries this step again after each event.
   const waitsForOpposite = listOpposites(turn, operation).earlier.length > 0;
   if (waitsForOpposite) {
     setFencing(turn, fencing);
@@ -185,10 +190,12 @@ function startStep(
   const { target } = operation;
   const next = planning.selectPeer(plan, { offers, peers: turn.state.peers, target });
 
-  // A level is not skipped, or left to the target, while a slow agent may still report the target.
+  // A level is not skipped, or left to the target, while a slow agent may still report the target. Without levels, no order has to be kept,
+  // and the next round uses a late offer.
   const isOffered = [...offers].some(
     ([peer, devices]) => peer !== target && devices.some(({ device }) => device === step.device),
   );
+  // The selected peer has offered the device already, so its next offer would change nothing.
   const mayBeOffered = [...awaitedOffers.keys()].some(peer => peer !== next?.peer);
   const waitsForOffer = plan.levels !== undefined && !isOffered && mayBeOffered;
 
@@ -233,6 +240,7 @@ function continueSelfFencing(
   operation: FencingOperation,
 ): void {
   const { target } = operation;
+  // The target is present while its `pacemakerd` is a peer, or while a remote node has its connection. `selfFencing` has the last value.
   const isTargetPeer = isPresent(turn, target);
   const isOver = selfFencing.until <= turn.env.now;
 
@@ -290,8 +298,9 @@ function orderRun(
     'a fencing has one run at a time',
   );
 
-  // The run may wait for a busy device as long as its agent may take.
+  // The timeout of the device has precedence over that of the request.
   const timeout = offered.timeouts[step.action] || request?.timeout || getDefaultTimeout(turn);
+  // The run may wait for a busy device as long as its agent may take.
   const maxWait = timeout;
 
   // A requested delay decides a fencing race, so only the first run has it. A negative one disables the delays of all devices.
@@ -319,12 +328,14 @@ function orderRun(
     delay,
     requestedAction: action,
     client,
+    // If this node leaves during the last step, the peer that runs it sends the result.
     last: planning.isLastStep(plan),
+    // The first run determines the incarnation. Later ones repeat it for the peers that have joined since.
     ...(targetIncarnation === undefined ? {} : { targetIncarnation }),
   });
 }
 
-/** The result takes effect on all peers, this one included, when the message arrives. */
+/** Without `failure`, the result is a success. It takes effect on all peers, this one included, when the message arrives. */
 function multicastResult(
   turn: Turn,
   { delegate }: CoordinatedFencing,

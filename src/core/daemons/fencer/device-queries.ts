@@ -133,10 +133,13 @@ function startCheck(
   return first === undefined ? false : { call: callAgent(turn, device, first, question), next };
 }
 
-/** Queries share a call that is pending. */
+/** Returns the id of a call that answers the question. A device can be slow, so queries share a pending call where possible. */
 function callAgent(turn: Turn, device: Device, action: TargetCheck, question: Question): number {
+  // `list` answers for all targets, and `status` only for one.
   const target = action === 'status' ? question.target : undefined;
   const timeout = getTimeout(device, action) ?? question.timeout;
+  // The result of a call for a client or a test never reaches `finishCheck`. A call with a shorter timeout could fail although the device
+  // would answer in time for this query (invariant 1).
   const pending = turn.state.agentCalls.find(
     call =>
       call.purpose.kind === 'query' &&
@@ -167,13 +170,16 @@ export function finishCheck(turn: Turn, ended: EndedCall): void {
   // After a failed `list`, the last successful one counts. If that lacks the target, the next kind of check follows.
   const device = findDevice(turn.state, call.device);
   const conclude = (query: DeviceQuery, next: readonly TargetCheck[]): DeviceCheck => {
+    // The device was removed during the call.
     if (device === undefined) return false;
+    // `status` succeeds for each node that the device controls, whether that is on or off.
     if (call.action === 'list' ? isInTargetList(device, query.target) : outcome.ok) return true;
     return outcome.ok ? false : startCheck(turn, device, next, query);
   };
 
   const deviceQueries = turn.state.deviceQueries.map(query => {
     const check = query.checks?.get(call.device);
+    // The query has its answer for this device already, does not use the device, or waits for another call.
     if (typeof check !== 'object' || check.call !== call.id) return query;
     return {
       ...query,
@@ -201,6 +207,7 @@ function recordTargetList(turn: Turn, { call: { purpose, device }, outcome, outp
   updateState(turn, { targetLists: withEntry(turn.state.targetLists, device, targetList) });
 }
 
+/** The coordinator of a fencing gets partial offers, too. A client can get only one reply, so that waits for all devices. */
 function answerQuery(
   turn: Turn,
   query: DeviceQuery,

@@ -42,6 +42,7 @@ export function handleDeviceRequest(turn: Turn, requester: ClientRequester, requ
       timeout: getTimeout(device, 'monitor') ?? timeout,
     });
   } else if (getHostCheck(device) === 'static-list') {
+    // The device fences only the nodes in `pcmk_host_list` and `pcmk_host_map`, whichever its agent would list.
     sendReply(turn, requester, createTargetsReply(readConfiguredTargets(device.parameters)));
   } else {
     const purpose = { kind: 'list-targets', requester } as const;
@@ -71,6 +72,7 @@ function answerWithoutDevice(
 export function finishDeviceRequest(turn: Turn, { call, outcome, output }: EndedCall): void {
   const { purpose } = call;
   if (purpose.kind !== 'query-device' && purpose.kind !== 'list-targets') return;
+  // The device is missing if it was removed during the call.
   const device = findDevice(turn.state, call.device);
   const hasTestFailed = purpose.kind === 'query-device' && !outcome.ok;
 

@@ -151,6 +151,7 @@ function handleEvent(turn: Turn, event: Event): void {
       requestMetadata(turn, 'all');
       return;
     case 'executor-disconnected':
+      // The answers to these requests are lost, and their entries would prevent new requests.
       updateState(turn, { executorConnected: false, metadataRequests: new Map() });
       return;
     case 'executor-reply':
@@ -160,6 +161,7 @@ function handleEvent(turn: Turn, event: Event): void {
       setPlacement(turn, event.effect, event.placement);
       return;
     case 'cib-changed':
+      // Invariant 3. This is first, because it compares the new CIB with the old one, which `updatePlacement` replaces.
       noteJoinedTargets(turn, event.after);
       updatePlacement(turn, event.after);
       return;
@@ -188,7 +190,8 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   const lostPeers = previousPeers.filter(peer => !peers.includes(peer));
   handleLostPeers(turn, lostPeers);
 
-  // The fencing of a lost host follows soon. The devices can list their targets meanwhile.
+  // The fencing of a host that is no longer a member follows soon, if this partition has quorum. The devices can list their targets
+  // meanwhile.
   const lostNode = previousPeers.find(peer => !names.includes(peer));
   if (lostNode !== undefined && quorate) prepareTargetLists(turn, lostNode);
 
@@ -215,6 +218,7 @@ function handleMessage(turn: Turn, from: NodeName, message: FencerMessage): void
       handleRunOrder(turn, from, message);
       return;
     case 'run-result':
+      // The first call is for the coordinator. By the second, each peer keeps the result in case the coordinator leaves (invariant 5).
       recordRunResult(turn, message);
       handleRunResult(turn, message);
       return;
@@ -222,6 +226,7 @@ function handleMessage(turn: Turn, from: NodeName, message: FencerMessage): void
       handleResult(turn, message);
       return;
     case 'device-answers':
+      // A silent device answers again, so the DC can repeat a failed fencing at once; see `silent-devices.ts`.
       turn.effects.push({ kind: 'send-to-controller', body: message });
       return;
     case 'history':
@@ -245,7 +250,8 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
       recordMetadata(turn, reply.request, reply.xml);
       return;
     case 'listed':
-      // Results of requests from before a restart of pacemakerd are no longer needed.
+      // No call waits for the results from before a restart of `pacemakerd`, and the executor would keep them for ever. The results of
+      // other askers are left to the controller.
       for (const { result, action } of reply.unacknowledged) {
         if (action.asker === 'fencer' && findRunningCall(turn, action.call) === undefined)
           acknowledge(turn, result);

@@ -59,7 +59,8 @@ export function handleFenceRequest(
     return;
   }
 
-  // This incarnation was fenced while the request was in flight. A second fencing would hit the rebooted host.
+  // This incarnation was fenced while the request was in flight. A second fencing would hit the rebooted host. If another incarnation has
+  // joined since, that result proves nothing about it.
   const crossed = turn.state.pendingRequests.get(id)?.crossedResult;
   if (crossed?.incarnation === findIncarnation(turn, target) && isSufficient(crossed.action)) {
     multicast(turn, { kind: 'merge', id, into: crossed.id });
@@ -141,14 +142,16 @@ function recordCrossedResult(turn: Turn, { id, target, action }: FencingEntry, i
 export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRun): void {
   const { id, target, requestedAction: action, client } = order;
 
-  // An order can arrive after the result of its fencing. No second result would end the operation.
+  // An order can arrive after the result of its fencing. No second result would end the operation. A missing operation alone is no sign of
+  // that: this node may have joined after the request.
   const hasEnded = !turn.state.operations.has(id) && turn.state.history.some(entry => entry.id === id);
   if (hasEnded) {
     if (order.peer === turn.env.node.name) refuseRun(turn, order, 'the fencing has already ended');
     return;
   }
 
-  // This node may have joined after the request. It still has to send the result if the coordinator leaves.
+  // A node that has joined late creates the operation: it has to send the result if the coordinator leaves. The result of the previous run
+  // is dropped, or it would pass for that of this run.
   const { runResult: _, ...operation }: FencingOperation = turn.state.operations.get(id) ?? {
     id,
     target,
@@ -159,7 +162,8 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
     mergedRequests: [],
   };
 
-  // Later runs keep the incarnation of the first. Otherwise a target that has rebooted and rejoined would count as fenced.
+  // Later runs keep the incarnation of the first. Otherwise a target that has rebooted and rejoined would count as fenced. A peer that has
+  // missed the first run takes it from the order.
   const targetIncarnation =
     order.run === 1
       ? findIncarnation(turn, target)
@@ -206,7 +210,8 @@ function handleLostCoordinator(
 ): void {
   const { run, runResult, id, mergedRequests, target, coordinator } = operation;
 
-  // The agent may succeed without its coordinator. Only after the last step is that a proof: one of two power supplies is none.
+  // The agent may succeed without its coordinator. Only after the last step is that a proof: one of two power supplies is none. If the
+  // agent has failed, or its peer has left, too, no success can follow.
   if (run?.last === true && !isAgentPeerLost && runResult?.ok !== false) {
     const transferred = { ...operation, coordinator: run.peer };
     setOperation(turn, transferred);
@@ -255,7 +260,8 @@ export function handleResult(turn: Turn, result: FenceResult): void {
   const operation = turn.state.operations.get(id);
   const history = addToHistory(turn.state.history, [entry]);
 
-  // Each result is announced once. A failure after a success of the same fencing is not announced at all.
+  // Each result is announced once. A failure after a success of the same fencing is not announced at all. The history of a peer can bring
+  // the entry first, so a pending operation needs its result even if the entry is known.
   const isRepeated = operation === undefined && history === turn.state.history;
   if (isRepeated) return;
   updateState(turn, { operations: withoutEntry(turn.state.operations, id), history });
@@ -269,6 +275,7 @@ export function handleResult(turn: Turn, result: FenceResult): void {
   for (const requestId of [id, ...(operation?.mergedRequests ?? [])])
     replyToRequester(turn, requestId, target, toOutcome(entry));
 
+  // An unfencing ends no incarnation, and neither does a confirmation for a running node, whose result names none.
   const hasEndedIncarnation = ok && action !== 'on' && targetIncarnation !== undefined;
   if (hasEndedIncarnation) recordCrossedResult(turn, entry, targetIncarnation);
   updateDeviceWatches(turn, entry);

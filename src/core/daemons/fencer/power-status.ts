@@ -51,6 +51,7 @@ export function startPowerTest(turn: Turn, requester: ClientRequester, request: 
   const { device: id, target } = request;
   const { now, node } = turn.env;
   const device = findDevice(turn.state, id);
+  // `canFence` can also return `unknown`, if only the agent has the answer. Such a device is tested.
   if (device === undefined || canFence(device, target, now) === false) {
     sendState(turn, requester, 'untested', `${node.name} cannot fence ${target} with the device ${id}`);
     return;

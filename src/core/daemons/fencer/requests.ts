@@ -87,6 +87,7 @@ export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): vo
       reply({ ok: true });
       return;
     case 'devices':
+      // Without a target, the reply lists all devices of this node. With one, it lists those that can switch it off.
       if (body.target === undefined) reply({ ok: true, output: createDevicesElement(turn) });
       else startDeviceQuery(turn, { target: body.target, action: 'off', timeout: body.timeout, requester });
       return;

@@ -27,6 +27,7 @@ export function startSelfFencing(
   if (action === 'on' || cib === undefined) return undefined;
 
   const { now } = turn.env;
+  // The timeout is 0 if the cluster does not rely on watchdogs.
   const timeout = readWatchdogFencingTimeout(cib, turn.env);
   if (timeout === 0 || !hasWatchdog(turn, cib, target)) return undefined;
 

@@ -35,11 +35,13 @@ export function updateDeviceWatches(turn: Turn, { ok, target, client, origin }: 
   // Only the DC repeats a failed fencing, so no other client needs the tests.
   if (client !== CONTROLLER_CLIENT) return;
   for (const device of getDevices(turn.state)) {
+    // For a silent device, `canFence` can return `unknown`, because only its agent has the answer. Such a device is tested, too.
     if (canFence(device, target, turn.env.now) === false) continue;
     const earlier = turn.state.deviceWatches.get(device.id);
     setWatch(turn, device.id, {
       targets: withEntry(earlier?.targets ?? new Map(), target, readIncarnation(turn.state.cib, target)),
       dc: origin,
+      // Only a failed test makes a device silent: the fencing can have failed for another cause.
       isSilent: earlier?.isSilent ?? false,
       testAt: chooseTestTime(turn),
       until: addDuration(turn.env.now, MAX_WATCH_TIME),
@@ -78,6 +80,7 @@ const listWaitingTargets = ({ state }: Turn, { targets }: DeviceWatch): readonly
 
 export function finishWatchTest(turn: Turn, device: string, outcome: Outcome): void {
   const watch = turn.state.deviceWatches.get(device);
+  // The watch has ended during the test, as after a successful fencing.
   if (watch === undefined) return;
 
   if (!outcome.ok) {
@@ -93,6 +96,7 @@ export function finishWatchTest(turn: Turn, device: string, outcome: Outcome): v
   // A device that has answered all the time was not the cause of the failure. Its answer is no reason to end the DC's pause.
   if (!watch.isSilent) return;
   log(turn, 'notice', `the fence device ${device} answers again`);
+  // A DC of an earlier release does not read this message.
   if (!peerCan(turn.env, watch.dc, 'retries-fencing')) return;
   for (const target of listWaitingTargets(turn, watch)) {
     const body = { kind: 'device-answers', target } as const;

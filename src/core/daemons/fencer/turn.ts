@@ -45,10 +45,12 @@ export function getDevices({
   agents,
   targetLists,
 }: FencerState): readonly Device[] {
+  // A device that a client has registered replaces a configured one with the same id.
   const devices = new Map([
     ...placement.devices.map(device => [device.id, device] as const),
     ...registeredDevices,
   ]);
+  // The device for the watchdogs runs no agent: see `self-fencing.ts`.
   return [...devices.values()]
     .filter(({ agent }) => agent !== WATCHDOG_AGENT)
     .map(device => {
@@ -57,6 +59,7 @@ export function getDevices({
       return {
         ...device,
         ...(metadata === undefined ? {} : { metadata }),
+        // A list from before a change of the parameters may be that of another device.
         ...(targetList !== undefined && isSameDefinition(targetList.definition, device)
           ? { targetList }
           : {}),

@@ -1,6 +1,9 @@
 /**
  * Passes the requests of programs on this host to the holder. A channel stays with the connection on which it was opened.
  * Our tools use the service `pacemaker-ts` of our cluster; for Pacemaker, each request is translated.
+ *
+ * A channel is for a program with Pacemaker's libraries (`library`), for all requests of one of our tools (`tool`), or for one
+ * step of a translated request (`call`).
  */
 import { updateState } from '../../base/turn.ts';
 import { formatMessageFlags, refusal } from '../../ipc/exchange.ts';
@@ -74,13 +77,14 @@ export function handleLibraryMessage(turn: Turn, message: ChannelInput): void {
 
 /** Passes the request of one of our tools to the holder. */
 export function handleClientRequest(turn: Turn, { client, request }: Requester, body: ClientRequest): void {
+  // The link is missing without a holder, and with one that does not pass on the requests of tools.
   const link = findChannelLink(turn.state);
   if (link === undefined) {
     reply(turn, { client, request }, NOT_CONNECTED);
     return;
   }
 
-  // Pacemaker lacks the service `pacemaker-ts`.
+  // Pacemaker lacks the service `pacemaker-ts`. Only a holder of this project sets `keepsResults`.
   const isOurCluster = turn.state.holder?.keepsResults === true;
   if (!isOurCluster) {
     continueTranslation(turn, { client, request }, translateForPacemaker(body));

@@ -8,6 +8,9 @@
  * 4. Results for a holder that keeps results stay until they are acknowledged, and follow the next registration.
  * 5. After `shut-down`, the daemon exits when it has no holder, or when the holder refuses to stop the resources. It never
  *    stops a resource itself.
+ *
+ * `links` are the connections that have registered: the holder and earlier ones. Only a holder of this project sets `keepsResults`,
+ * so that field also tells it from a holder with Pacemaker. A holder *resumes* when it replaces a broken link, and names its old id.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -287,8 +290,9 @@ function register(
   const { holder: previous, links, keptResults, isShuttingDown } = turn.state;
   const { resumes, providesChannels } = request;
 
-  // Invariants 1 and 2: after a later holder or a restart of this daemon, the sender's records of the services are outdated.
+  // Invariant 2: after a later holder or a restart of this daemon, the sender's records of the services are outdated.
   const resumesOther = resumes !== undefined && resumes !== previous?.id;
+  // Invariant 1: by a second registration on its link, an earlier holder would become the holder again.
   if (links.includes(link) || resumesOther) {
     log(turn, 'warning', `connection ${link} cannot continue an earlier registration`);
     reply({ code: CODES.stale });
@@ -370,7 +374,8 @@ function performRequest(
       handleHolderMessage(turn, link, request.message);
       return { code: CODES.ok };
     case 'shutdown-answer':
-      // Invariant 5: after a refusal, as in maintenance mode, no stop will come that the daemon could wait for.
+      // Invariant 5: after a refusal, as in maintenance mode, no stop will come that the daemon could wait for. An answer that this daemon
+      // has not requested must not end it.
       if (isShuttingDown && !request.isAccepted)
         turn.effects.push({
           kind: 'exit',

@@ -149,8 +149,10 @@ function convertResult({ state }: Turn, result: ExecutorResult): RemoteResult {
     ...(exitReason === undefined ? {} : { exitReason }),
     ...(output === undefined ? {} : { output }),
     ...(result.unitTrait && { unitTrait: result.unitTrait }),
+    // The holder can have unregistered the resource while its action ran.
     isResourceDeleted: !state.resources.has(resource),
     startedAtSeconds: Math.floor(startedAt / 1000),
+    // Only a recurring operation has a time at which its outcome has changed.
     changedAtSeconds: Math.floor((changedAt ?? startedAt) / 1000),
     runTime: milliseconds(Math.round(durationBetween(startedAt, endedAt))),
     queueTime: milliseconds(Math.round(durationBetween(queuedAt, startedAt))),

@@ -145,7 +145,7 @@ function stepChannel(turn: Turn, client: ClientId, event: channel.Event): void {
   }
 }
 
-/** Performs an effect of a channel's translation: as an event for the daemons, or as a message to the tool. */
+/** Performs an effect of a channel's translation: as an event for the daemons, a message to the tool, or an entry in the log. */
 function performEffect(turn: Turn, client: ClientId, address: Address, effect: channel.Effect): void {
   const { node, id } = address;
   switch (effect.kind) {
@@ -162,13 +162,15 @@ function performEffect(turn: Turn, client: ClientId, address: Address, effect: c
       return;
     case 'response':
     case 'event':
+      // A response has the id of the tool's message. An event has none: it is a notification, or an answer that follows the response.
       send(turn, node, { ...effect, channel: id });
       return;
     case 'problem':
+      // A request has failed, and Pacemaker's protocol has no way to report that to the tool.
       turn.effects.push({ kind: 'log', level: 'warning', text: `a tool on ${node}: ${effect.text}` });
       return;
     case 'close':
-      // The channel ends at both sides: for the tool, and for the daemons.
+      // The end of its channel is the only failure that the tool notices before its timeout.
       refuse(turn, address, effect.reason);
       deleteChannel(turn, client);
       return;

@@ -1,7 +1,7 @@
 /**
  * The daemons of `pacemakerd` as one machine. The supervisor routes events and effects and makes no decisions:
  *
- * 1. An event goes to the daemons that handle it, in the fixed order cib, attributes, fencer, controller, log relay.
+ * 1. An event goes to the daemons that handle it, in the fixed order cib, attributes, fencer, controller, task relay.
  * 2. Messages between the daemons are delivered within the same step, in their order.
  * 3. All other effects are returned in their order.
  * 4. Replies to clients that have disconnected are dropped.
@@ -180,7 +180,8 @@ function deliver(state: State, delivery: Delivery, env: Env): readonly [State, r
       return [next === state.controller ? state : { ...state, controller: next }, effects];
     }
     case 'tasks': {
-      // The relay needs the CIB and the peers only for a request, so it keeps no copies that each change would have to update.
+      // The relay reads the permissions, agents and holders from the CIB, and sends only to peers. It gets both from the controller, so it
+      // keeps no copies that each change would have to update.
       const { cib, view } = state.controller;
       const [next, effects] = taskRelay.step(state.tasks, delivery.event, { ...env, cib, peers: view.peers });
       return [next === state.tasks ? state : { ...state, tasks: next }, effects];

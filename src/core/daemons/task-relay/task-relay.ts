@@ -121,6 +121,7 @@ function handleEvent(turn: Turn, event: Event): void {
     }
     case 'executor-disconnected':
       updateState(turn, { executor: 'absent' });
+      // The executor drops the answers for a connection that has ended, so the clients would wait for their timeout.
       for (const { id } of turn.state.served.values()) answerPeer(turn, id, refuseWithoutExecutor(turn));
       return;
     case 'membership':
@@ -172,7 +173,7 @@ function checkPermission(
     operation: 'delete',
     xpath: `/cib/status/node_state[@uname=${quoteXPath(node)}]/lrm`,
   } as const;
-  // Anybody may delete an operation history that does not exist.
+  // Anybody may delete an operation history that does not exist, so without one the user needs the permission for the whole status.
   const hasHistory = nodeState !== undefined && child(nodeState, 'lrm') !== undefined;
   const isAllowed = hasHistory
     ? isPermitted(cib, identity, now, () => [cleanup])
@@ -190,6 +191,7 @@ function sendRequest(turn: Turn, event: ClientEvent<TaskRequest>): ClientReply |
 
   const task = body.kind;
   const node = resolveNodeNameInCib(cib, body.node);
+  // A cluster node serves itself. A remote node without a holder is no peer, so `checkRoute` refuses it as offline.
   const peer = readRemoteStates(cib).get(node)?.holder ?? node;
   const refusal = checkRoute(turn, { node, peer });
   if (refusal !== undefined) return toReply(refusal);
@@ -245,6 +247,7 @@ function serveRequest(
 
   const deadline = addDuration(now, milliseconds(TASK_TIMEOUTS_MS[kind].executor));
   updateState(turn, { served: withEntry(served, slot, { id, node, origin, deadline }) });
+  // With a node, the executor passes the task on to the daemon of that remote node.
   const request = { kind: 'run-task', id, task, ...(node !== localNode.name && { node }) } as const;
   turn.effects.push({ kind: 'send-to-executor', request });
   return undefined;

@@ -55,10 +55,12 @@ function findObject(cib: XmlElement, id: string): XmlElement | undefined {
 export function reportDroppedChanges(turn: Turn, peerCib: XmlElement): void {
   const { unshared = [], droppedChanges } = turn.state;
   const cib = getCib(turn);
+  // `unshared` has the ids of rule 1, if there are any. A change that the peer's CIB has, too, is not dropped.
   const dropped = unshared.filter(id => !isEqual(findObject(cib, id), findObject(peerCib, id)));
   if (dropped.length === 0) return;
 
   const names = dropped.map(id => {
+    // An object that was deleted here is only in the peer's CIB.
     const xml = findObject(cib, id) ?? findObject(peerCib, id);
     return (xml?.name === 'nvpair' && attribute(xml, 'name')) || id;
   });
@@ -82,8 +84,9 @@ const joinNotes = (earlier: string | undefined, note: string): string =>
 export function publishDroppedChanges(turn: Turn): void {
   const { droppedChanges, unsent } = turn.state;
   const agreed = getAgreed(turn);
-  // Without a term, the note could be dropped like the changes.
+  // Without a term of these peers, the CIB of other nodes can still prevail, and the note would be dropped like the changes.
   if (droppedChanges === undefined || !agreed?.hasOwnTerm) return;
+  // The note is deleted when its write succeeds. Until then it is requested once in each round of the agreement.
   const isRequested = droppedChanges.round === agreed.round;
   if (isRequested) return;
 

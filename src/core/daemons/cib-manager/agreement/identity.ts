@@ -71,14 +71,17 @@ export function selectCandidates(positions: Positions, view: View): Positions | 
     .find(side => hasMajority(side.keys(), view.configuredNodes));
 }
 
-/** The identity in a new term. */
+/**
+ * The identity in a new term, or `undefined` while the cluster must wait for one. `voters` is the node list at the start of the
+ * last term. A CIB that has never had a term (`term` is 0) lacks it, and so does that of an earlier release.
+ */
 export function selectIdentity(
   { cluster, term, voters = [] }: Position['lineage'],
   { round, view }: { readonly round: string; readonly view: View },
 ): string | undefined {
   const names = view.configuredNodes.map(({ name }) => name);
   const matches = voters.filter(voter => names.some(name => isSameNodeName(name, voter)));
-  // A placeholder can stand for any node.
+  // A placeholder is the name of a node of which only the id is known, so it can stand for any node.
   const placeholders = [...voters, ...names].filter(name => !isNamed({ name }));
   const remaining = Math.min(matches.length + placeholders.length, names.length);
 
@@ -86,7 +89,8 @@ export function selectIdentity(
   const isSplit = voters.length > 0 && 2 * remaining <= voters.length;
   if (isSplit) return createIdentity(round);
 
-  // Survivors start a first term only for a change, and an absent node can have any CIB.
+  // Survivors, which have quorum without a majority, start a first term only for a change. An absent node can have any CIB, which this term
+  // would otherwise replace.
   if (term === 0 && !view.hasMajority) return createIdentity(round);
   if (cluster !== undefined) return cluster;
 

@@ -121,7 +121,8 @@ export function reportProgress(turn: Turn): void {
   if (PROGRESS_FIELDS.some(field => previous?.[field] !== progress[field]))
     updateAgreed(turn, { progress: withEntry(agreed.progress, turn.env.node.name, progress) });
 
-  // Any peer can wait for a step of the term, for writes of the previous round, or for a disk that fails.
+  // Any peer can wait for a step of the term (`hasTerm`: the tentative one is stored; see `term.ts`), for writes of the previous round, or
+  // for a disk that fails (`problem`).
   const hasStoredTerm = progress.hasTerm === true && previous?.hasTerm !== true;
   const hasStoredFinalTerm = hasFinalTerm(progress) && !hasFinalTerm(previous);
   const isForAll = hasStoredTerm || hasStoredFinalTerm || progress.problem !== previous?.problem;
@@ -130,6 +131,7 @@ export function reportProgress(turn: Turn): void {
   const due = agreed.awaitedReports.filter(({ target }) => hasReached(progress, target));
   if (!isForAll && (due.length === 0 || agreed.isReportInFlight)) return;
 
+  // An origin is a node that waits for its own write. A report without one answers a request, which any peer can have sent.
   const origins = new Set(due.map(({ origin }) => origin));
   const answersRequest = origins.has(undefined);
   const report = { kind: 'progress', round: agreed.round, ...progress } as const;

@@ -54,9 +54,11 @@ function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   const options = readClusterOptions(cib, { now: hostNow(turn.env) });
   const hasWatchdog = Number.parseInt(options.text('fencing-watchdog-timeout') ?? '0', 10) !== 0;
   const resources = sectionOf(cib, 'resources');
+  // Without a watchdog or a device, no fencing can succeed, so a wait for it would never end: the last row of the table.
   const isFenceable = options.flag('fencing-enabled') && (hasWatchdog || (resources && hasDevice(resources)));
 
   const stateOf = (name: NodeName) => findNodeState(cib, name);
+  // The DC sets `expected` for each node that has joined, left or been fenced.
   const wasNeverSeen = (name: NodeName) => read(stateOf(name), 'expected') === undefined;
   const absent = view.configuredNodes.map(({ name }) => name).filter(name => !view.peers.includes(name));
   const uncertain = absent.filter(name => !isOff(stateOf(name)));
@@ -64,6 +66,7 @@ function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   const isActive = (name: NodeName) => {
     const isMember = view.members.includes(name);
     if (wasNeverSeen(name)) return !isMember && isFenceable && options.flag('startup-fencing');
+    // The host is up and its `pacemakerd` has not left cleanly. It can return with its status, even in a cluster without fencing.
     const isRestarting = isMember && read(stateOf(name), 'crmd') === 'online';
     return isFenceable || isRestarting;
   };
@@ -72,6 +75,8 @@ function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   // Hosts that run only Corosync can give quorum to a few outdated peers, while a majority with newer changes is absent.
   const hasMemberWithoutDaemon = view.members.length !== view.peers.length;
   if (hasMemberWithoutDaemon && hasMajority(absent, view.configuredNodes)) {
+    // A node that has neither left cleanly nor been confirmed may have such changes on its disk, even after its fencing. If these nodes are
+    // too few to have confirmed a change alone, only those count that are not known to be off.
     const withOwnDisk = absent.filter(name => !hasHandedOver(stateOf(name)));
     return { active, unheard: hasMajority(withOwnDisk, view.configuredNodes) ? withOwnDisk : uncertain };
   }
@@ -105,7 +110,9 @@ export const isStatusContested = (turn: Turn): boolean => (findAwaitedNodes(turn
 /** Answers the writes that have waited too long. They stay applied: one of them may repair the fence device. */
 export function refuseOverdueWrites(turn: Turn): void {
   const { pending, termAwaitedUntil: until } = turn.state;
+  // A write has a `target` once it is applied here. Daemons get their answer without a term, so that the DC can fence.
   const isWaiting = (write: PendingWrite) => isOfClient(write) && write.target !== undefined;
+  // During a round, the CIB by which the absent nodes are judged is not settled.
   const nodes = getAgreed(turn) && [...pending.values()].some(isWaiting) ? listBlockingNodes(turn) : [];
 
   if (nodes.length === 0) {

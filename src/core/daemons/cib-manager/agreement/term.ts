@@ -38,6 +38,7 @@ export function concludeLineage(
   const requests = all.flatMap(({ fingerprint, termRequest }) =>
     fingerprint === winner.fingerprint && termRequest !== undefined ? [termRequest] : [],
   );
+  // A majority always has a term. Survivors have one only when one of them has found all absent nodes off, and has requested it.
   const hasOwnTerm = view.hasMajority || (view.quorate && requests.length > 0);
 
   // With `previous`, a term is tentative: the CIB keeps the winner's rank until `finalizeTerm`.
@@ -66,6 +67,7 @@ export function concludeLineage(
     term,
     voters: listVoters(view),
     ...(cluster === undefined ? {} : { cluster }),
+    // The survivors have applied the client's change before this term, when no write was counted. So the start of the term marks it.
     ...(requests.includes('change') ? { changed: { term, writes: 0 } } : {}),
   };
   return { round, hasOwnTerm, lineage };
@@ -101,6 +103,7 @@ export function countWrite(
     const changed = isClientChange ? mark : lastChangeOf(lineage);
     updateState(turn, { lineage: { ...lineage, ...mark, changed } });
   } else if (isClientChange) {
+    // The first term is the sender's time, which is in the message, and so the same on all peers.
     const mark = { term: sentAt, writes: 1 };
     updateState(turn, {
       lineage: { ...mark, changed: mark, cluster: createIdentity(round), voters: listVoters(view) },

@@ -20,6 +20,8 @@ export function rankPeers(positions: Positions): readonly NodeName[] {
   const all = [...positions.values()];
   const countHolders = ({ fingerprint }: Position): number =>
     all.filter(position => position.fingerprint === fingerprint).length;
+  // Criterion 3. Any peer can have recorded a confirmation. That of a CIB with another `admin_epoch` does not count: it could make all CIBs
+  // with the highest one incomplete alike.
   const isComplete = ({ lineage, version }: Position): boolean => {
     const witnesses = all.filter(witness => witness.version.adminEpoch === version.adminEpoch);
     const confirmed = latestMark(witnesses.map(witness => witness.lineage.confirmed));

@@ -79,11 +79,13 @@ function selectBatch(requests: readonly Request[]): readonly Request[] {
       index >= MAX_BATCH.histories || costlyWrites >= MAX_BATCH.writes || characters >= MAX_BATCH.characters;
     if (isFull) return requests.slice(0, index);
 
-    // The writes of one message are announced together. The DC would never see a result that a later one of them
-    // replaces or deletes, and would wait for it until the timeout of its action (invariant 4).
+    // A write of one resource's history is cheap, because a series of them is applied at once. The first one on a remote node is not, but
+    // has a result, too. Any other write has no `key`, and can hide a result only if it deletes or replaces something.
     const cheapWrite = readHistoryWrite(body, identity);
     const history = cheapWrite ?? readRemoteMerge(body, identity);
     const key = history && `${history.nodeId} ${history.resource}`;
+    // The writes of one message are announced together. The DC would never see a result that a later one of them replaces or deletes, and
+    // would wait for it until the timeout of its action (invariant 4).
     const mayHideResult =
       key === undefined ? writtenResources.size > 0 && isDeletion(body) : writtenResources.has(key);
     if (mayHideResult) return requests.slice(0, index);

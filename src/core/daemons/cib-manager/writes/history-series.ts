@@ -140,6 +140,7 @@ function applyToNode(cib: XmlElement, path: TreePath, writes: readonly Write[]):
   let length = 0;
   let changes = 0;
   for (const write of series) {
+    // The first history of a resource is appended.
     const position = positions.get(write.resource) ?? histories.length;
     const history = updateHistory(histories[position], write);
     // The replacement of a missing history fails. It ends the series, and `performCall` gives it its refusal.

@@ -37,6 +37,7 @@ export function replyToWrites(turn: Turn): void {
   scheduleProgressRequest(turn, hasReplied);
 }
 
+/** A write is safe when enough peers have reported its `target`: that they have it, and with `needsDisk` that it is on their disks. */
 function sendReplies(turn: Turn, agreed: Agreed): void {
   const { pending, view } = turn.state;
   const isSafeTarget = memoize((target: Target) => isSafe(target, agreed, view));

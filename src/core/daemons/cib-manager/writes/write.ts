@@ -1,4 +1,10 @@
-/** Writes are multicast to all peers and applied by each in the same order. `replies.ts` answers them. */
+/**
+ * Writes are multicast to all peers and applied by each in the same order. `replies.ts` answers them.
+ *
+ * A write is *persistent* if it changes the configuration or its version, which belong on the disk. Its *target* is the progress that
+ * enough peers must report before the reply: the number of `applied` writes, and that of the last one that must be `durable`. With
+ * `needsDisk`, a copy under `/run` cannot stand in for a slow disk.
+ */
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
@@ -167,9 +173,11 @@ function addCheckedWrite(
   const perform = () => computeOutcome(turn, before, { from: turn.env.node.name, write });
   const check =
     refuseUnsavableChange(turn, request) ?? checkWrite(before, perform, { hasLimits: isByClient });
+  // `after` is also absent for a write that this CIB refuses. That write is still sent: writes of other nodes may arrive first.
   const after = check.ok && check.outcome.ok ? check.outcome.cib : undefined;
 
-  // A client's write that exceeds a limit, causes an exception or cannot be saved must reach no other node.
+  // A client's write must reach no other node if it exceeds a limit, causes an exception, cannot be saved, or adds a gate that a peer of an
+  // earlier release cannot run. A daemon's write is always sent.
   const refusal = check.ok ? after && refuseNewGate(turn, { before, after }) : check;
   if (refusal !== undefined && isByClient) {
     sendReply(turn, requester, refusal);
@@ -259,7 +267,9 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   const target = { applied, durable, needsDisk: isClientChange || isClientNoOp };
   const hasClientChange = agreed.hasClientChange || isClientChange;
   updateAgreed(turn, { applied, lastPersistentWrite: durable, hasClientChange });
+  // The sender answers a refused write at once, and needs no report.
   if (outcome.ok) scheduleReport(turn, from, target);
+  // The count ranks this CIB in the next round, so only a write with an effect raises it.
   if (after !== before) countWrite(turn, write.sentAt, { isClientChange });
   updateState(turn, { cib: after });
 

@@ -1,6 +1,9 @@
 /**
  * Runs the actions of a remote node through its daemon. The daemon enforces the timeouts, and runs one action of a resource
  * at a time, also behind an action of an earlier holder. So a late result alone is no failure: first the daemon is poked.
+ *
+ * A *run* is this executor's record of an action, and a *call* is the order for it at the daemon. A *poke* is a request that only
+ * needs a reply. A connection is `leaving` after its `migrate_to`, while another node becomes the holder.
  */
 
 import {
@@ -162,7 +165,8 @@ export function handleCallReply(turn: Turn, connection: Connection, effect: Effe
     return;
   }
 
-  // The daemon obeys the next holder already. A monitor repeats its last outcome, because a failure would restart a healthy service.
+  // The daemon obeys the next holder already. A monitor repeats its last outcome, because a failure would restart a healthy service. An
+  // action without an earlier outcome ends as not connected.
   const { status, exitStatus } = findLastReport(connection, run) ?? createDisconnection(exitReason);
   finishCall(turn, connection, run, { status, exitStatus, exitReason });
 }
@@ -178,10 +182,11 @@ export function handleCallResult(turn: Turn, connection: Connection, result: Rem
   // Our daemon keeps each result until its acknowledgement, whoever has ordered the action.
   if (resultId !== undefined) sendCommand(turn, connection, { kind: 'acknowledge', resultId });
 
-  // The result of another holder must not confirm an action of this one. The log has a change that no holder has seen.
+  // The result of another holder must not confirm an action of this one, so the number and the resource must be those of a call.
   const [effect, call] = [...connection.calls].find(([, { number }]) => number === result.call) ?? [];
   const run = effect === undefined ? undefined : findRun(connection, effect);
   if (call === undefined || run === undefined || createOrder(run).action.resource !== action.resource) {
+    // The daemon resends a result that no holder has acknowledged. Unless it is that of a monitor, it may be an unseen change.
     if (result.isResent && action.operation !== 'monitor') {
       const text = `${action.operation} of ${action.resource} ended without a connection (exit status ${result.exitStatus})`;
       log(turn, connection, 'notice', text);
@@ -230,6 +235,7 @@ function finishCall(
   const isOurDaemon = connection.daemon?.keepsResults;
   const errors = isOurDaemon ? errorOutput : hideForeignSecrets(errorOutput, run.action.parameters);
 
+  // The daemon does not report `executedNothing`, which decides whether a stop is needless; see `../stopped-resources.ts`.
   const ended = { ...run, executedNothing: isSpawnFailure(outcome) };
   changeWork(turn, connection, inner => endRun(inner, ended, markedOutcome, errors));
 }
@@ -303,7 +309,8 @@ export function abandonCalls(turn: Turn, connection: Connection): void {
     const times = { queuedAt: turn.env.now, startedAt: turn.env.now };
     const outcome = createDisconnection(reason);
 
-    // A recurring monitor ends without a result, because its service has not failed. Only its cancellation is awaited.
+    // A recurring monitor ends without a result, because its service has not failed. With `ending` it was cancelled or dropped, and the
+    // controller waits for the result of a cancellation.
     for (const run of runs.values()) {
       if (run.kind === 'metadata') finishMetadataRun(inner, run, undefined, reason);
       else if (run.kind === 'action' && (run.action.interval === 0 || run.ending !== undefined))

@@ -1,4 +1,9 @@
-/** The actions of the resource `ocf:pacemaker:remote`; `messages/executor-remote.ts` describes them. */
+/**
+ * The actions of the resource `ocf:pacemaker:remote`; `messages/executor-remote.ts` describes them.
+ *
+ * A connection is *up* while it is `open`, or `leaving` after `migrate_to`. Its *link* is one TLS connection to the daemon, and is
+ * *registered* when the daemon has accepted it. A broken link can be replaced while the connection stays up.
+ */
 
 import { addDuration, durationBetween, hasTimedOut, milliseconds } from '../../../base/time.ts';
 import type { ExecutorResult } from '../../../messages/executor.ts';
@@ -51,7 +56,7 @@ export function continueConnectionActions(turn: Turn, connection: Connection): v
 
 /** Returns the outcome of an action, or undefined while it has to wait. Each step that concerns the connection calls this again. */
 function continueAction(turn: Turn, connection: Connection, run: ActionRun): ConnectionOutcome | undefined {
-  // The run has no process whose exit could be awaited.
+  // The executor is ending the run, as after a cancellation. The run has no process whose exit could be awaited.
   if (run.ending !== undefined) return CANCELLED;
 
   switch (run.action.operation) {
@@ -96,11 +101,12 @@ function continueStart(turn: Turn, connection: Connection, run: ActionRun): Conn
   const { phase, daemon, attempts, problem } = connection;
   if (phase === 'open' && daemon !== undefined) return { ...OK, daemon };
 
-  // Other work is waiting for this start, whose attempts would last for its whole timeout.
+  // Other work is waiting for this start, whose attempts would last for its whole timeout. So `interrupt-start` has shortened the deadline.
   if (run.isInterrupted && run.deadline <= turn.env.now) {
     close(turn, connection);
     return INTERRUPTED_START;
   }
+  // `link.ts` deletes the attempts when their time is up, or when no further one can succeed.
   if (attempts !== undefined) return undefined;
 
   // A problem of this host, such as a missing key, gets the exit status with which the cluster tries another node.
@@ -142,7 +148,8 @@ const describeLoss = (turn: Turn, connection: Connection): string =>
 function continueMonitor(turn: Turn, connection: Connection, run: ActionRun): Outcome | undefined {
   if (connection.phase === 'lost') {
     // The daemon of Pacemaker 2.1.5 exits before the answer to its request for a shutdown. In maintenance mode a stop then
-    // ends this monitor, so it waits: its failure would have the node fenced.
+    // ends this monitor, so it waits: its failure would have the node fenced. `refused` is the answer in that mode, after which
+    // every daemon exits.
     const mayBeStopped = connection.shutdown === 'requested' || connection.shutdown === 'refused';
     if (mayBeStopped && run.deadline > turn.env.now) return undefined;
     return createError(describeLoss(turn, connection));

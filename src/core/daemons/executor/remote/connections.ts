@@ -7,6 +7,8 @@
  * 4. Another client of the daemon ends the connection as lost, unless `migrate_to` has announced it.
  * 5. A lost connection is opened again only by `start` or `migrate_from`.
  * 6. A resource is never unregistered: Pacemaker's daemon would start its next action beside a running one.
+ *
+ * A connection is *up* while it is `open`, or `leaving` after `migrate_to`. Only then do the actions of its node run, each as a *call*.
  */
 
 import { unreachable } from '../../../base/assert.ts';
@@ -234,7 +236,7 @@ function handleReply(turn: Turn, connection: Connection, reply: RemoteReply): vo
       return;
     }
     case 'request-url': {
-      // A daemon that obeys the next holder already refuses the request. That is no failure of the service.
+      // A reply without an answer is the refusal of a daemon that obeys the next holder already. That is no failure of the service.
       const { answer } = reply;
       if (answer !== undefined)
         changeWork(turn, connection, inner => handleAnswer(inner, { ...purpose, answer }));
