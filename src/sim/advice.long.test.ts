@@ -138,6 +138,21 @@ test('after the repair of the fence device, "crm node fence" ends node-lost at o
   assert.equal(cluster.locate('shop').length, 1);
 });
 
+test('the command of lost-redundancy starts the instance on its repaired node', () => {
+  const cluster = new HealingCluster(
+    'primitive shop ocf:heartbeat:anything op monitor interval=2s\nclone shops shop',
+  );
+  cluster.bringDown('shop', { nodes: ['n2'] })();
+  cluster.run(30_000);
+  const { command } = findProblem(cluster.status, 'lost-redundancy');
+  assert.equal(command, 'crm resource cleanup shops n2');
+
+  cluster.change(command);
+  cluster.run(30_000);
+  assert.equal(findProblem(cluster.status, 'lost-redundancy'), undefined);
+  assert.equal(cluster.locate('shop').length, 3);
+});
+
 test('the command of healing-disabled ends it, and brings a web server back', () => {
   const cluster = new HealingCluster(SHOP.replace('anything', 'nginx'));
   cluster.send({ kind: 'cib', operation: 'delete', xpath: "//nvpair[@name='self-heal']" });
