@@ -56,7 +56,10 @@ async function checkHangingAgent(hosts: Hosts): Promise<void> {
   await hosts.execute('node2', copyAgent('Tape'));
 
   assert.match(output, /no answer about \S+\/Tape within 20 s/);
-  assert.doesNotMatch(await hosts.execute('node2', 'ps -eo args'), /^sleep 601$/m);
+  // The timer's first check can run at the same time, with a time limit of its own.
+  await waitUntil('the agent has ended', () =>
+    hosts.succeeds('node2', "! ps -eo args | grep -qx 'sleep 601'"),
+  );
 }
 
 async function runProcedures(hosts: Hosts): Promise<void> {
