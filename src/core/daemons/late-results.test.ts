@@ -50,6 +50,20 @@ for (const [subject, node, holds, timeout] of [
   });
 }
 
+test('the wait for a watchdog ends only after the reading, which can show that the target has returned', () => {
+  const option = '<nvpair id="t" name="stonith-watchdog-timeout" value="10s"/>';
+  const cluster = new FencerCluster({
+    devices: [],
+    cib: `<cib><configuration><crm_config><cluster_property_set id="s">${option}</cluster_property_set></crm_config></configuration><status/></cib>`,
+  });
+  cluster.host = { ...cluster.host, watchdogTimeout: 5000 };
+  cluster.join(['n1', 'n2']);
+  cluster.requestFencing('n1', 'n3');
+  cluster.advanceTo(5000);
+
+  expectTimeoutAfterReading(fencer, cluster.states.get('n1'), createEnv('n1', 20_000), /"kind":"result"/);
+});
+
 test('an executor is killed only after the reading', () => {
   const { bench } = createRunningBench();
   bench.node('b').execd.process.suspend();

@@ -242,7 +242,9 @@ function continueSelfFencing(
   const { target } = operation;
   // The target is present while its `pacemakerd` is a peer, or while a remote node has its connection. `selfFencing` has the last value.
   const isTargetPeer = isPresent(turn, target);
-  const isOver = selfFencing.until <= turn.env.now;
+
+  // After a pause of this process, an unread membership can have the target's return, or the loss of the quorum.
+  const isOver = hasTimedOut(turn.env, selfFencing.until);
 
   // A target that is still or again present may have fed its watchdog all the time.
   const hasReturned = isTargetPeer && !selfFencing.isTargetPeer;
