@@ -84,7 +84,7 @@ export interface CheckOutcome {
   readonly isFull: boolean;
 }
 
-type Look = Pick<NodeCheck, 'findings' | 'services' | 'keyId' | 'contentKeyId' | 'times'>;
+type Look = Pick<NodeCheck, 'findings' | 'services' | 'keyId' | 'contentKeyId' | 'times' | 'addresses'>;
 
 export const pause = ({ io }: CheckSession, milliseconds: number): Promise<void> =>
   (io.clock?.sleep ?? wait)(milliseconds);
@@ -117,6 +117,7 @@ export async function checkNode(session: CheckSession, target: CheckTarget): Pro
     keyId: look.keyId,
     contentKeyId: look.contentKeyId ?? '',
     ...(look.times && { times: look.times }),
+    ...(look.addresses?.length && { addresses: look.addresses }),
     findings: [...look.findings, ...(gap === undefined ? [] : [describeGap(gap)])].map(cleanFinding),
     services: [
       ...look.services.filter(({ id }) => !moving.has(id)),
@@ -214,7 +215,14 @@ async function lookAtHost(
   const contentKeyId = identifyKey(comparison.key);
   const keyId = comparison.needsOldDigests ? contentKeyId : '';
   const times = nodeFacts && readNodeTimes(nodeFacts);
-  return { keyId, contentKeyId, findings, services: results, ...(times && { times }) };
+  return {
+    keyId,
+    contentKeyId,
+    findings,
+    services: results,
+    addresses: nodeFacts?.linkAddresses ?? [],
+    ...(times && { times }),
+  };
 }
 
 function prepareComparison(status: ClusterStatus, node: NodeStatus, key: string): Comparison {

@@ -29,6 +29,7 @@ export const NODE_PROBES = {
   /** The page and the metrics of an older server lack the problems that a release adds. */
   runsReplacedWeb: probeReplacedProgram('pacemaker-web'),
   brokenLinks: { script: 'corosync-cfgtool -s', read: readBrokenLinks },
+  linkAddresses: { script: 'corosync-cfgtool -s', read: readLinkAddresses },
 };
 
 type NodeFacts = FactsOf<typeof NODE_PROBES>;
@@ -37,6 +38,11 @@ interface BrokenLink {
   readonly nodeId: string;
   readonly link: string;
   readonly hasOtherLink: boolean;
+}
+
+/** Corosync has resolved them, if its file has names. */
+function readLinkAddresses(output: string): readonly string[] {
+  return output.match(/(?<=^\s*addr\s*= )[\da-f.:]+/gm) ?? [];
 }
 
 function readBrokenLinks(output: string): readonly BrokenLink[] {

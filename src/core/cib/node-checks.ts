@@ -97,6 +97,8 @@ const NODE_CHECK = record(
     contentKeyId: optional(TEXT),
     /** Only a cluster node has these times. */
     times: optional(NODE_TIMES),
+    /** The addresses of its links of Corosync. Releases up to 0.7.0 store none. */
+    addresses: optional(list(TEXT)),
     findings: list(FINDING),
     services: list(SERVICE),
   },

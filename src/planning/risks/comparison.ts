@@ -1,5 +1,6 @@
 /** Two configurations, as the checks of a change read them. */
 
+import { type NodeCheck, readNodeChecks } from '../../core/cib/node-checks.ts';
 import { indexResources, listPrimitiveIds } from '../../core/health/ties.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -13,6 +14,8 @@ export interface Comparison {
   readonly before: ClusterStatus;
   readonly after: ClusterStatus;
   readonly objects: readonly ChangedObject[];
+  /** By the name of the node. */
+  readonly checks: ReadonlyMap<string, NodeCheck>;
   /** Whether an agent has ever run. */
   readonly isInUse: boolean;
   /** Whether a resource, or one of its members, is still configured. */
@@ -32,6 +35,7 @@ export function compareConfigurations({ cib, now }: ScheduleInput, changed: XmlE
     before,
     after,
     objects: listChangedObjects(cib, changed),
+    checks: readNodeChecks(cib),
     isInUse: hasHistory(cib),
     remains: resource => listPrimitiveIds(before, resource).some(id => indexResources(after).has(id)),
   };

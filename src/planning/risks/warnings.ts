@@ -8,6 +8,7 @@ import { hasOwnSetting } from '../../core/status/healing-settings.ts';
 import type { Comparison } from './comparison.ts';
 import { listUnwatched } from './new-findings.ts';
 import { listOutweighedWatches } from './outweighed-watches.ts';
+import { listTakenAddresses } from './taken-addresses.ts';
 
 const isStorage = ({ agent }: ResourceStatus): boolean =>
   agent !== undefined && classifyAgent(agent) === 'storage';
@@ -52,6 +53,7 @@ export function listWarnings(comparison: Comparison): readonly Flaw[] {
   );
 
   return [
+    ...listTakenAddresses(comparison),
     ...unwatched,
     ...listNew(comparison, listHealedDisks),
     ...(changesPlacement ? listNew(comparison, listOutweighedWatches) : []),
