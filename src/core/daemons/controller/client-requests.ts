@@ -203,9 +203,10 @@ function refreshHistory(turn: Turn, body: Refresh): ClientReply {
 
   const histories = selectHistories(turn, cib, body);
   for (const { state, id } of histories) deleteHistory(turn, { state, id }, body);
+  // These failures have outlasted their history, and would still keep the resource off its node.
   for (const xpath of selectFencedFailures(cib, body)) deleteFromCib(turn, xpath);
 
-  // `crm_resource --wait` must wait for the start after this cleanup, also if that falls into an attempt.
+  // A cleanup during an attempt of `self-heal` requests another one, so that `crm_resource --wait` waits for the start.
   for (const { id } of readHealingNotes(cib).retries.filter(isAttempting))
     if (isWholeService(cib, id, body)) writeCib(turn, createRetryRequest(id), { kind: 'other' });
 

@@ -185,6 +185,12 @@ export function deadline(state: State): Instant | undefined {
   return earliest(...deadlines.filter(isAhead));
 }
 
+/**
+ * - `ring-change`: the DC starts no action during the change, because its quorum may be outdated.
+ * - `cib-storage`: an alert and node attributes show that the disk cannot store the CIB.
+ * - `fencing-ended`: every node gets this for each fencing. `fence-outcome` answers a request of this DC, and ends its action.
+ * - `device-answers`: a silent fence device is back, so a failed fencing need not wait for the end of its pause.
+ */
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
     case 'started':
@@ -257,10 +263,12 @@ function handleEvent(turn: Turn, event: Event): void {
 
 /** Takes all further steps that the new state allows. Runs after each event and message. */
 function continueWork(turn: Turn): void {
-  // The event or message may have stopped the controller.
+  // After its request to exit, the controller must start no election, order or transition.
   if (turn.state.stopped) return;
 
+  // A node whose crash loop has ended can be the DC again, and the cluster may still lack one.
   if (continueCrashLoop(turn)) renewCandidacy(turn);
+  // A DC without a working executor gives way to a node that has one.
   resignIfDown(turn);
   startElectionIfDue(turn);
 
@@ -269,6 +277,7 @@ function continueWork(turn: Turn): void {
   continueOrderQueue(turn);
   continueNodeWork(turn);
   continueRemoteNodes(turn, continueNodeWork);
+  // A recovery must not wait for the timeout of a start that `self-heal` only tries. The condition just saves the search.
   if (hasYieldingAttempt(turn.state.cib)) onAllNodes(turn, interruptYieldingStarts);
 
   reportLoad(turn);
@@ -277,6 +286,7 @@ function continueWork(turn: Turn): void {
   // The join comes after the work of the node, because its confirmation has to wait for the writes of that work.
   continueJoin(turn);
   continueShutdown(turn);
+  // The DC records the target of each kept fencing as off. So a fencing is dropped first if the CIB has it, or its target is back.
   dropSettledFencings(turn);
   continueDcWork(turn);
 }
@@ -450,6 +460,7 @@ function handleActionMessage(turn: Turn, from: NodeName, message: ActionMessage)
       handleOrder(turn, from, message.order);
       return;
     case 'lrm_parameters':
+      // Any node can become the next holder, and needs the start parameters to stop these services.
       for (const service of message.services) keepParameters(turn, service);
       return;
     case 'do_shutdown':

@@ -76,6 +76,7 @@ type JoinAnswer = Extract<ControllerMessage, { readonly kind: 'join_ack_nack' }>
 
 export function handleJoinAnswer(turn: Turn, from: NodeName, answer: JoinAnswer): void {
   const { join, dc } = turn.state;
+  // The answer can be from a former DC, or to an offer that a later one has replaced.
   if (dc !== from || join?.id !== answer.join || join.phase !== 'requested') return;
 
   if (!answer.accepted) {
@@ -84,6 +85,7 @@ export function handleJoinAnswer(turn: Turn, from: NodeName, answer: JoinAnswer)
   }
 
   updateState(turn, { join: { id: answer.join, phase: 'accepted' } });
+  // The CIB can have an outdated history of this node, or none after a fencing.
   onAllNodes(turn, scheduleRewrite);
 
   // The other nodes delete the attributes of a node that has left, so each join writes them again.

@@ -77,7 +77,7 @@ function setView(turn: Turn, view: View, joined: readonly NodeName[]): void {
 
 /** Computes `quorumMembers` for the view `next`. */
 function findQuorumMembers({ hasCibTerm, cib, quorumMembers }: ControllerState, next: View): Set<NodeName> {
-  // A join outside a term can be missing from the CIB that prevails.
+  // Without a term of the CIB, the record of a join can be missing from the CIB that prevails. So no node is added then.
   const isKept = ([name, id]: [NodeName, NodeId]) =>
     hasCibTerm ? readNodeField(cib, id, 'expected') === 'member' : quorumMembers.has(name);
   return new Set([...next.members].filter(isKept).map(([name]) => name));

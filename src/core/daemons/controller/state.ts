@@ -1,4 +1,4 @@
-/** State of the controller; its invariants are in `controller.ts`. */
+/** State of the controller. */
 
 import type { Duration, Instant } from '../../base/time.ts';
 import type { ConfiguredOptions } from '../../cib/executor-option-table.ts';

@@ -8,8 +8,7 @@
  * 3. Held actions are dropped. The scheduler runs again after the action that they have waited for, and after each
  *    action of an aborted transition.
  *
- * An action is open while it waits or runs. It is held if it depends on an open action of an earlier transition. A synapse is
- * an entry of the graph: actions, and the inputs that they wait for.
+ * A synapse is an entry of the graph: actions, and the inputs that they wait for.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -48,7 +47,7 @@ export function findOrderedAction(dcState: DcState | undefined, keyText: string)
   const adoptedId = dcState.adopted.get(keyText);
   if (adoptedId !== undefined) return findAction(transition, adoptedId);
 
-  // Ids repeat from one transition to the next. So a key counts only from the transition on that has planned the action.
+  // Ids repeat from one transition to the next. A key that is older than the plan of an action names another action with that id.
   const key = parseTransitionKey(keyText);
   if (key?.run !== dcState.run) return undefined;
   const since = dcState.carried.get(key.action)?.since ?? transition.graph.id;

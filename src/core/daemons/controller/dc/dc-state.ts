@@ -51,6 +51,7 @@ export interface DcState {
   readonly carried: ReadonlyMap<number, CarriedAction>;
   /** The ids of the actions that the DC has adopted, by their transition keys. See `running-actions.ts`. */
   readonly adopted: ReadonlyMap<string, number>;
+  /** The actions that have started last, for `long-actions.ts`. */
   readonly recentDispatches: readonly Dispatch[];
   /** When running actions count as failed, by their number in the graph. */
   readonly actionDeadlines: ReadonlyMap<number, Instant>;
@@ -59,9 +60,11 @@ export interface DcState {
   readonly fencedNodes: ReadonlySet<NodeName>;
   /** See `fenced-instances.ts`. */
   readonly fencedInstances: readonly FencedInstance[];
+  /** When the scheduler runs without a change, for example at the end of a `failure-timeout`. */
   readonly recheckAt: Instant | undefined;
   /** See `deletions.ts`. By the key of the request. */
   readonly deletionDeadlines: ReadonlyMap<string, Instant> | undefined;
+  /** The scheduler manages the resources again that a deletion has left unmanaged: see `deletions.ts`. */
   readonly ignoresShields: boolean;
   /** Inputs of the last attempt to start actions. While they are the same, no further action can start. */
   readonly lastInputs: readonly unknown[];

@@ -64,7 +64,7 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
       continue;
     }
 
-    // Fencings, shutdowns and changes of the history are no orders.
+    // Only the action of a resource becomes an order. The DC itself begins a fencing, a shutdown or a change of the history.
     const node = findRecipient(turn.state, action);
     const order = action.kind === 'rsc_op' ? createOrder(turn, action) : undefined;
     if (order === undefined || node === undefined) {
@@ -186,7 +186,7 @@ function startClusterAction(turn: Turn, action: GraphAction): boolean {
       if (resource === undefined) return false;
       clearFailCounts(turn, { resource, node });
 
-      // Without its failure, a deleted resource would count as running. Its whole history is deleted after the stop.
+      // A deleted resource keeps the record of its failure, or it would count as running. Its whole history is deleted after the stop.
       if (hasOpenStop(getTransition(turn), action) && !isConfigured(turn.state.cib, resource)) return false;
       sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource });
       return false;

@@ -27,7 +27,7 @@ import type { ControllerState } from '../state.ts';
 import { deleteMatchingAttributes, epochSeconds, log, type Turn, updateDcState } from '../turn.ts';
 import { resultIdentity } from './cib-changes.ts';
 
-/** No attribute changes if the failure was counted before. */
+/** The wait for a count needs a limit: no attribute changes if the failure was counted before. */
 const FAIL_COUNT_TIMEOUT = milliseconds(250);
 
 /** Further failures do not extend the wait. */

@@ -183,11 +183,12 @@ const isRecordedAsFenced = (nodeState: XmlElement | undefined): boolean =>
 export function dropSettledFencings(turn: Turn): void {
   const { unrecordedFencings, cib, cibAgreed, isRingChanging } = turn.state;
 
-  // Meanwhile the CIB of another node can replace this one, with the record of the fencing.
+  // Without an agreement, or during a ring change, a CIB that lacks the fencing can still replace this one.
   if (unrecordedFencings.size === 0 || !cibAgreed || isRingChanging) return;
 
   const remaining = [...unrecordedFencings].filter(([target, { incarnation, isManual }]) => {
     const nodeState = findNodeState(cib, target);
+    // A manual fencing of a cluster node also needs its origin in the CIB, or the node could later count as never seen.
     const needsConfirmation = isManual && nodeState !== undefined && !isRemoteState(nodeState);
     const isRecorded =
       isRecordedAsFenced(nodeState) && (!needsConfirmation || isConfirmedManually(nodeState));

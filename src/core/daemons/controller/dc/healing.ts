@@ -41,6 +41,7 @@ const CLEARING_TIMEOUT = seconds(1);
 /** The starts of the failover come first. */
 const RECHECK_AFTER_FENCING = seconds(1);
 
+/** Names the peers whose release lacks `self-heal` in the scheduler's input. No attempt begins while there is one. */
 export function markOutdatedPeers({ state, env }: Turn, cib: XmlElement): XmlElement {
   const outdated = [...state.view.peers].filter(peer => !peerCan(env, peer, 'heals'));
   return outdated.length === 0 ? cib : withAttribute(cib, OUTDATED_PEERS, formatList(outdated));
@@ -114,11 +115,13 @@ export function handleChangedNotes(
   else updateDcState(turn, { recheckAt: turn.env.now });
 }
 
-/** A requested fencing continues its transition. Without another run, the attempts would wait for it until a long start has ended. */
+/** A fencing that the DC has requested causes no scheduler run by itself, but `self-heal` can need one. */
 export function recheckAfterFencing(turn: Turn): void {
   const { retries } = readHealingNotes(turn.state.cib);
+  // A person may have started a copy while this start waited for the fencing.
   if (retries.some(hasDelayedStart)) requestTransition(turn, 'an attempt needs new probes before its start');
 
+  // An attempt that the fencing has held would otherwise wait for the end of the transition, also for a long start.
   if (!retries.some(retry => getHoldKind(retry) === 'fencing')) return;
   const due = addDuration(turn.env.now, RECHECK_AFTER_FENCING);
   updateDcState(turn, { recheckAt: earliest(getDcState(turn).recheckAt, due) });

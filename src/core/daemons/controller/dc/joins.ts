@@ -74,8 +74,7 @@ export function handleJoinRequest(turn: Turn, from: NodeName, message: Message<'
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'offered') return;
 
-  // The oldest feature set wins the election, so a node with an older one may not support the orders of this DC (invariant
-  // 2).
+  // The oldest feature set wins the election, so a node with an older one may not support the orders of this DC (invariant 2).
   const { featureSet } = message;
   const hasSameMajor = featureSet.split('.')[0] === FEATURE_SET.split('.')[0];
   if (hasSameMajor && compareFeatureSets(featureSet, FEATURE_SET) >= 0) {

@@ -2,7 +2,7 @@
  * When the scheduler runs although the transition has not ended: see `carried-actions.ts` for the next transition.
  *
  * A database can need ten minutes to start, and the recovery of a web server must not wait for that. A family is a set of
- * resources that groups, clones and constraints connect. A follow-up is a scheduler run that no change has requested.
+ * resources that groups, clones and constraints connect.
  */
 
 import { memoize } from '../../../base/memoize.ts';
@@ -27,7 +27,7 @@ export function recordDispatch(turn: Turn, actions: readonly GraphAction[]): voi
   const { now } = turn.env;
   const recent = turn.state.dcState?.recentDispatches.filter(({ longAt }) => longAt > now) ?? [];
 
-  // No recovery waits for the result of a retry.
+  // A retry of `self-heal` often hangs until its timeout. It counts as long at once, so that no recovery waits for it.
   const awaited = actions.filter(
     ({ resource, node }) =>
       !(resource && node && isRetriedAt(turn.state.cib, { resource: resource.id, node: node.name })),

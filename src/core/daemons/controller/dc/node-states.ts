@@ -12,7 +12,7 @@
  *    have quorum, too.
  *
  * `in_ccm`: the host is a member of the cluster layer. `crmd`: its `pacemakerd` runs, so it is a peer. `join`: it has joined the DC.
- * `expected`: `member` while it may run services. A member is overdue if it has not joined within the join limit (`joins.ts`).
+ * `expected`: `member` while it may run services.
  */
 
 import { instant } from '../../../base/time.ts';

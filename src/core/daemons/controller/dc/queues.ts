@@ -4,7 +4,7 @@
  * Invariant:
  *
  * 1. The DC counts an action against the limits of its nodes, and the node starts it at once, only if it involves two nodes:
- *    a migration, or an action on a remote node. So it does for a node that cannot own its limit.
+ *    a migration, or an action on a remote node.
  */
 
 import { withoutEntry } from '../../../base/map-edits.ts';
@@ -121,7 +121,7 @@ export const findQueuePlaces = memoize(
   },
 );
 
-/** The answer waits for writes, which can wait for a fencing, which needs the scheduler. */
+/** The scheduler waits only so long for the answer to a recall: that waits for writes, which can wait for a fencing, which needs the scheduler. */
 const MAX_RECALL_TIME = seconds(1);
 
 /** The orders that follow an abort, such as notifications, are not recalled. */
@@ -140,7 +140,7 @@ export function recallQueuedOrders(turn: Turn, ready: boolean): void {
   const busyNodes = new Set(getRunningActions(dcState.activeTransition).map(nodeOf));
   const recalls = new Map(dcState.recalls);
   for (const node of dcState.filledQueues) {
-    // A node returns its orders at the end of its join.
+    // An idle node has nothing to return. A node that has to join again returns its orders without a recall.
     if (!busyNodes.has(node) || !hasJoined(turn.state, node)) continue;
 
     recalls.set(node, addDuration(turn.env.now, MAX_RECALL_TIME));

@@ -183,7 +183,8 @@ function handleRemoteStateChange(turn: Turn, previous: RemoteState | undefined, 
   // A node without a previous state has never had a connection, or its `node_state` was lost.
   const wasConnected = previous?.isConnected === true;
 
-  // A transition from before was computed without the attributes of the node, even without its name.
+  // The scheduler has no attributes of a node that was never connected, not even `#uname`. So the running transition is aborted:
+  // it could split a group between two such nodes. On another node than the DC, this and the requests below have no effect.
   if (isConnected && !wasConnected) requestTransition(turn, `${name} is connected`);
 
   // The DC and the holder send the alerts. The end of a connection clears `holder`, so then the previous one counts.
@@ -198,8 +199,7 @@ function handleRemoteStateChange(turn: Turn, previous: RemoteState | undefined, 
   if (isSameConnection && isExpectedUp === previous?.isExpectedUp) return;
   endOutdatedActions(turn, remote);
 
-  // The scheduler runs again, but without an abort: the running transition has usually caused the change. An earlier request
-  // keeps its reason.
+  // This request adds no abort, because the running transition has usually caused the change. An earlier request keeps its reason.
   const { transitionRequest = `the connection to ${name} has changed` } = turn.state.dcState ?? {};
   updateDcState(turn, { transitionRequest });
 }

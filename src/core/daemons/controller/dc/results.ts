@@ -70,7 +70,7 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
           requestTransition(turn, `history of ${change.resource} on ${change.node} was deleted`);
         break;
       case 'failure-deleted':
-        // The record of a failed monitor is deleted with it, possibly after the end of the transition.
+        // The node deletes the record of the failed monitor, too. Without a new transition, that monitor would not be ordered again.
         requestTransition(turn, `the failure of ${change.resource} on ${change.node} was cleared`);
         break;
       case 'result':

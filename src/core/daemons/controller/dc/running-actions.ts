@@ -2,7 +2,7 @@
  * The transition of the DC has every action that runs on a node, also those of an earlier DC. Invariant:
  *
  * 1. From its join on, the running actions of a node are those that it has reported. The DC adopts the ones that it did not
- *    have, and fails the others. For a node that has not joined, or cannot report them, it adopts the pending records.
+ *    have, and fails the others. For a node that has not joined, it adopts the pending records.
  *
  * An adoption aborts the transition, so the next one carries the action on and holds the dependent actions (`carried-actions.ts`).
  */

@@ -54,7 +54,7 @@ export function noteDeletedCrashes(
     .filter(({ node }) => !hasLeft(turn, node));
   if (deletions.length === 0) return;
 
-  // Before the first transition of this DC, the notes name another one. A merge of CIBs can then replace all histories.
+  // Until the first transition of this DC, the notes name another one. A merge of CIBs can then replace all histories, which is no cleanup.
   const { probations, dc } = readServiceNotes(turn.state.cib);
   if (dc !== turn.env.node.name) return;
 

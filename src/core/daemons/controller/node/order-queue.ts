@@ -117,10 +117,10 @@ function takeOrders(turn: Turn): boolean {
   const freeSlots = countFreeSlots(turn.state, next) - ordersAhead.length;
   if (freeSlots <= 0) return false;
 
-  // The results that no other action waits for may be sent late, with others (`burst.ts`).
   const count = countOrdersToTake(turn, freeSlots);
   const taken = orders.slice(0, count);
   let { unawaited } = orderQueue;
+  // The results that no other action waits for may be sent late, with others (`burst.ts`).
   for (const { order, isAwaited } of taken)
     if (!isAwaited) unawaited = withEntry(unawaited, order.transitionKey, true);
   updateQueue(turn, { orders: orders.slice(count), unawaited });

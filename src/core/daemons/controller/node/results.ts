@@ -41,7 +41,7 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
   // A recurring operation counts as running only until its first result.
   if (running.delete(action.call)) updateLocal(turn, { running });
 
-  // A cancellation shows nothing about the resource.
+  // A cancellation shows nothing about the resource, and gets no record.
   if (status === EXECUTION.cancelled) {
     acknowledgeResults(turn, [result.result]);
     handleCancellation(turn, action);

@@ -43,7 +43,7 @@ export function startWaitingOrders(turn: Turn): void {
   // An order that starts can cause further waiting orders, which stay behind the remaining ones.
   updateLocal(turn, { waitingOrders: [] });
   const remaining = waitingOrders.flatMap(waiting => {
-    // An order keeps the name under which it is recorded.
+    // An order with a record keeps the name of its instance, or it would no longer find that record.
     const order =
       waiting.record === undefined ? restoreInstanceNumber(turn.state, waiting.order) : waiting.order;
     return startOrder(turn, order === waiting.order ? waiting : { ...waiting, order }) ?? [];
@@ -68,7 +68,6 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
     const target = checkMigrationTarget(turn, order);
     if (target === 'offline') return void rejectOrder(turn, waitingOrder, 'the target node is not online');
 
-    // The order has no pending record yet.
     if (record === undefined) return recordOrder(turn, waitingOrder);
 
     // After a cleanup, the CIB would not show that the resource may be active.

@@ -76,7 +76,6 @@ function handleListings(turn: Turn, listings: readonly ConnectionListing[] | und
     }
     updateServedNode(turn, name, { connection });
 
-    // The executor lists no connection to this remote node, and so no results.
     if (listing === undefined) continue;
 
     // Without a connection, this node cannot record the results. The executor would keep them for ever.
@@ -165,7 +164,7 @@ function followResult(turn: Turn, { action, status, exitStatus, daemon }: Execut
   const isFoundStopped = operation === 'monitor' && exitStatus === OCF.notRunning;
   if (!endsConnection(operation) && !isFoundStopped) return;
 
-  // The old connection has ended. A successful `start` or `migrate_from` has opened a new one.
+  // A successful `start` or `migrate_from` has opened a new connection.
   const isOpened = isSuccess && operation !== 'stop';
 
   // Nodes that never had the connection probe it, too. They need no state for the remote node.

@@ -212,14 +212,15 @@ function leave(turn: Turn, name: NodeName, { remote, connection, successor }: De
   // acknowledgement, too.
   if (getServedNode(turn.state, name).isHeld || local.listing !== undefined) stopServing(turn, name);
 
-  // No other node can give orders until this one has passed the field on, or cleared it.
+  // The next holder waits until this node has passed the field on, or cleared it. The name of another node must stay (invariant 1).
   if (remote?.holder === turn.env.node.name) {
     if (successor !== undefined) writeFields(turn, name, { holder: successor });
     else if (connection.isLost) writeDisconnection(turn, name, 'failed');
     else writeDisconnection(turn, name, ending === 'stop' ? 'stopped' : 'vanished');
   }
 
-  // A working connection is dropped with the result of the operation that ends it, and a lost one now.
+  // The executor keeps a working connection until an operation ends it, and `connections.ts` drops it with that result.
+  // A lost one may never get such a result.
   if (!connection.isLost || present === undefined) return;
   updateServedNode(turn, name, { connection: undefined });
 
