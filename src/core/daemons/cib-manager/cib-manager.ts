@@ -7,10 +7,6 @@
  * 2. A write is confirmed only when enough peers have it in a final term, and never during a change of the ring: a departed
  *    peer may have applied other writes in the same term.
  * 3. One store runs at a time; the next one stores the newest CIB.
- *
- * A *round* is one comparison of the copies, and starts an *agreement*. A *term* numbers an agreement whose peers may confirm writes,
- * and is *final* when enough of them have stored it. The *rank* of a copy is its term and the count of writes in it. A disk is *late*
- * while it fails or is slow, and `/run` then stands in for it.
  */
 
 import { assert, unreachable } from '../../base/assert.ts';

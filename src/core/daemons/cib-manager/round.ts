@@ -3,9 +3,6 @@
  * the round's id, every peer multicasts its position (version, lineage and fingerprint of its CIB), and every peer
  * selects the same winner from these positions. Peers that have the winner's CIB continue with it at once; the first
  * of them sends it to the others.
- *
- * A *term* numbers an agreement whose peers may confirm writes (`hasOwnTerm`). It is tentative, with the rank before it in `previous`,
- * until enough peers have stored it; see `agreement/term.ts`. The *lineage* has the cluster's identity, the term and its count of writes.
  */
 
 import { assert, expectDefined } from '../../base/assert.ts';
@@ -53,6 +50,7 @@ export function handleView(turn: Turn, view: View): void {
     view.quorate === previousView.quorate &&
     view.hasMajority === previousView.hasMajority &&
     view.peers.join(' ') === previousView.peers.join(' ');
+  // A host that runs only Corosync can join or leave without a change of the peers. A round would pause all writes for nothing.
   if (isSame && agreement.kind !== 'none') return;
 
   // All peers must apply the same deferred writes. A new peer may have applied them already, or never have received them.
@@ -61,6 +59,7 @@ export function handleView(turn: Turn, view: View): void {
   if (agreement.kind !== 'collecting' || hasNewPeer) dropDeferredWrites(turn);
   endAgreement(turn);
 
+  // A node that is not connected gets no messages, so it takes part in no round until the next membership.
   if (!view.peers.includes(name)) updateState(turn, { agreement: { kind: 'none' } });
   else if (view.peers[0] === name) startRound(turn);
 }

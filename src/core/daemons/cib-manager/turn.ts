@@ -36,7 +36,8 @@ export function sendReply(turn: Turn, requester: Requester, reply: ClientReply):
   if (requester.kind === 'client') {
     effects.push({ kind: 'reply', client: requester.client, request: requester.request, reply });
   } else if (requester.name === 'cib') {
-    // A note without a round is newer than this write.
+    // The CIB manager's only own write is the note of `dropped-changes.ts`. A note without a round has grown since, and is still to be
+    // written.
     if (reply.ok && turn.state.droppedChanges?.round !== undefined)
       updateState(turn, { droppedChanges: undefined });
   } else {

@@ -77,7 +77,7 @@ export function updateVerdict(turn: Turn, { action, goodCount, missCount, reques
     return;
   }
 
-  // Invariant 4.
+  // Invariant 4: the dampening lasts until the other nodes have had the same outcomes.
   const intervalsMs = Math.max(MIN_DAMPENING_MS, Math.ceil(DAMPENING_INTERVALS * action.interval));
   // When a shared backend returns, one node can still wait for a request that is lost. The limit keeps a long timeout from delaying each return.
   const lostRequestMs = Math.min(TOLERATED_TIMEOUTS * checkTimeoutMs, 2 * intervalsMs);

@@ -54,8 +54,8 @@ export function handleHint(turn: Turn, resource: string, reason: string): void {
     return;
   }
 
-  // Invariant 3: a running agent may have looked before the failure, so `carryHints` makes another run due after its end.
   turn.effects.push({ kind: 'log', level: 'notice', text: `early monitor of ${resource}: ${reason}` });
+  // Invariant 3: a running agent may have looked before the failure, so `carryHints` makes another run due after its end.
   const next = isDuringRun
     ? { ...monitor, hints: { ...hints, lateSince: now } }
     : advanceMonitor(now, monitor, { ...hints, openSince: now });

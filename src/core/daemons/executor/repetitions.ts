@@ -73,12 +73,13 @@ function repeatRecurring(turn: Turn, failed: FailedRun, retries: number): boolea
 
 function repeatProbe(turn: Turn, failed: FailedRun, retries: number): boolean {
   const { queue: name, action, queuedAt, misses = 0 } = failed.run;
+  // A cleanup during the run has cancelled the waiting actions of the resource, and a repetition would be a new one.
   const wasCleared = !turn.state.resourceActions.has(action.resource);
   if (misses >= retries || wasCleared) return false;
 
-  // Invariant 2: the repetition is the first in its queue.
   reportNearMiss(turn, failed, `is repeated (${misses + 1} of ${retries})`);
   const queue = getQueue(turn.state, name);
+  // Invariant 2: the repetition is the first in its queue.
   setQueue(turn, name, { ...queue, waiting: [{ action, queuedAt, misses: misses + 1 }, ...queue.waiting] });
   return true;
 }

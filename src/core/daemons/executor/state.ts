@@ -273,7 +273,7 @@ export const formatAgentKey = ({ standard, provider = '', type }: AgentReference
 
 export const getQueue = (state: ExecutorState, name: string): Queue => state.queues.get(name) ?? EMPTY_QUEUE;
 
-/** The most frequent recurring monitor that has a result, or is getting one by the run of `ending`. */
+/** The most frequent recurring monitor that has a result, or is getting its first one: `ending` is the action whose run ends now. */
 export const findMonitor = (
   state: ExecutorState,
   resource: string,

@@ -228,10 +228,10 @@ export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered)
   setCheck(turn, resource, check);
   updateVerdict(turn, check);
 
-  // Only an ended request makes room for the next one. That follows at once if a monitor has ended meanwhile, or if one more good outcome
-  // would take back the verdict "no".
+  // Only a monitor can report the hang to the cluster.
   const beginsHang = describeHang(turn, old) === undefined && describeHang(turn, check) !== undefined;
   if (beginsHang) advanceMonitor(turn, resource);
+  // After the end of a request, the next follows at once if a monitor has ended meanwhile, or if it could take back the verdict "no".
   else if (!isOverdue && (check.isDue || awaitsConfirmation(turn, check))) requestUrl(turn, check.action);
 }
 

@@ -97,6 +97,7 @@ function findFailure(
   const switchesOff = purpose.kind === 'run' && purpose.order.action !== 'on';
   if (switchesOff && !state.operations.has(purpose.order.id)) return fail('the fencing has already ended');
 
+  // The coordinator of a run, or the client of a test, does not wait for ever for a busy device.
   const isLate = phase.kind === 'waiting' && startBy !== undefined && startBy <= env.now;
   return isLate ? fail('the device was busy with other actions until the timeout') : undefined;
 }

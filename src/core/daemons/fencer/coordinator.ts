@@ -1,10 +1,6 @@
 /**
  * Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device.
  * docs/internals/fencing-protocol.md describes the protocol.
- *
- * An *offer* lists the devices with which a peer can fence the target. It is partial, and still awaited, while an agent is slow to answer.
- * A *step* is one action of one device, and a *run* is the order to one peer to perform it. An *attempt* is the steps that must all
- * succeed: a fencing level, or without levels one device. The *delegate* is the node that has performed the last successful step.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -63,7 +59,7 @@ export function recordRunResult(turn: Turn, { id, run, ok, refusal, reason }: Fe
   setFencing(turn, { ...rest, lastFailure, plan: planning.failStep(planning.excludePeer(plan, delegate)) });
 }
 
-/** Ends each step. A fencing without its operation has ended otherwise, for example by a manual confirmation. */
+/** Runs after each event. A fencing without its operation has ended otherwise, for example by a manual confirmation. */
 export function advanceFencings(turn: Turn): void {
   for (const [id, coordinated] of turn.state.coordinated) {
     const operation = turn.state.operations.get(id);
@@ -130,13 +126,14 @@ function takeStep(
     return;
   }
 
-  // An earlier fencing or unfencing of the target ends first. `advanceFencings` tries this step again after each event.
+  // An earlier opposite operation on the target ends first; see `listOpposites`. `advanceFencings` tries this step again after each event.
   const waitsForOpposite = listOpposites(turn, operation).earlier.length > 0;
   if (waitsForOpposite) {
     setFencing(turn, fencing);
     return;
   }
 
+  // A level can name the target's watchdog as a device. That has no agent, so no peer offers it.
   if (step.device !== WATCHDOG_DEVICE) startStep(turn, fencing, operation, step);
   else if (!tryWatchdog(turn, fencing, { ...operation, ...step })) failStep(turn, fencing, operation);
 }

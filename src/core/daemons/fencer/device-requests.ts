@@ -110,7 +110,10 @@ function sendReply({ effects }: Turn, { client, request }: ClientRequester, repl
   effects.push({ kind: 'reply', client, request, reply });
 }
 
-/** The parameters are attributes of a child element `attributes`, or `nvpair` elements. */
+/**
+ * Adds a device from `stonith_admin --register`. Only this node has it, until `pacemakerd` ends, and it replaces a configured one with its
+ * id.
+ */
 export function registerDevice(turn: Turn, device: XmlElement): ClientReply {
   const id = idOf(device);
   const agent = attribute(device, 'agent');
@@ -118,6 +121,7 @@ export function registerDevice(turn: Turn, device: XmlElement): ClientReply {
     return { ok: false, refusal: 'invalid', message: 'a fence device needs an id and an agent' };
   }
 
+  // `stonith_admin` sends the parameters as a child `attributes`. A child with `nvpair` elements is their form in the CIB.
   const parameters: Record<string, string> = {};
   for (const child of device.children) {
     if (child.name === 'attributes')
@@ -130,6 +134,7 @@ export function registerDevice(turn: Turn, device: XmlElement): ClientReply {
   updateState(turn, {
     registeredDevices: withEntry(turn.state.registeredDevices, id, { id, agent, parameters }),
   });
+  // Without the metadata of its agent, the device would be used with defaults for its actions and for the parameter of the target.
   requestMetadata(turn, 'all');
   return { ok: true };
 }

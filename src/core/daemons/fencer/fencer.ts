@@ -147,6 +147,7 @@ function handleEvent(turn: Turn, event: Event): void {
       handleFenceOrder(turn, event);
       return;
     case 'executor-connected':
+      // No metadata can be requested without the executor, and the agents may have been upgraded meanwhile.
       updateState(turn, { executorConnected: true });
       requestMetadata(turn, 'all');
       return;

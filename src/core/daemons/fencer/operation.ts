@@ -183,6 +183,7 @@ export function handleRunResult(turn: Turn, { id, run, ok, reason }: FenceRunRes
   const updated = { ...operation, runResult };
   setOperation(turn, updated);
 
+  // The original coordinator sends the result from its plan. A peer that has taken over has no plan, and needs only this last run.
   const isTransferred = operation.coordinator !== operation.origin;
   if (isTransferred) finishTransferredFencing(turn, updated);
 }

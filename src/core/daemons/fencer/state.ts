@@ -109,7 +109,7 @@ export interface CoordinatedFencing {
 export interface SelfFencing {
   /** When the target counts as reset. */
   readonly until: Instant;
-  /** The target's `pacemakerd` has been a peer since the request. */
+  /** The target has been present since the request: its `pacemakerd`, or the connection of a remote node. */
   readonly isTargetPeer: boolean;
 }
 

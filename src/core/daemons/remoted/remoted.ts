@@ -9,8 +9,8 @@
  * 5. After `shut-down`, the daemon exits when it has no holder, or when the holder refuses to stop the resources. It never
  *    stops a resource itself.
  *
- * `links` are the connections that have registered: the holder and earlier ones. Only a holder of this project sets `keepsResults`,
- * so that field also tells it from a holder with Pacemaker. A holder *resumes* when it replaces a broken link, and names its old id.
+ * `links` are the connections that have registered: the holder and earlier ones. Only our holder sets `keepsResults`, so that field also
+ * distinguishes it from a holder with Pacemaker. A holder that resumes names its old id.
  */
 
 import { unreachable } from '../../base/assert.ts';

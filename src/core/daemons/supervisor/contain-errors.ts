@@ -32,7 +32,7 @@ export function stepContainingErrors(
     if (event.kind !== 'client-request' && event.kind !== 'message') throw error;
 
     const isAboutCluster = event.kind === 'message' && event.message.to !== 'tasks';
-    // Only the DC has a `dcState`.
+    // Only the DC has a `dcState`, and a DC drops no message.
     if (isAboutCluster && state.controller.dcState !== undefined) throw error;
 
     const description = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -26,6 +26,7 @@ export function scheduleConfirmation(turn: Turn): void {
   if (agreed === undefined || !agreed.hasOwnTerm || isRingChanging || lineage.changed === undefined) return;
 
   const isRecorded = compareMarks(lineage.changed, confirmation?.change ?? lineage.confirmed) <= 0;
+  // Without this check, each further step would schedule the record of the same change.
   if (isRecorded) return;
 
   const target = { applied: 0, durable: agreed.lastPersistentWrite, needsDisk: true };

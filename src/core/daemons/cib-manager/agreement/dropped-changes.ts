@@ -55,7 +55,7 @@ function findObject(cib: XmlElement, id: string): XmlElement | undefined {
 export function reportDroppedChanges(turn: Turn, peerCib: XmlElement): void {
   const { unshared = [], droppedChanges } = turn.state;
   const cib = getCib(turn);
-  // `unshared` has the ids of rule 1, if there are any. A change that the peer's CIB has, too, is not dropped.
+  // A change that the peer's CIB has, too, is not dropped.
   const dropped = unshared.filter(id => !isEqual(findObject(cib, id), findObject(peerCib, id)));
   if (dropped.length === 0) return;
 

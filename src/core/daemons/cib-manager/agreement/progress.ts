@@ -118,16 +118,18 @@ export function reportProgress(turn: Turn): void {
 
   const progress = readOwnProgress(turn, agreed);
   const previous = agreed.progress.get(turn.env.node.name);
+  // This node counts towards the majority of a write like any peer, but gets its own progress without a message.
   if (PROGRESS_FIELDS.some(field => previous?.[field] !== progress[field]))
     updateAgreed(turn, { progress: withEntry(agreed.progress, turn.env.node.name, progress) });
 
-  // Any peer can wait for a step of the term (`hasTerm`: the tentative one is stored; see `term.ts`), for writes of the previous round, or
-  // for a disk that fails (`problem`).
+  // The term becomes final only when the peers have enough of these reports; see `term.ts`.
   const hasStoredTerm = progress.hasTerm === true && previous?.hasTerm !== true;
+  // Any peer can have writes of the previous round, whose replies wait for this report.
   const hasStoredFinalTerm = hasFinalTerm(progress) && !hasFinalTerm(previous);
+  // Without the report of a failing disk, the peers would wait for it; without that of its recovery, they would not count it.
   const isForAll = hasStoredTerm || hasStoredFinalTerm || progress.problem !== previous?.problem;
 
-  // Other reports wait until the last one has returned, so that they do not pile up in a slow Corosync.
+  // While the answer to a request is in flight, the awaited reports are held back, so that they do not pile up in a slow Corosync.
   const due = agreed.awaitedReports.filter(({ target }) => hasReached(progress, target));
   if (!isForAll && (due.length === 0 || agreed.isReportInFlight)) return;
 

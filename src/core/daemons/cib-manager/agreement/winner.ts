@@ -12,9 +12,9 @@ export type Positions = ReadonlyMap<NodeName, Position>;
  * 2. the higher `admin_epoch`, because an administrator sets it;
  * 3. a CIB with the last confirmed change, because a restored or empty disk can give an outdated CIB a majority;
  * 4. the higher term, then more writes in it, because a minority can have any `epoch`;
- * 5. the higher version, as in Pacemaker;
+ * 5. the higher version, because writes without an own term raise no rank, and a CIB from Pacemaker has none;
  * 6. the CIB that more peers have, because a corrupted one is alone;
- * 7. the fingerprint, so that every node selects the same CIB.
+ * 7. the fingerprint, as an arbitrary choice that does not depend on the names of the peers.
  */
 export function rankPeers(positions: Positions): readonly NodeName[] {
   const all = [...positions.values()];

@@ -70,7 +70,7 @@ export function saveStatus(turn: Turn): void {
   const ranks = listRanks(turn, cib);
   updateState(turn, { savedStatus: { cib, view, lineage, content, ranks } });
 
-  // A new process that has not changed its CIB yet must not replace the count of writes with that of the disk.
+  // At the first step of a process the CIB has not changed yet. A save could replace the saved count of writes with that of the disk.
   if (saved === undefined) return;
   saveRemoteHistories(turn, saved.cib, cib);
 

@@ -53,8 +53,8 @@ function findDueTime(turn: Turn): Instant | undefined {
   const { unsent, pending, expectedWriters } = turn.state;
   if (getAgreed(turn) === undefined || unsent.length === 0 || isMessageInFlight(turn)) return undefined;
 
-  // A full message gains nothing by waiting.
   const { now } = turn.env;
+  // A full message gains nothing by waiting. A client's write among these must still wait for the earlier replies (invariant 2).
   if (unsent.length >= MAX_BATCH.histories && !unsent.some(isOfClient)) return now;
 
   // A daemon names the time for its write. Clients wait for the earlier replies, and then for each other (invariants 2 and 3).

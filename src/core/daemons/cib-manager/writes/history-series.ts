@@ -102,6 +102,7 @@ export function applyHistorySeries(
   if (first === undefined || nodeId === undefined) return undefined;
 
   const cached = findResults(first).get(cib);
+  // The same first write can begin another series, so the cached result counts only if its last write is here, too.
   if (cached !== undefined && cached.last === writes[start + cached.length - 1]) return cached;
 
   const path = findHistoriesPath(cib, nodeId);

@@ -82,7 +82,7 @@ function answerQuery(turn: Turn, request: Request): ClientReply {
   return outcome.ok ? { ok: true, ...(outcome.output && { output: outcome.output }) } : outcome;
 }
 
-/** Runs the checks of a write on each patchset of a trial, and discards the result. */
+/** Answers a *trial*: a query for the refusal that its patchsets would get as writes, one after the other. The CIB stays unchanged. */
 function answerTrial(turn: Turn, { body, identity }: Request): ClientReply {
   const caller = { user: userOf(identity), now: hostNow(turn.env) };
   let cib = getCib(turn);
@@ -97,6 +97,7 @@ function answerTrial(turn: Turn, { body, identity }: Request): ClientReply {
     cib = outcome.cib;
   }
 
+  // A client that deletes resources may rely on shields only if any DC would obey them; see `cib/deletion-request.ts`.
   const canShield = turn.state.view.peers.every(peer => peerCan(turn.env, peer, 'shields-resources'));
   return { ok: true, output: element(TRIAL, { shields: String(canShield) }) };
 }
@@ -224,6 +225,7 @@ export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
     i += series?.length ?? 1;
   }
 
+  // The peers compare their CIBs some time after a write. Further writes keep that time, or a busy cluster would never compare.
   if (writes.length > 0 && turn.state.checkAt === undefined)
     updateState(turn, { checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   announceChange(turn, before);
@@ -278,6 +280,7 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
     const body = { kind: 'client-status-write', origin: from, request, before, after } as const;
     turn.effects.push({ kind: 'send-to-attributes', body });
   }
+  // The record of events has each change of the configuration, with its author.
   if (isPersistent) {
     const body = { identity, origin: from, isByCluster: !isClientChange, before, after };
     turn.effects.push({ kind: 'send-to-recorder', body });

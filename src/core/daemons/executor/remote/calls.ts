@@ -1,9 +1,6 @@
 /**
  * Runs the actions of a remote node through its daemon. The daemon enforces the timeouts, and runs one action of a resource
  * at a time, also behind an action of an earlier holder. So a late result alone is no failure: first the daemon is poked.
- *
- * A *run* is this executor's record of an action, and a *call* is the order for it at the daemon. A *poke* is a request that only
- * needs a reply. A connection is `leaving` after its `migrate_to`, while another node becomes the holder.
  */
 
 import {
@@ -182,11 +179,12 @@ export function handleCallResult(turn: Turn, connection: Connection, result: Rem
   // Our daemon keeps each result until its acknowledgement, whoever has ordered the action.
   if (resultId !== undefined) sendCommand(turn, connection, { kind: 'acknowledge', resultId });
 
-  // The result of another holder must not confirm an action of this one, so the number and the resource must be those of a call.
+  // The result of another holder must not confirm an action of this one. The number alone is no proof: it is outside input, and wraps
+  // around.
   const [effect, call] = [...connection.calls].find(([, { number }]) => number === result.call) ?? [];
   const run = effect === undefined ? undefined : findRun(connection, effect);
   if (call === undefined || run === undefined || createOrder(run).action.resource !== action.resource) {
-    // The daemon resends a result that no holder has acknowledged. Unless it is that of a monitor, it may be an unseen change.
+    // No holder has acknowledged a resent result. It enters no history, so only the log shows that the action may have changed a service.
     if (result.isResent && action.operation !== 'monitor') {
       const text = `${action.operation} of ${action.resource} ended without a connection (exit status ${result.exitStatus})`;
       log(turn, connection, 'notice', text);

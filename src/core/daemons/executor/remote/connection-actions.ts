@@ -1,8 +1,5 @@
 /**
  * The actions of the resource `ocf:pacemaker:remote`; `messages/executor-remote.ts` describes them.
- *
- * A connection is *up* while it is `open`, or `leaving` after `migrate_to`. Its *link* is one TLS connection to the daemon, and is
- * *registered* when the daemon has accepted it. A broken link can be replaced while the connection stays up.
  */
 
 import { addDuration, durationBetween, hasTimedOut, milliseconds } from '../../../base/time.ts';
@@ -99,9 +96,11 @@ function continueStart(turn: Turn, connection: Connection, run: ActionRun): Conn
 
   continueAttempts(turn, connection);
   const { phase, daemon, attempts, problem } = connection;
+  // The registration sets both fields. The controller needs the daemon's uptime and start state from the result.
   if (phase === 'open' && daemon !== undefined) return { ...OK, daemon };
 
-  // Other work is waiting for this start, whose attempts would last for its whole timeout. So `interrupt-start` has shortened the deadline.
+  // `self-heal` has ended its attempt by `interrupt-start`, because other work would wait for the whole timeout of this start. The link is
+  // closed, so that the connection cannot open after its failure.
   if (run.isInterrupted && run.deadline <= turn.env.now) {
     close(turn, connection);
     return INTERRUPTED_START;

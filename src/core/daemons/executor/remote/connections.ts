@@ -7,8 +7,6 @@
  * 4. Another client of the daemon ends the connection as lost, unless `migrate_to` has announced it.
  * 5. A lost connection is opened again only by `start` or `migrate_from`.
  * 6. A resource is never unregistered: Pacemaker's daemon would start its next action beside a running one.
- *
- * A connection is *up* while it is `open`, or `leaving` after `migrate_to`. Only then do the actions of its node run, each as a *call*.
  */
 
 import { unreachable } from '../../../base/assert.ts';

@@ -1,9 +1,9 @@
 /**
  * Opens the link of a connection, registers on it, and handles its end.
  *
- * A *link* is one TLS connection to the daemon. A connection has `attempts` only until a link is registered. Their `nextAt` is the end of
- * the wait for the present link, or without a link the start of the next attempt. A connection that is *up* (`open` or `leaving`) can have
- * attempts, too: after a broken link, or after an upgrade of the executor.
+ * A connection has `attempts` only until a link is registered. Their `nextAt` is the end of the wait for the present link, or without a
+ * link the start of the next attempt. A connection that is up can have attempts, too: after a broken link, or after an upgrade of the
+ * executor.
  */
 import { addDuration, type Duration, earliest, hasTimedOut, seconds } from '../../../base/time.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
