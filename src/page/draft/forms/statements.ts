@@ -4,7 +4,7 @@ import { quoteIfNeeded } from '../../../core/crm-language/words.ts';
 
 export type Values = Readonly<Record<string, string>>;
 
-export const listFilled = (values: Values) => Object.entries(values).filter(([, value]) => value !== '');
+const listFilled = (values: Values) => Object.entries(values).filter(([, value]) => value !== '');
 
 export function formatPrimitive(
   id: string,
