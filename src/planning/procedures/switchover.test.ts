@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { withObstacle } from '../../../test/support/clusters/checked-nodes.ts';
 import { startWithDc } from '../../../test/support/clusters/paper-cluster.ts';
 import { instant } from '../../core/base/time.ts';
 import { CibDraft } from '../../core/injection/cib-draft.ts';
 import { settle } from '../../core/rehearsal/settle.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { beginSwitchover } from './switchover.ts';
 
 const now = instant(Date.UTC(2026, 0, 1));
@@ -33,4 +35,21 @@ for (const [statement, expected] of [
     const input = { cib: startWithDc(`${GROUP}\nclone all site\n${statement}`, now), now };
     const begun = beginSwitchover(input, schedule(input), { kind: 'switchover', resource: 'all' });
     assert.match(begun.refusals.join(), expected);
+  });
+
+for (const [title, unready, statement, expected] of [
+  ['the preferred node', [], '', 'b'],
+  ['a node without an obstacle', ['b'], '', 'c'],
+  ['the preferred node if each has an obstacle', ['b', 'c'], '', 'b'],
+  ['the only allowed node despite its obstacle', ['b'], 'location off site -inf: c', 'b'],
+] as const)
+  test(`a switchover without a node chooses ${title}`, () => {
+    const text = `${GROUP}\nnode 3: c\nproperty cluster-infrastructure=corosync
+location home site 100: a\nlocation spare site 50: b\n${statement}`;
+    let status = readClusterStatus({ cib: startWithDc(text, now), now });
+    for (const node of unready) status = withObstacle(status, 'web', node, '/etc/web.env is missing');
+
+    const input = { cib: status.cib, now };
+    const begun = beginSwitchover(input, schedule(input), { kind: 'switchover', resource: 'site' });
+    assert.equal(begun.request.node, expected);
   });

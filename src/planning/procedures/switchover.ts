@@ -8,6 +8,7 @@ import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { idOf, type XmlElement } from '../../core/xml/element.ts';
 import { findPlaces } from '../places.ts';
+import { findUnreadyPlaces } from '../unready-places.ts';
 import {
   findReplicaProblem,
   findService,
@@ -65,14 +66,17 @@ function findServiceProblem(status: ClusterStatus, { id, kind, node, copies }: S
     : undefined;
 }
 
-/** The node that the cluster would choose comes first. */
+/** The nodes whose check has found an obstacle come last. Otherwise the node that the cluster would choose comes first. */
 function listTargets({ input, present, service }: Situation): readonly string[] {
   const banned = replaceLocations(input.cib, () => false, [createBan(service, SWITCHOVER_PREFIX)]);
   const choice = findNodeOf(lookAhead(input, banned).services, service.id);
+  const unready = findUnreadyPlaces(present.status)[service.id] ?? [];
+  const rank = (node: string): number => (unready.includes(node) ? 2 : 0) + (node === choice ? 0 : 1);
+
   return present.status.nodes
     .filter(({ name, connection }) => name !== service.node && !connection?.flags.bundled)
     .map(({ name }) => name)
-    .sort((left, right) => Number(right === choice) - Number(left === choice));
+    .sort((left, right) => rank(left) - rank(right));
 }
 
 /** Fails if the service cannot go there, or only at the cost of another one. */
