@@ -1,7 +1,7 @@
 /**
  * The interface between a machine and its world, which is either the host (`host`) or the simulator (`sim`). A node has
- * two machines: the `supervisor` in `pacemakerd`, which contains the CIB manager, the attribute manager, the controller
- * and the fencer, and the `executor` in `pacemaker-execd`.
+ * two machines: the `supervisor` in `pacemakerd`, which contains the CIB manager, the controller and the other daemons,
+ * and the `executor` in `pacemaker-execd`.
  *
  * A machine never waits. An effect with a result has a number in `effect`; its result is a later event with the same
  * number. The time is `Env.now`, which is monotonic; at the time that `deadline(state)` returns, the machine gets a `tick`.

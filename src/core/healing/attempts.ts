@@ -1,10 +1,6 @@
 /**
  * Begins the attempts that are due, and continues those whose probes have ended. Each of these two steps follows a rehearsal.
  * A scheduler run has at most two rehearsals, so that a failover never waits long for the scheduler's thread.
- *
- * A *wave* is a set of attempts that are rehearsed together. The *scope* of an attempt names the failures that it clears, usually those of one node.
- * A *retry* is the note on the outage of a service. It is `probing` during the probes of an attempt, and `isRequested` after `crm resource retry`.
- * A *family* is a set of resources that groups, clones or constraints connect. A *spare* is a node with only old failures.
  */
 
 import { assert } from '../base/assert.ts';
@@ -185,7 +181,7 @@ function refuseScope(plan: Schedule, { retry, scope }: Candidate, objection: Obj
   // Only a spare is tried before the end of the pause. Its refusal holds only for its moment: the join of a node, for example, delays all starts.
   if (retry.due > status.now) return dropSpare(retry, scope);
 
-  // The digest stays that of the first refusal, so that a change between two refusals leads to new rehearsals.
+  // A changed situation shortens the hold after the refusals. Its digest is that of the first one, so that a change between two counts, too.
   const firstSituation = retry.refused.length > 0 ? retry.situation : undefined;
   const situation = firstSituation || digestSituation(status);
 
@@ -193,5 +189,6 @@ function refuseScope(plan: Schedule, { retry, scope }: Candidate, objection: Obj
   const bestObjection = objection?.kind === 'no-setting' ? objection : (findObjection(retry) ?? objection);
 
   const refusal = { scope, situation, objection: bestObjection };
+  // With a scope left, the next scheduler run rehearses that one. Otherwise a hold keeps the same rehearsals from running each time.
   return isLastChoice(plan, scope) ? refuseAttempts(retry, refusal, status.now) : passOver(retry, refusal);
 }

@@ -2,8 +2,7 @@
  * The brake on fencing. Suppose a resource fails its start and its stop. The fencing deletes its failures, so the rebooted node would try
  * again, and be fenced without end. So the DC notes each failure for which a node is fenced. After two such notes, or one for the stop of
  * an attempt, the node is *braked*: the resource does not start there. `status/fenced-failures.ts` has that effect.
- * An *attempt* is a new start that `self-heal` makes after failures. A failure in it is *confined*: by itself it fences no node,
- * unless it is a stop that other work needs (`failed-stops.ts`).
+ * A confined failure gets a node fenced only if it is a stop that other work needs (`failed-stops.ts`).
  */
 
 import {
@@ -230,7 +229,7 @@ function isInForce(status: ClusterStatus, failure: FencedFailure): boolean {
   );
   const failures = instances[0] === undefined ? [] : listFencedFailures(status, instances[0]);
 
-  // The node was removed, or the resource has a new definition.
+  // A note is void after the removal of its node, or if its resource is deleted, has a new definition or has lost its `self-heal`.
   if (!status.nodeByName.has(failure.node) || !failures.includes(failure)) return false;
 
   // The failure has expired while its fencing waited, so that fencing never takes place.

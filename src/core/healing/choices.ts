@@ -1,9 +1,4 @@
-/**
- * Which failures an attempt clears. Unasked, it takes one node, so that the other failures still keep a recovered service where it is.
- *
- * A failure *bars* its node if the resource may no longer start there, and a *fatal* one bars all nodes. An *obstacle* is a failure that keeps
- * a part of its service down. A *hold* forbids attempts, as a maintenance does. A *family* is a set of resources that groups, clones or constraints connect.
- */
+/** Which failures an attempt clears. Unasked, it takes one node, so that the other failures still keep a recovered service where it is. */
 
 import { memoize } from '../base/memoize.ts';
 import type { Clearing } from '../cib/healing-notes.ts';
@@ -44,6 +39,7 @@ function listClearings(
 ): readonly Clearing[] {
   return service.failures.flatMap((failure): readonly Clearing[] => {
     const place = { resource: failure.resource, node: failure.node };
+    // The clearing of a failure that bars neither its node nor a promotion would start nothing.
     const isInTheWay = failure.isBarring || failure.barsPromotion;
     if (!isInTheWay || !mayBeCleared(plan, failure, request)) return [];
     if (scope.kind !== 'node' || scope.node === failure.node) return [place];
@@ -108,6 +104,7 @@ export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry)
 
   // The forecast for the loss of a node passes no retry. Then, and after a scope that is no node, the turns begin with the first node.
   const lastTried = retry && formatScope(retry.scope);
+  // After a request, they begin with the node that has failed first, where a repair is most likely.
   const firstIndex = retry?.isRequested
     ? findIndex(findFirstFailedNode(obstacles))
     : findIndex(lastTried) + 1;

@@ -11,7 +11,7 @@
  *    spare node may be worse.
  *
  * The note of a resource has the nodes that have had their `turns`, and the `avoided` ones, which it takes only if no other is left.
- * `moved`, `spares` and `failedStarts` belong to `spare-nodes.ts`. A *family* is a set of resources that groups, clones or constraints connect.
+ * `moved`, `spares` and `failedStarts` belong to `spare-nodes.ts`.
  */
 
 import { withEntry } from '../base/map-edits.ts';
@@ -144,7 +144,7 @@ function readCrash(
   return { ...run, isEarly: lifeMs <= EARLY_CRASH_MS, limit };
 }
 
-/** Many init scripts skip their stop after a crash, and so leave their workers. In the class `service`, only a unit has a trait. */
+/** Many init scripts skip their stop after a crash, and their workers would run beside the moved service. In the class `service`, only a unit has a trait. */
 const isInitScript = ({ agent }: ResourceStatus, { unitTrait }: OperationRecord): boolean =>
   unitTrait === undefined && !['ocf', 'stonith', 'systemd'].includes(agent?.standard ?? '');
 

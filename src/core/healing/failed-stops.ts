@@ -7,8 +7,7 @@
  * 3. The node is fenced only for a stop that has failed while other work needed it.
  * 4. Before that fencing, a node that is being emptied stops its other services cleanly.
  *
- * An *attempt* is a new start that `self-heal` makes after failures. A failure in it, or on a node that the brake bars (`brake.ts`), is *confined*:
- * by itself it fences no node. A *late probe* has outlasted its attempt.
+ * A *late probe* has outlasted its attempt.
  */
 
 import { assert } from '../base/assert.ts';

@@ -3,8 +3,7 @@
  *
  * A service that lacks a working part is *interrupted*. It counts as *changing* if that is intended, as in a move, and otherwise as *down*.
  * The operation history cannot tell these apart, so the notes carry the answer from one transition to the next.
- * A *supply* is a service with its present copies. A *probation* follows a failure: another failure during it makes the service unstable.
- * A *family* is a set of resources that groups, clones or constraints connect.
+ * A *supply* is a service with its present copies.
  */
 
 import { earliest, type Instant, instant } from '../base/time.ts';
@@ -64,7 +63,7 @@ function readWork(plan: Schedule): Work {
 
     const service = getServiceId(resource);
     if (action.operation === 'monitor') {
-      // After a boot, all services are probed, also those that were lost with that node.
+      // After a boot, all services are probed, also those that were lost with that node, which must count as down.
       const isProbe = !Number(getActionAttribute(action, 'CRM_meta_interval'));
       if (isProbe && !hasNewBoot(status)) fresh.add(service);
     } else if (stalledActions.has(action.id)) {
@@ -157,7 +156,6 @@ function keepProbations(
   });
 }
 
-/** Services leave such a node although none of them has failed. */
 const listFaultyNodes = (status: ClusterStatus): ReadonlySet<string | undefined> =>
   new Set([
     ...findUnhealthyNodes(status).map(({ subject }) => subject),
@@ -176,7 +174,7 @@ function listChanging(plan: Schedule, supplies: readonly Supply[], situation: Si
   const { status } = plan;
   const { busy, fresh, interrupted } = situation;
 
-  // Any start may wait for the fencing.
+  // Any start may wait for the fencing, so no interruption counts as intended.
   if (status.nodes.some(({ unclean }) => unclean)) return [];
 
   // A new or refreshed service has only probes, and seems to be stopped until their results. If it works, they are no change.
@@ -188,6 +186,7 @@ function listChanging(plan: Schedule, supplies: readonly Supply[], situation: Si
   );
   const faultyNodes = listFaultyNodes(status);
   const recovering = inWork.filter(supply => isRecovering(plan, supply, situation, faultyNodes));
+  // Without a recovery, the families and their ties need not be read.
   if (recovering.length === 0) return inWork.map(({ top }) => top.id);
 
   // A recovery concerns its whole family: a web server that is restarted for its failed database is down, too.
@@ -212,6 +211,7 @@ function isRecovering(
 
   // A copy has failed or is lost with its node, or a resource runs twice.
   if (hasFault(status, supply) || hasSecondCopy(status, supply)) return true;
+  // The move from a faulty node, or from one that has lost a connection, has no failed copy, but is not intended either.
   if (supply.copies.some(({ node }) => faultyNodes.has(node.name))) return true;
   if (lacksConnection(plan, supply)) return true;
 

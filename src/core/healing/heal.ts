@@ -1,9 +1,7 @@
 /**
  * `self-heal`, as a pure function of the CIB and the time. docs/internals/healing.md has the protocol, and the file of each rule.
  *
- * A *retry* is the note on the outage of a service. An *attempt* probes the nodes, and then clears failures, so that the scheduler starts the
- * service again. A *rehearsal* executes the transitions of a changed CIB on paper. A *stand-in* is a copy that a person has started where
- * the cluster cannot keep it. Invariants:
+ * Invariants:
  *
  * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, delays a shutdown, hides a stand-in, and writes notes that the status reads.
  * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing but a following address, and has started only
@@ -86,7 +84,8 @@ export function heal(input: ScheduleInput): Healing {
     deferredAt: attempts.deferredAt,
     lateProbes: followLateProbes(input.cib, attempts.retries),
     kept: oldFailures.kept,
-    // An hour of good running also ends the count of the fencings.
+    // An attempt ends only the fail count that a note on a fencing stands for, so the brake still counts that fencing.
+    // The clearing after an hour of good running deletes the whole note.
     fenced: clearFencedCounts(notes.fenced, attempts.clearings).filter(
       failure => !oldFailures.clearings.some(place => isSamePlace(place, failure)),
     ),

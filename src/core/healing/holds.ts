@@ -1,8 +1,4 @@
-/**
- * A person's decision stands: the situations in which `self-heal` neither retries a service nor clears its old failures.
- *
- * Such a situation is a *hold*. A *family* is a set of resources that groups, clones or constraints connect.
- */
+/** A person's decision stands: the holds, in which `self-heal` neither retries a service nor clears its old failures. */
 
 import { formatList } from '../base/text.ts';
 import { findConfinedFailure, OUTDATED_PEERS } from '../cib/healing-notes.ts';

@@ -1,7 +1,6 @@
 /**
  * Suppose a clone has fewer instances than nodes, and its instance moves to the next node after each crash. No node sees two failures,
  * so the probation of that instance moves with it.
- * A *probation* is the time after a failure in which another failure makes the service unstable.
  */
 
 import { formatPlace, isSamePlace, type Place } from '../cib/note-fields.ts';

@@ -1,7 +1,7 @@
 /**
  * The services that the loss of nodes would leave down, after the recovery and after the last resort of `self-heal`.
  *
- * That last resort is an *attempt*: a new start on a node where the service has failed before. A *casualty* is a resource or a primary that would be missing.
+ * That last resort is an attempt on a node where the service has failed before. A *casualty* is a resource or a primary that would be missing.
  */
 
 import { memoize } from '../base/memoize.ts';

@@ -86,6 +86,7 @@ export function clearOldFailures(
   // A failure that was postponed before keeps its note, so that it is not rehearsed with each transition.
   const kept = oldFailures.filter(place => place.due === rechecks.get(formatPlace(place)));
   const ripe = oldFailures.filter(place => place.due <= now);
+  // The time of a ripe failure has passed, and would hide that of the next one.
   const due = earliest(...oldFailures.map(place => (ripe.includes(place) ? undefined : instant(place.due))));
 
   const [first] = ripe;

@@ -1,9 +1,8 @@
 /**
  * Follows each outage: its begin, the outcome of each attempt, the pause until the next one, and its end. Nothing is rehearsed here.
  *
- * A *retry* is the note on an outage. It is `waiting` during a pause, `probing` and then `trying` during an attempt, and `held` while a *hold*
- * such as a maintenance forbids attempts. These states are *open*. After a good attempt it is `recovered`, for a *probation*.
- * An *obstacle* is a failure that keeps a part of the service down. A *family* is a set of resources that groups, clones or constraints connect.
+ * A retry is `waiting` during a pause, `probing` and then `trying` during an attempt, and `held` during a hold.
+ * After a good attempt it is `recovered`, for a probation.
  */
 
 import { memoize } from '../base/memoize.ts';

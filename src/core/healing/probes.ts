@@ -2,9 +2,8 @@
  * The probes before a retry: somebody may have started the service by hand. The failures stay meanwhile, so nothing starts, and the
  * status keeps the cause.
  *
- * A *place* is a resource on a node. An attempt notes the call id of the last operation at each of its places. The probe there is
- * *outstanding* until that id changes.
- * A *discovery* is a probe that has found a copy. A failure *bars* its node if the resource may no longer start there, and a *fatal* one bars all nodes.
+ * An attempt notes the call id of the last operation at each of its places. The probe there is *outstanding* until that id changes.
+ * A *discovery* is a probe that has found a copy.
  */
 
 import { type Clearing, type LateProbe, listResources, readHealingNotes } from '../cib/healing-notes.ts';
@@ -214,8 +213,8 @@ export const hasMissedCopy = (status: ClusterStatus, { places }: Probing): boole
   places.some(place => place.call !== NO_CALL && findLastRecord(status, place)?.unitTrait === 'run-by-hand');
 
 /**
- * The scheduler's input, in which each stand-in is stopped. A *stand-in* is a copy that a person has started where the cluster cannot keep it,
- * so the scheduler would stop it. When its resource could start anywhere, it is visible again, or probed.
+ * The scheduler's input, in which each stand-in counts as stopped, because the scheduler would otherwise stop it.
+ * When its resource could start anywhere, the copy is visible again, or probed.
  */
 export function hideStandIns(input: XmlElement, plan: Schedule): XmlElement {
   return listStandIns(plan).reduce(

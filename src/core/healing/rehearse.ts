@@ -1,9 +1,4 @@
-/**
- * Healing interrupts nothing: each deletion of failures is made on paper first.
- *
- * A *clearing* deletes the failures of a resource on a node. An *attempt* is a set of clearings that lets a failed service start again.
- * A *family* is a set of resources that groups, clones or constraints connect.
- */
+/** Healing interrupts nothing: each deletion of failures is made on paper first. */
 
 import { memoize } from '../base/memoize.ts';
 import {
@@ -93,6 +88,7 @@ function assumePromotionScores(
   for (const top of promotables) {
     const instancesById = Map.groupBy(listPrimitives(top), getPlaceId);
     const clearedNodes = clearings.flatMap(({ resource, node }) => (instancesById.has(resource) ? node : []));
+    // A resource without a clearing gains no replica, so not even the nodes of its containers get a score.
     if (clearedNodes.length === 0) continue;
 
     // In a bundle, the score can be an attribute of the container's node, too.

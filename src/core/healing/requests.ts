@@ -5,8 +5,6 @@
  * 2. A request outlasts a fencing, a lost quorum, a procedure and the join of a node, but for five minutes at most.
  *    Later, another repair may have begun.
  * 3. Any other hold ends it, so a maintenance withdraws it.
- *
- * A *retry* is the note on an outage, and is *open* until the service has recovered. A *hold* forbids its attempts.
  */
 
 import { formatList } from '../base/text.ts';

@@ -1,8 +1,4 @@
-/**
- * The failures of the resources with `self-heal`. A *service* is a top-level resource with all its parts; it is retried as a whole.
- *
- * A *family* is a set of resources that groups, clones or constraints connect.
- */
+/** The failures of the resources with `self-heal`. A service is retried as a whole. */
 
 import { memoize } from '../base/memoize.ts';
 import type { Place } from '../cib/note-fields.ts';

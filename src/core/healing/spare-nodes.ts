@@ -1,6 +1,7 @@
 /**
  * Suppose a dying service moves to node2, fails to start there, and returns. Without `self-heal`, node2 would have no failure, and a
  * later failover would try it. So that failure is cleared when the service needs the node. Until then, it shows that the spare is broken.
+ * In this file, a *spare* is a node on which none of the moved resources had failed before the move.
  */
 
 import type { Clearing, CrashLoop } from '../cib/healing-notes.ts';

@@ -2,9 +2,7 @@
  * Whether other work needs a failed stop that `failed-stops.ts` has blocked. Only such a need gets the node fenced.
  * A wrong "yes" reboots a host with running services; a wrong "no" leaves another service waiting for ever.
  *
- * A failure is *confined* if it comes from an *attempt*, a new start that `self-heal` has made, or is *under the brake*: on a node that
- * is barred because it was fenced for this resource before. An *arrival* is a start or a promotion.
- * A *relative* is a resource that groups, clones or constraints connect with the blocked one.
+ * An *arrival* is a start or a promotion.
  */
 
 import {
@@ -75,6 +73,7 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
   const ofOthers = changes.filter(
     action => !isSamePlace(toPlace(action), note) && servesOthers(plan, action, { note, notes }),
   );
+  // Without such work, the simulation of the second future is needless.
   if (ofOthers.length === 0) return false;
 
   // A stop that is ordered after this one can be in both futures: the scheduler would unmount a file system under a blocked group.
@@ -87,20 +86,20 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
 }
 
 /**
- * Whether `actions` promote another instance of the blocked resource, and its agent would wait for the blocked one. The notifications list
- * a blocked instance as active, and no rehearsal includes the agent's reaction to that list.
+ * Whether `actions` promote another instance of the blocked resource, its agent would wait for the blocked one, and the cluster can afford
+ * the fencing. The notifications list a blocked instance as active, and no rehearsal includes the agent's reaction to that list.
  */
 function blocksPromotion(
   status: ClusterStatus,
   { resource, node }: RecordedFailure,
   actions: readonly GraphAction[],
 ): boolean {
-  // An agent without notifications gets no such list.
   const id = getPlaceId(resource);
   const promotesElsewhere = actions.some(
     action =>
       action.operation === 'promote' && toPlace(action).resource === id && toPlace(action).node !== node.name,
   );
+  // An agent without notifications gets no such list, so the fencing would gain nothing.
   if (!promotesElsewhere || !getTopResource(resource).flags.notify) return false;
 
   // The fencing must not cost the quorum: no instance would be promoted then either, and all other services would stop.
@@ -110,7 +109,7 @@ function blocksPromotion(
   // `pgsqlms` waits for the position of each listed instance, so each promotion would time out.
   if (resource.agent !== undefined && awaitsAllInstances(resource.agent)) return true;
 
-  // With another agent, only a promotion that has timed out is a sign of such a wait.
+  // With another agent, only a promotion that has timed out is a sign of such a wait. It counts on any node, until it is cleared.
   return status.failures.some(
     failure =>
       failure.record.operation === 'promote' &&

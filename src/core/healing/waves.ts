@@ -1,7 +1,6 @@
 /**
- * Chooses the attempts that take their next step in this scheduler run. They form a *wave*, and share one rehearsal.
+ * Chooses the wave: the attempts that take their next step in this scheduler run.
  * An attempt has two steps: the begin of its probes, and the clearing of its failures after them.
- * A *family* is a set of resources that groups, clones or constraints connect.
  */
 
 import {
@@ -87,6 +86,7 @@ export function listCandidates(plan: Schedule, retries: readonly Retry[]): reado
     const scope = awaitsAttempt(retry) ? chooseScope(plan, service, retry) : undefined;
     return scope === undefined ? [] : { retry, service, scope };
   });
+  // Most runs have no due attempt, and `selectWave` reads all resources.
   if (due.length === 0) return [];
 
   // The services with the shortest pauses, which have failed least, come first. Among equals, the one that has waited longest does.

@@ -14,7 +14,6 @@
  * 6. A client gets its reply after the update was applied on this node, so that its next query returns the new value.
  * 7. Attributes that a client writes into the CIB become updates of the table (`client-writes.ts`).
  *
- * A *member* is a node that is up. A *peer* is a member with a running `pacemakerd`, this node included.
  * The *synced peers* have the same table as this node. A table is *outdated* from the start of `pacemakerd` until it is known to have
  * the newest values. A merge ignores outdated tables, unless it has no other.
  */
@@ -155,6 +154,7 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'tick':
       handleTimeouts(turn);
       return;
+    // Each daemon gets all announcements, and these two change no attribute.
     case 'fencing-ended':
     case 'cib-storage':
       return;
@@ -396,6 +396,7 @@ function writeToCib(turn: Turn): void {
   if (cib === undefined || !state.cibAgreed) return;
 
   // Until the last writes have a result, the CIB lacks them, and the same differences would be sent again.
+  // `retryAt` is the pause after a failed write, or the wait for the updates from a client's write, which these writes would undo.
   if (state.pendingWrites.length > 0 || state.retryAt !== undefined) return;
 
   // All peers have the same table, so one writer is enough.

@@ -41,7 +41,6 @@ function isCopyOfStatus({ request: { operation, input }, before }: ClientStatusW
   return [...walk(input)].some(({ name }) => name === 'lrm');
 }
 
-/** The daemons need these, so a client that deletes all attributes of a node does not delete them. */
 const isOfDaemon = (name: string): boolean => name === 'shutdown' || name.startsWith('#');
 
 /** The updates of the table that equal the client's change of the CIB. */
@@ -52,7 +51,7 @@ function listUpdates({ state }: Turn, { before, after }: ClientStatusWrite): rea
     const next = readTransientAttributes(after, id);
     if (previous === next) return [];
 
-    // The deletion of a whole `node_state` changes no attribute.
+    // The deletion of a whole `node_state` changes no value of the table, so its attributes are written again.
     if (status === undefined || child(status, 'node_state', id) === undefined) return [];
 
     const changes = [...next]

@@ -29,7 +29,7 @@ export function handleRequest(
     return;
   }
 
-  // Each node has the whole table.
+  // Each node has the whole table, so a query needs no message.
   if (body.operation === 'query') {
     const reply = queryValues(turn.state.table, body, turn.env.node.name);
     turn.effects.push({ kind: 'reply', client, request, reply });

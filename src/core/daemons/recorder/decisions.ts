@@ -5,7 +5,7 @@
  * A *subject* is a resource or a node of a decision.
  * `decided` has the *open* decisions of each subject: those that the record has, and that still hold.
  * A decision is *provisional* while an open probe or a long action can still change it, and is not recorded until then (`provisional.ts`).
- * A *blocked* decision is one that the scheduler cannot carry out. A node is *gone* after its recorded loss or fencing.
+ * A *blocked* decision is one that the scheduler cannot carry out.
  */
 
 import { withEntry } from '../../base/map-edits.ts';

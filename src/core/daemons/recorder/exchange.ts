@@ -85,7 +85,7 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
     backlog: filterQueue(backlog, isStillNeeded, turn.env.now),
   });
 
-  // Late events are past, so they are neither logged nor followed. But they can begin an incident that has ended.
+  // Late events are past, so they are neither logged nor followed. But they can begin an incident, which stays open without a new event `settled`.
   if (isLate) {
     if (added.length > 0) repeatEnd(turn);
     return;

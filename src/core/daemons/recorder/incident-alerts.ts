@@ -2,10 +2,6 @@
  * One alert when the cluster has dealt with an incident, and one when the incident is resolved. Every node follows the incidents in its
  * own record, and only the first one in the rank runs the agents. So a new DC continues without a message, and repeats no alert.
  * The record also has the alerts, so that those of another partition, or from before a restart, are resolved, too.
- *
- * An *incident* is a run of related events. Its *troubles* are the events that need an alert, such as a failure or the loss of a node.
- * The *order* of an event is its place in the record, in microseconds. The DC has the *rank* 0.
- * A *weakness* is a lasting problem that alerts, such as a missing spare node (`weaknesses.ts`).
  */
 
 import { formatList } from '../../base/text.ts';
@@ -69,6 +65,7 @@ export function watchIncidents(turn: Turn, before: State): void {
     );
   if (isUnchanged && before.cib !== undefined) return;
 
+  // Without an alert that selects incidents, the checks would read the record for nothing.
   const hasRecipient = readAlerts(cib, ruleTime(turn.env)).some(({ kinds }) => kinds.has('incident'));
   if (!hasRecipient) {
     if (incidents !== undefined) updateState(turn, { incidents: undefined });

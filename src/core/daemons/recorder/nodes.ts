@@ -1,8 +1,7 @@
 /**
  * Events for nodes: quorum, joins, leaves, losses, fencing, and the attributes and tickets that the cluster acts on.
  *
- * A node is *gone* from its recorded loss or fencing until its next join, so that its end is recorded once. The downtime of its services
- * begins when it was *last seen*: at the last time at which it is known to have run.
+ * A node counts as gone so that its end is recorded once. The downtime of its services begins when it was last seen.
  */
 
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
@@ -290,6 +289,7 @@ export function followReturns(turn: Turn, events: readonly ClusterEvent[]): void
   if (nodes.length > 0) markAsPresent(turn, nodes);
 }
 
+/** These nodes no longer count as gone or as being fenced. After its join, the results of a node no longer count as late. */
 export function markAsPresent(turn: Turn, nodes: readonly string[]): void {
   const { goneNodes, lastSeen, arrivals, cib } = turn.state;
   const isJoined = (name: string): boolean =>

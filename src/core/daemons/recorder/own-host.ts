@@ -17,7 +17,7 @@ export function reportPause(turn: Turn, duration: Duration): void {
 
 export function observeFenceRun(turn: Turn, { peer, target, action, device }: FenceRun): void {
   const node = turn.env.node.name;
-  // The run of the watchdog is a panic.
+  // The run of the watchdog is a panic, which `observePanic` records.
   if (peer !== node || !isSameNodeName(target, node) || action === 'on' || device === WATCHDOG_DEVICE) return;
   // With a broken device, the attempts never end.
   const last = listKnownEvents(turn).findLast(({ kind }) =>

@@ -212,6 +212,7 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
       return;
     case 'compute-transition':
       updateState(turn, { computation: { version: formatVersion(effect.cib) }, isSettled: false });
+      // A node that has returned before a DC wrote its loss has an unchanged `node_state`, and would count as gone for ever.
       reportReturns(turn);
       return;
     case 'publish':
@@ -256,6 +257,7 @@ function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void 
     if (name === 'tickets') observeTickets(turn, before, after);
     if (current?.name === RETRIES) observeRetries(turn, before, after);
 
+    // The notes can arrive after the event `settled` of their transition, which then has outdated states of the services.
     const isNoteOfDc = name === SERVICE_NOTES || name === RETRIES;
     if (isNoteOfDc && haveTroublesChanged({ before, after })) repeatEnd(turn);
 

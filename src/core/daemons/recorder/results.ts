@@ -1,7 +1,7 @@
 /**
  * Events for the results in the CIB. Probes and monitors with the expected result have none.
  *
- * A *recurring* operation is a monitor with an interval. The *downtime* of a service lasts while no node provides it.
+ * A *recurring* operation is a monitor with an interval.
  */
 
 import { type Instant, instant } from '../../base/time.ts';
@@ -240,7 +240,7 @@ function judgeService(result: Result, time: Instant) {
   // A failed probe ends nothing, unless the resource was expected to run.
   const hasFailed =
     outcome === 'failed' && operation === 'monitor' && (!isProbe(record) || expectedExitStatus === OCF.ok);
-  // A `migrate_from` that has come so far has failed, and the source no longer has the service.
+  // A good `migrate_from` was handled above. After a failed one, the source no longer has the service either.
   const hasEnded = needsPromotion
     ? operation === 'demote' || (hasFailed && expectedExitStatus === OCF.runningPromoted)
     : operation === 'stop' || operation === 'migrate_from' || hasFailed;

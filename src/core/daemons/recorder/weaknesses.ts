@@ -1,9 +1,8 @@
 /**
- * The DC records the begin and the end of each *weakness*, a problem that alerts.
- * An *assessment* lists the weaknesses that are present, and the open ones
+ * The DC records the begin and the end of each weakness. An *assessment* lists the weaknesses that are present, and the open ones
  * that are absent; any other is unknown, and stays as it is. The health judges them in the scheduler's thread; the recorder only
  * keeps the time. It compares with the record, so a new DC continues without a message.
- * The cluster is *settled* if the last scheduler run has found nothing to do, and *quiet* if nothing has changed for `QUIET_TIME` since.
+ * A settled cluster is *quiet* if nothing has changed for `QUIET_TIME`.
  */
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
