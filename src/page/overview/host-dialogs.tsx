@@ -2,12 +2,14 @@
 
 import { type ReactNode, useState } from 'react';
 import type { NodeSummary } from '../../core/health/overview.ts';
+import { parseFailedReload, type UnitPlace } from '../../planning/failed-reload.ts';
 import { backend, useLive } from '../data/live.ts';
 import { useRequest } from '../data/queries.ts';
 import { Command } from '../parts/command.tsx';
 import { State } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
 import { PROBLEM_SYMBOLS } from '../parts/symbols.tsx';
+import { LogButton } from '../resource-log/log-button.tsx';
 import { isDown, listClusterCommands, listNodeCommands } from './host-commands.ts';
 
 interface NodeProps {
@@ -82,7 +84,7 @@ const RELOAD_MANUAL = 'operating/own-application.md#change-its-configuration';
 export function ReloadDialog({ resource }: { readonly resource: string }): ReactNode {
   const title = `Reload ${resource}`;
   const reload = async (): Promise<void> => {
-    const { reloaded } = await backend.request<{ reloaded: readonly { resource: string; node: string }[] }>(
+    const { reloaded } = await backend.request<{ reloaded: readonly UnitPlace[] }>(
       `POST resources/${resource}/reload`,
     );
     dialogStore.set(
@@ -98,8 +100,23 @@ export function ReloadDialog({ resource }: { readonly resource: string }): React
     );
   };
 
+  const offerLog = (error: Error): void => {
+    const failure = parseFailedReload(error.message);
+    if (failure === undefined) throw error;
+
+    dialogStore.set(
+      <Dialog title={title} manual={RELOAD_MANUAL}>
+        <p role="alert">{failure.text}.</p>
+        <p>
+          The log of {failure.resource} on {failure.node} can have the reason.{' '}
+          <LogButton resource={failure.resource} node={failure.node} />
+        </p>
+      </Dialog>,
+    );
+  };
+
   return (
-    <Dialog title={title} manual={RELOAD_MANUAL} action="Reload" onSubmit={reload}>
+    <Dialog title={title} manual={RELOAD_MANUAL} action="Reload" onSubmit={() => reload().catch(offerLog)}>
       <p>
         The program reads its configuration again, by the <code>ExecReload=</code> of its unit. The cluster
         stops nothing. If the program ends because of a bad file, that is a failure.

@@ -7,6 +7,7 @@ import { describeFindingsOf, listHostNodes } from '../../core/health/node-checks
 import { listPrimitiveIds } from '../../core/health/ties.ts';
 import { findNodeByName, nodeName, resourceId } from '../../core/model/names.ts';
 import { listActiveUnits } from '../../planning/active-units.ts';
+import { describeFailedReload, type UnitPlace } from '../../planning/failed-reload.ts';
 import {
   type Caller,
   findClientAddress,
@@ -54,14 +55,13 @@ async function reloadUnits(caller: Caller, id: string, reason: string | undefine
   const details = `${reason ? `“${reason}”, ` : ''}from ${findClientAddress(context)}`;
   await history.addRequest(user, { text: `crm resource reload ${id}`, details, subjects: [id] });
 
-  const reloaded: { resource: string; node: string }[] = [];
+  const reloaded: UnitPlace[] = [];
   for (const { resource, node } of units) {
     const request = { kind: 'reload', resource: resourceId(resource), node: nodeName(node) } as const;
     const reply = await cluster.request(request, user);
     // A bad configuration must not reach the other instances of a clone.
     if (!reply.ok) {
-      const earlier = reloaded.map(unit => `; ${unit.resource} is reloaded on ${unit.node}`);
-      const message = `${node}: ${reply.message}${earlier.join('')}`;
+      const message = describeFailedReload({ resource, node }, reply.message, reloaded);
       await history.addRequest(user, { text: '', details: message, subjects: [], hasFailed: true });
       expectSuccess({ ...reply, message });
     }
