@@ -6,7 +6,7 @@ import { fillNamedTemplate } from '../core/crm-language/recipes/templates.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { Planner } from './planner.ts';
-import { listDowntimeParts } from './service-facts.ts';
+import { findRouting, listDowntimeParts } from './service-facts.ts';
 
 const now = Date.UTC(2026, 0, 1);
 const IP = '192.0.2.9';
@@ -87,6 +87,12 @@ colocation one inf: web vip\ncolocation two inf: mail vip`);
   assert.deepEqual(listDowntimeParts(status, 'web'), ['web', 'vip']);
   assert.deepEqual(listDowntimeParts(status, 'vip'), ['vip']);
 });
+
+test('the clients of a clone reach it at the node of its address', () =>
+  assert.deepEqual(findRouting(start(DATABASE), 'db'), {
+    cloned: ['db'],
+    addresses: [{ resource: 'front', node: 'n1' }],
+  }));
 
 test('a member that is switched off is no downtime, unless the whole service is', () => {
   const withMeta = (id: string) => start(GROUP.replace(id, `${id} meta target-role=Stopped`));

@@ -1,7 +1,8 @@
 /** What a person wants to know about a service: its state, its addresses, its checks, and the nodes that are ready for it. */
 
 import { compareText } from '../core/base/text.ts';
-import { readServiceAddress } from '../core/health/addresses.ts';
+import type { Routing } from '../core/events/failed-checks.ts';
+import { isAddress, readServiceAddress } from '../core/health/addresses.ts';
 import { listLeaves } from '../core/health/copies.ts';
 import { judgeServices, listSupplies, type ServiceState } from '../core/health/service-states.ts';
 import { listCheckedCopies } from '../core/health/serving.ts';
@@ -153,4 +154,17 @@ export function listDowntimeParts(status: ClusterStatus, id: string): readonly s
     ? leaves.filter(leaf => needed.includes(leaf))
     : leaves;
   return [...new Set(counted.map(getDisplayId))];
+}
+
+export function findRouting(status: ClusterStatus, id: string): Routing {
+  const { several = [], single = [] } = Object.groupBy(findWholeService(status, id), ({ kind }) =>
+    kind === 'clone' || kind === 'bundle' ? 'several' : 'single',
+  );
+  return {
+    cloned: [...new Set(several.flatMap(listLeaves).map(getDisplayId))],
+    addresses: single
+      .flatMap(listLeaves)
+      .filter(isAddress)
+      .map(({ id: resource, activeOn }) => ({ resource, node: activeOn[0]?.name })),
+  };
 }

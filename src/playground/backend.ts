@@ -11,7 +11,7 @@ import { type Backend, publish, type RequestOptions } from '../page/data/live.ts
 import { type Change, createRequest } from '../planning/change.ts';
 import { answer, Planner } from '../planning/planner.ts';
 import type { ProcedureRequest } from '../planning/procedures/stage.ts';
-import { listDowntimeParts } from '../planning/service-facts.ts';
+import { findRouting, listDowntimeParts } from '../planning/service-facts.ts';
 import { type Model, PaperModel } from './models.ts';
 
 export class LocalBackend implements Backend {
@@ -99,8 +99,9 @@ export class LocalBackend implements Backend {
   }
 
   #measureDowntime(id: string) {
-    const parts = listDowntimeParts(readClusterStatus(this.#input), id);
-    return measureDowntime(this.model.journal.events, parts, this.model.now);
+    const status = readClusterStatus(this.#input);
+    const parts = listDowntimeParts(status, id);
+    return measureDowntime(this.model.journal.events, parts, this.model.now, findRouting(status, id));
   }
 
   #replay(id: number, configuration: string | undefined) {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { measureDowntime } from './downtime.ts';
+import { listRecordedIncidents } from './incidents.ts';
+import { describeCost } from './trouble.ts';
 
 const result = (resource: string, operation: string, time: number, rest: object) => ({
   ...{ kind: 'result', author: 'n1', node: 'n1', outcome: 'ok' },
@@ -55,4 +57,55 @@ test('a service that was deleted and added again begins without downtime', () =>
   const { since, durationMs } = measure(stop('app', 2000), deletion, start('app', 50_000));
   assert.equal(since, at(2100));
   assert.equal(durationMs, 0);
+});
+
+const crash = (time: number, rest: object = {}) =>
+  result('app', 'monitor', time, { outcome: 'failed', awaySince: time - 500, ...rest });
+const LOOP = [
+  ...[crash(10_500), start('app', 11_000)],
+  ...[crash(20_000, { relapseOf: 'app' }), start('app', 21_000)],
+  ...[crash(30_000, { relapseOf: 'app' }), start('app', 31_000)],
+];
+
+test('a crash loop is one interruption, with the length that the history has', () => {
+  assert.partialDeepStrictEqual(measure(...LOOP), {
+    interruptions: 1,
+    durationMs: 21_000,
+    precision: 'upper-limit',
+  });
+  assert.match(describeCost(listRecordedIncidents(LOOP)[0]), /app was away for 21 s \(at most\)/);
+});
+
+test('a crash loop whose service is away again continues since its first crash', () =>
+  assert.partialDeepStrictEqual(measure(...LOOP, crash(40_000, { relapseOf: 'app' })), {
+    interruptions: 0,
+    downSince: at(10_000),
+  }));
+
+const failCheck = (time: number, node = 'n1', resource = 'app') => ({
+  ...{ kind: 'weakness', author: 'n1', time, weakness: `serving ${resource}`, subjects: [resource] },
+  text: `${resource} is not serving on ${node}: it errs`,
+});
+const passCheck = (time: number) => ({ ...failCheck(time), isOver: true });
+
+test('a failing check and the restart that ends it are one interruption', () => {
+  const frozen = [failCheck(10_000), stop('app', 50_000), start('app', 50_600), passCheck(52_000)];
+  assert.partialDeepStrictEqual(measure(...frozen), {
+    interruptions: 1,
+    durationMs: 42_000,
+    precision: 'estimate',
+  });
+  assert.equal(measure(failCheck(10_000)).downSince, at(10_000));
+  assert.equal(measure(failCheck(10_000, 'n1', 'other')).downSince, null);
+});
+
+test('the failing check of a clone counts only while its address is on that node', () => {
+  const routing = { cloned: ['app'], addresses: [{ resource: 'ip', node: 'n2' }] };
+  const measureClone = (...events: readonly object[]) =>
+    measureDowntime(events, ['ip', 'app'], 100_000, routing).durationMs;
+  const move = [stop('ip', 12_000), { ...start('ip', 13_000), node: 'n2' }];
+
+  assert.equal(measureClone(...FIRST_STARTS, failCheck(10_000), ...move, passCheck(60_000)), 3000);
+  assert.equal(measureClone(...FIRST_STARTS, failCheck(10_000, 'n3'), passCheck(60_000)), 0);
+  assert.equal(measureClone(failCheck(10_000, 'n2'), passCheck(60_000)), 50_000);
 });

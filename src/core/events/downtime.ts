@@ -1,10 +1,13 @@
-/** The downtime of one service in the whole record. A service is down while any of its primitives is. */
+/** The downtime of one service in the whole record. A service is down while any of its primitives is away, keeps dying or fails its check. */
 
+import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
-import { listAllAbsences, type Precision, type RecordedAbsence } from './absences.ts';
+import { listAllAbsences, type Precision } from './absences.ts';
 import { listGaps } from './coverage.ts';
 import type { ClusterEvent } from './event.ts';
-import { combinePrecisions } from './trouble.ts';
+import { listFailedChecks, NO_END, type Period, type Routing } from './failed-checks.ts';
+import { listRecordedIncidents } from './incidents.ts';
+import { combinePrecisions, sumDowntimes } from './trouble.ts';
 
 /** Times are in ISO 8601. */
 export interface ServiceDowntime {
@@ -26,7 +29,11 @@ interface Interruption {
   readonly precisions: (Precision | undefined)[];
 }
 
-const NO_END = Number.POSITIVE_INFINITY;
+interface Outage extends Period {
+  readonly precision: Precision | undefined;
+}
+
+const NO_ROUTING: Routing = { cloned: [], addresses: [] };
 
 /** The record begins again after a time under Pacemaker. A service that was deleted and added again is a new one. */
 function findBegin(events: readonly ClusterEvent[], parts: readonly string[], now: Instant): number {
@@ -37,10 +44,23 @@ function findBegin(events: readonly ClusterEvent[], parts: readonly string[], no
   return Math.max(events[0]?.time ?? now, lastGap?.to ?? 0, deletion?.time ?? 0);
 }
 
-/** `absences` are sorted by their begin. */
-function mergeAbsences(absences: readonly RecordedAbsence[]): readonly Interruption[] {
+/** Each as the history counts it. A loop has not ended while its primitive is away again. */
+const listCrashLoops = memoize(
+  (events: readonly ClusterEvent[]): readonly (Outage & { readonly resource: string })[] =>
+    listRecordedIncidents(events).flatMap(incident =>
+      sumDowntimes(incident).flatMap(({ resource, loop, precision }) => {
+        if (loop === undefined) return [];
+        const isAway = incident.absences.some(
+          absence => absence.resource === resource && absence.to === undefined,
+        );
+        return { resource, precision, from: loop.from, to: isAway ? NO_END : loop.to };
+      }),
+    ),
+);
+
+function mergeOutages(outages: readonly Outage[]): readonly Interruption[] {
   const interruptions: Interruption[] = [];
-  for (const { from, to = NO_END, precision } of absences) {
+  for (const { from, to, precision } of outages.toSorted((left, right) => left.from - right.from)) {
     const last = interruptions.at(-1);
     if (last === undefined || from > last.to) {
       interruptions.push({ from, to, precisions: [precision] });
@@ -57,13 +77,31 @@ export function measureDowntime(
   events: readonly ClusterEvent[],
   parts: readonly string[],
   now: Instant,
+  routing: Routing = NO_ROUTING,
 ): ServiceDowntime {
   const begin = findBegin(events, parts, now);
-  const absences = listAllAbsences(events).filter(
-    ({ resource, cause, isMigration }) => parts.includes(resource) && cause.time >= begin && !isMigration,
+  const loops = listCrashLoops(events).filter(
+    ({ resource, from }) => parts.includes(resource) && from >= begin,
   );
+  const absences = listAllAbsences(events)
+    .filter(
+      ({ resource, cause, isMigration }) => parts.includes(resource) && cause.time >= begin && !isMigration,
+    )
+    .map(({ to = NO_END, precision, ...absence }) => ({ ...absence, to, precision }))
+    .filter(
+      ({ resource, to }) =>
+        !loops.some(loop => loop.resource === resource && loop.from <= to && to <= loop.to),
+    );
+  // The record has both ends late: the begin after several requests, and the end when the cluster is at rest.
+  const failedChecks = listFailedChecks(events, parts, routing)
+    .filter(({ from }) => from >= begin)
+    .map((period): Outage => ({ ...period, precision: 'estimate' }));
 
-  const measured = mergeAbsences(absences.filter(({ hasUnknownBegin }) => !hasUnknownBegin));
+  const measured = mergeOutages([
+    ...absences.filter(({ hasUnknownBegin }) => !hasUnknownBegin),
+    ...loops,
+    ...failedChecks,
+  ]);
   const ended = measured.filter(({ to }) => to !== NO_END);
   const open = measured.find(({ to }) => to === NO_END);
 

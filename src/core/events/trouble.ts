@@ -248,8 +248,16 @@ const isRelapseOfInstance = (event: ClusterEvent, resource: string): boolean =>
   event.relapseOf !== undefined &&
   event.awaySince === undefined;
 
+interface IncidentDowntime {
+  readonly resource: string;
+  readonly durationMs: number;
+  readonly precision: Precision | undefined;
+  /** Present for a crash loop, which counts from its first absence to its last return. */
+  readonly loop?: { readonly from: number; readonly to: number };
+}
+
 /** The ended downtime of each service. A run that crashes within the incident of its start may have served nobody, so it counts, too. */
-function sumDowntimes(incident: RecordedIncident) {
+export function sumDowntimes(incident: RecordedIncident): readonly IncidentDowntime[] {
   const ended = listCosts(incident).flatMap(({ to, ...absence }) =>
     to === undefined ? [] : { ...absence, to },
   );
@@ -264,9 +272,10 @@ function sumDowntimes(incident: RecordedIncident) {
         .slice(1)
         .some(({ cause }) => isLoop || (cause.kind === 'result' && cause.operation === 'monitor'))
     ) {
-      const durationMs =
-        Math.max(...absences.map(({ to }) => to)) - Math.min(...absences.map(({ from }) => from));
-      return { resource, durationMs, precision: combinePrecisions([precisions[0], 'upper-limit']) };
+      const from = Math.min(...absences.map(absence => absence.from));
+      const to = Math.max(...absences.map(absence => absence.to));
+      const precision = combinePrecisions([precisions[0], 'upper-limit']);
+      return { resource, durationMs: to - from, precision, loop: { from, to } };
     }
     const durationMs = absences.reduce((sum, { from, to }) => sum + to - from, 0);
     return { resource, durationMs, precision: combinePrecisions(precisions) };

@@ -15,6 +15,9 @@ export interface Weakness {
 /** The id for a partition that waits for the quorum. */
 export const QUORUM_WAIT = 'quorum';
 
+/** The id for a primitive whose `check-url` fails. */
+export const identifyNotServing = (primitive: string): string => `serving ${primitive}`;
+
 /** An event of 0.4.0 has no id. Its subjects show the kind, and the sentence of a procedure has the command in quotes. */
 export function identifyWeakness({ weakness, text, subjects }: EventOfKind<'weakness'>): string {
   if (weakness !== undefined) return weakness;

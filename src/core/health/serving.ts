@@ -5,6 +5,7 @@ import { formatList } from '../base/text.ts';
 import { instant } from '../base/time.ts';
 import { formatNotServing, readCheckNote } from '../cib/check-notes.ts';
 import { readServiceNotes } from '../cib/service-notes.ts';
+import { identifyNotServing } from '../events/weaknesses.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { type CheckNote, findCheckMistake } from '../model/url-check.ts';
 import { findResourceHistory } from '../operation-history/node-history.ts';
@@ -70,7 +71,10 @@ export const findNotServing = (status: ClusterStatus): readonly Finding[] =>
     resources: [copy.id],
     nodes: [copy.node.name],
     // One for each primitive: a lost database concerns all instances of a clone, and follows a move.
-    weakness: { id: `serving ${stripInstanceNumber(copy.id)}`, subjects: [stripInstanceNumber(copy.id)] },
+    weakness: {
+      id: identifyNotServing(stripInstanceNumber(copy.id)),
+      subjects: [stripInstanceNumber(copy.id)],
+    },
     text: describeNotServing(copy),
     details: `It runs, but three checks of its check-url in a row have failed. If the program hangs, run "crm resource restart ${stripInstanceNumber(copy.id)}".`,
     since: copy.note?.since === undefined ? null : formatIsoTime(instant(copy.note.since * 1000)),

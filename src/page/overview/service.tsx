@@ -233,8 +233,10 @@ function Downtime({ id, checks, since: stateSince }: ServiceFacts): ReactNode {
       )}
       {unmeasured > 0 && <p>{count(unmeasured, 'interruption')} of unknown length</p>}
       <small>
-        Recorded since <DayAndTime value={since} />. Moves and planned stops count
-        {checks.length > 0 && '; a failing check alone does not'}.
+        Recorded since <DayAndTime value={since} />. Moves and planned stops count, and a crash loop counts as
+        a whole.
+        {checks.length > 0 &&
+          ' A failing check counts from its third failure, so clients have waited longer.'}
       </small>
     </>
   );

@@ -3,7 +3,7 @@ import { instant } from '../../core/base/time.ts';
 import { measureDowntime } from '../../core/events/downtime.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { readXml } from '../../planning/planner.ts';
-import { listDowntimeParts } from '../../planning/service-facts.ts';
+import { findRouting, listDowntimeParts } from '../../planning/service-facts.ts';
 import { type Caller, hideFrom, mayUseSecrets, readPlanningCib, readWholeState } from '../access.ts';
 import { reportMissing } from '../errors.ts';
 import { defineRoute } from './route.ts';
@@ -31,9 +31,15 @@ export const HISTORY_ROUTES = [
     parameters: z.strictObject({ id: NAME }),
     reply: DOWNTIME,
     handle: (caller, { id }) => {
-      const parts = listDowntimeParts(readWholeState(caller).status, id);
+      const { status } = readWholeState(caller);
+      const parts = listDowntimeParts(status, id);
       if (parts.length === 0) reportMissing(`service ${id} with a record of its downtime`);
-      return measureDowntime(caller.history.journal.events, parts, caller.cluster.clock().now);
+      return measureDowntime(
+        caller.history.journal.events,
+        parts,
+        caller.cluster.clock().now,
+        findRouting(status, id),
+      );
     },
   }),
   defineRoute({

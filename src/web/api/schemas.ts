@@ -208,7 +208,9 @@ const PRECISION = z.enum(['exact', 'upper-limit', 'lower-limit', 'estimate']);
 
 export const DOWNTIME = z.strictObject({
   since: z.string().describe('The history has no facts about the service before this time'),
-  interruptions: z.int().describe('Those that have ended, also moves and planned stops'),
+  interruptions: z
+    .int()
+    .describe('Those that have ended, also moves, planned stops and failing checks. A crash loop is one'),
   durationMs: z.number().describe('Their sum'),
   precision: PRECISION,
   unmeasured: z.int().describe('Further interruptions whose begin is unknown, as after a power cut'),
