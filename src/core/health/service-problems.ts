@@ -5,7 +5,7 @@ import { formatList } from '../base/text.ts';
 import { isRunOn, readServiceNotes } from '../cib/service-notes.ts';
 import { formatTime } from '../report/status/operation-text.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
-import { listAvoidedNodes } from '../status/avoided-nodes.ts';
+import { hasFailureOn, listAvoidedNodes } from '../status/avoided-nodes.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getServiceId } from '../status/healing-settings.ts';
 import { listCutOffAddresses } from './carriers.ts';
@@ -95,7 +95,12 @@ function adviseOnCrashLoop(status: ClusterStatus, id: string): Pick<Problem, 'de
   const avoided = [...new Set(listLeaves(service).flatMap(leaf => listAvoidedNodes(status, leaf)))];
   if (avoided.length > 0) {
     const command = `crm resource cleanup ${service.id}`;
-    const details = `${UNSTABLE_REASON} It avoids ${formatList(avoided)}, where it has failed likewise. After a repair there, run "${command}".`;
+    // After a turn on each node, it fails on one that it does not avoid.
+    const looping = listLeaves(service).filter(leaf => listAvoidedNodes(status, leaf).length > 0);
+    const broken = status.nodes
+      .map(({ name }) => name)
+      .filter(node => looping.some(leaf => hasFailureOn(status, leaf, node)));
+    const details = `${UNSTABLE_REASON} It avoids ${formatList(avoided)}, where it has failed likewise. Repair it on ${broken.join(', ')}, then run "${command}".`;
     return { details, command };
   }
 
