@@ -4,6 +4,7 @@ import { compareText } from '../core/base/text.ts';
 import type { Routing } from '../core/events/failed-checks.ts';
 import { isAddress, readServiceAddress } from '../core/health/addresses.ts';
 import { listLeaves } from '../core/health/copies.ts';
+import { judgeRecovery, type Recovery } from '../core/health/recovery.ts';
 import { judgeServices, listSupplies, type ServiceState } from '../core/health/service-states.ts';
 import { listCheckedCopies } from '../core/health/serving.ts';
 import { findWholeService } from '../core/health/whole-service.ts';
@@ -28,6 +29,8 @@ export interface ServiceFacts {
   /** The primitives that do not serve, or are unstable. */
   readonly missing: readonly string[];
   readonly lacksPrimary: boolean;
+  /** Only for an unstable service. */
+  readonly recovery: Recovery | undefined;
   readonly isFenceDevice: boolean;
   /** The record of events has its downtime. */
   readonly hasDowntime: boolean;
@@ -96,6 +99,13 @@ function judgeState(status: ClusterStatus, tops: readonly ResourceStatus[]) {
     mayBeEarlier: state === 'running' && times.length > 0 && beginsWithProbe(status, tops),
     missing: states.flatMap(({ parts }) => parts),
     lacksPrimary: main?.lacksPrimary === true,
+    recovery:
+      state === 'unstable'
+        ? judgeRecovery(
+            status,
+            states.flatMap(other => (other.state === state ? other.id : [])),
+          )
+        : undefined,
     isFenceDevice: main?.isFenceDevice === true,
   };
 }

@@ -33,7 +33,7 @@ const PROBATION_MS = 60_000;
 const MONITOR_MARGIN_MS = 10_000;
 
 /** A minute without a monitor proves nothing. */
-function findProbationMs({ operations }: ResourceStatus): number {
+export function findProbationMs({ operations }: ResourceStatus): number {
   const intervals = operations.flatMap(({ name, interval, enabled }) =>
     name === 'monitor' && enabled && interval > 0 ? interval : [],
   );

@@ -2,6 +2,7 @@
 
 import { memoize } from '../base/memoize.ts';
 import { formatList } from '../base/text.ts';
+import { instant } from '../base/time.ts';
 import { isRunOn, readServiceNotes } from '../cib/service-notes.ts';
 import { formatTime } from '../report/status/operation-text.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
@@ -14,6 +15,8 @@ import { listMissingMembers } from './expectations.ts';
 import { listUnreachable } from './node-problems.ts';
 import { hasCurrentNotes, indexUnstable, listCopiesOn } from './probations.ts';
 import type { FinderContext, Finding, Problem } from './problems.ts';
+import { judgeRecovery } from './recovery.ts';
+import { describeRecovery } from './recovery-text.ts';
 import type { RowService } from './rows.ts';
 import {
   awaitsFirstReport,
@@ -232,10 +235,15 @@ export const listHiddenTroubles = memoize(
 );
 
 function describeTrouble(
-  { timeZone }: ClusterStatus,
+  status: ClusterStatus,
   { id, state, since, parts, lacksPrimary }: ServiceState,
 ): string {
-  const statement = `${id} is ${state}${since === undefined ? '' : ` since ${formatTime(since, timeZone).slice(4, 19)}`}`;
+  const formatShortTime = (time: number): string => formatTime(instant(time), status.timeZone).slice(4, 19);
+  const statement = `${id} is ${state}${since === undefined ? '' : ` since ${formatShortTime(since)}`}`;
   const subject = lacksPrimary ? 'no primary' : formatList(parts);
-  return `${statement}${subject === id ? '' : ` (${subject})`}.${state === 'unstable' ? ` ${UNSTABLE_REASON}` : ''}`;
+  const sentence = `${statement}${subject === id ? '' : ` (${subject})`}.`;
+  if (state !== 'unstable') return sentence;
+
+  const recovery = judgeRecovery(status, [id]);
+  return `${sentence} ${UNSTABLE_REASON}${recovery ? ` ${describeRecovery(recovery, formatShortTime)}` : ''}`;
 }

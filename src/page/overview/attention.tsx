@@ -1,6 +1,7 @@
 import { type ReactNode, useState } from 'react';
 import type { Overview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
+import { describeRecovery } from '../../core/health/recovery-text.ts';
 import type { Cause } from '../../core/health/summary.ts';
 import {
   type DownService,
@@ -22,7 +23,7 @@ import { Button, Link } from '../parts/controls.tsx';
 import { formatReason } from '../parts/effects.tsx';
 import { ManualLink } from '../parts/manual-link.tsx';
 import { PROBLEM_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
-import { Time } from '../parts/text.tsx';
+import { formatClock, Time } from '../parts/text.tsx';
 import { LogButton } from '../resource-log/log-button.tsx';
 import { StepButton, selectSubject } from './actions.tsx';
 import { Advice } from './advice.tsx';
@@ -51,6 +52,7 @@ export function Attention({ overview }: { readonly overview: Overview }): ReactN
                   {problem.text}.
                 </button>
               )}{' '}
+              {problem.kind === 'unstable' && <Recovery resource={problem.subject} />}
               <Advice text={problem.details} />
               {problem.details === '' && problem.severity === 'failed' && (
                 <Reasons resource={problem.subject} />
@@ -141,6 +143,11 @@ const Outlook = ({ text, retry }: Problem): ReactNode =>
   ) : (
     <Advice text={` ${text}.`} />
   );
+
+function Recovery({ resource }: { readonly resource: string }): ReactNode {
+  const recovery = usePlanner('service', resource).answer?.recovery;
+  return recovery !== undefined && `${describeRecovery(recovery, formatClock)} `;
+}
 
 const MAX_REASONS = 2;
 

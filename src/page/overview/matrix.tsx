@@ -301,6 +301,7 @@ function RowContent({
         const cell =
           cells[name] ??
           judgeEmptyCell({ name, isOnline: nodeState === 'online' }, { places, unreadyPlaces });
+        const isUnstable = remark === 'unstable' && (cell === 'running' || cell === 'promoted');
         return (
           <button
             key={name}
@@ -309,11 +310,11 @@ function RowContent({
             id={getCellId(id, name)}
             tabIndex={-1}
             className={`cell ${cell ?? ''} ${nodeState === 'online' ? '' : 'unavailable'}`}
-            aria-label={`${id} on ${name}: ${cell === undefined ? 'not active' : CELL_TEXTS[cell]}`}
+            aria-label={`${id} on ${name}: ${cell === undefined ? 'not active' : CELL_TEXTS[cell]}${isUnstable ? ', unstable' : ''}`}
             aria-selected={selectedNode === name}
             onClick={() => select({ resource: id, node: name })}
           >
-            {cell !== undefined && <StateSymbol name={cell} />}
+            {cell !== undefined && <StateSymbol name={isUnstable ? 'attention' : cell} />}
           </button>
         );
       })}

@@ -5,6 +5,7 @@ import { formatElapsed } from '../../core/base/duration-text.ts';
 import type { ServiceDowntime } from '../../core/events/downtime.ts';
 import { formatPrecision } from '../../core/events/sentences.ts';
 import type { NodeSummary } from '../../core/health/overview.ts';
+import { describeRecovery } from '../../core/health/recovery-text.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { CheckResult, ServiceCheck, ServiceFacts } from '../../planning/service-facts.ts';
 import type { Readiness } from '../../planning/service-readiness.ts';
@@ -12,7 +13,7 @@ import { useLive } from '../data/live.ts';
 import { usePlanner, useRequest } from '../data/queries.ts';
 import { Pending, State } from '../parts/controls.tsx';
 import { NODE_SYMBOLS, StateSymbol, type SymbolName } from '../parts/symbols.tsx';
-import { count, DayAndTime, Time } from '../parts/text.tsx';
+import { count, DayAndTime, formatClock, Time } from '../parts/text.tsx';
 
 type Label = readonly [symbol: SymbolName, text: string];
 
@@ -21,7 +22,7 @@ export function Service({ resource }: { readonly resource: string }): ReactNode 
   if (service === undefined) return <Pending error={error} />;
   if (service === null) return null;
 
-  const { id, addresses, checks, nodes, isFenceDevice, hasDowntime } = service;
+  const { id, addresses, checks, isFenceDevice, hasDowntime } = service;
   return (
     <dl className="facts">
       {id !== resource && <Fact title="Service">{id}</Fact>}
@@ -47,7 +48,7 @@ export function Service({ resource }: { readonly resource: string }): ReactNode 
       )}
       {!isFenceDevice && (
         <Fact title="Nodes">
-          <Nodes nodes={nodes} />
+          <Nodes {...service} />
         </Fact>
       )}
       {hasDowntime && (
@@ -102,6 +103,7 @@ function ServiceState({
   mayBeEarlier,
   missing,
   lacksPrimary,
+  recovery,
   checks,
 }: ServiceFacts): ReactNode {
   // One instance of a clone that does not serve leaves the service to the others.
@@ -126,6 +128,7 @@ function ServiceState({
         <Since time={since} />
         {mayBeEarlier && ' or earlier'}
       </State>
+      {recovery !== undefined && <p>{describeRecovery(recovery, formatClock)}</p>}
       {state === 'down' && missing.length > 0 && (
         <p className="hint">{lacksPrimary ? 'It has no primary.' : `Missing: ${formatNames(missing)}`}</p>
       )}
@@ -174,19 +177,31 @@ const VERDICTS: Readonly<Record<Exclude<Readiness['verdict'], 'unavailable'>, La
   barred: ['impossible', 'may not run here'],
 };
 
-function labelNode({ node, verdict }: Readiness, summaries: readonly NodeSummary[]): Label {
+type Stability = Pick<ServiceFacts, 'state' | 'recovery'>;
+
+function labelNode(
+  { node, verdict }: Readiness,
+  { state: serviceState, recovery }: Stability,
+  summaries: readonly NodeSummary[],
+): Label {
+  if (serviceState === 'unstable' && (verdict === 'runs' || verdict === 'primary')) {
+    const keepsFailing = recovery !== undefined && recovery.run === undefined;
+    return keepsFailing
+      ? ['failed', 'started here, but keeps failing']
+      : ['attention', `${VERDICTS[verdict][1]}, not yet stable`];
+  }
   if (verdict !== 'unavailable') return VERDICTS[verdict];
   const { state = 'offline', phrase = state } = summaries.find(({ name }) => name === node) ?? {};
   return [NODE_SYMBOLS[state], phrase];
 }
 
 /** Nodes with the same verdict share a line, which has the oldest of their checks. */
-function Nodes({ nodes }: Pick<ServiceFacts, 'nodes'>): ReactNode {
+function Nodes({ nodes, ...stability }: ServiceFacts): ReactNode {
   const summaries = useLive().overview?.nodes ?? [];
-  const byVerdict = Map.groupBy(nodes, node => `${labelNode(node, summaries)} ${node.findings}`);
+  const byVerdict = Map.groupBy(nodes, node => `${labelNode(node, stability, summaries)} ${node.findings}`);
   return [...byVerdict].map(([key, same]) => {
     const first = same[0] as Readiness;
-    const [symbol, text] = labelNode(first, summaries);
+    const [symbol, text] = labelNode(first, stability, summaries);
     const times = same.flatMap(({ checkedAt }) => checkedAt ?? []);
     return (
       <Line key={key} symbol={symbol}>

@@ -24,6 +24,9 @@ export function Time({ value }: TimeProps): ReactNode {
   return showTime(date, Math.abs(live.get().time - date.getTime()) < DAY_MS ? CLOCK : DAY);
 }
 
+/** Local time, for a sentence that is plain text. */
+export const formatClock = (time: number): string => CLOCK.format(time);
+
 export const DayAndTime = ({ value }: TimeProps): ReactNode => showTime(new Date(value), DAY);
 
 export const toPercent = (share: number): string => `${100 * share}%`;
