@@ -26,6 +26,11 @@ test('the maintenance of a resource is not that of a node', () =>
     { kind: 'maintenance', resource: 'web' },
   ]));
 
+test('the advice for a program that hangs has a button for its restart', () =>
+  assert.deepEqual(listActions('If the program hangs, run "crm resource restart web".'), [
+    { kind: 'step', step: { verb: 'restart', subject: 'web' } },
+  ]));
+
 test('a move to any node opens the choice of a node', () =>
   assert.deepEqual(listActions('run "crm resource move web NODE"'), [
     { kind: 'step', step: { verb: 'move', subject: 'web' } },

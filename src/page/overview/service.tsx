@@ -159,6 +159,11 @@ function Check({ url, results }: ServiceCheck): ReactNode {
             {text} on {formatNames(same.map(({ node }) => node))}
             <Since time={since} />
             {reason !== undefined && `: ${reason}`}
+            {state === 'starting' && (
+              <small>
+                The reason appears after three failures, which count once the timeout of its start is over.
+              </small>
+            )}
           </Line>
         );
       })}
