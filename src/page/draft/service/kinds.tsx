@@ -1,5 +1,6 @@
 /** The first step: the kinds of service. */
 import type { ReactNode } from 'react';
+import { APPLICATION } from '../../../core/crm-language/recipes/application.ts';
 import { SETUP } from '../../../core/crm-language/recipes/postgresql.ts';
 import { Command } from '../../parts/command.tsx';
 import { MenuButton } from '../../parts/controls.tsx';
@@ -16,6 +17,10 @@ export function Kinds({ onChoose }: { readonly onChoose: (name: string) => void 
   return (
     <>
       <div className="menu kinds">{listButtons({ areParts: false })}</div>
+      <p className="hint">
+        The kinds nginx and HAProxy run on one host at a time. To run either on all hosts, with a check of a
+        URL, choose “{APPLICATION.title}”, and answer “{APPLICATION.alternative?.question}” with yes.
+      </p>
       <div className="terminal-kind">
         <p>
           <strong>{SETUP.title}</strong> <small>{SETUP.summary}</small>
