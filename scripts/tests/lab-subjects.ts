@@ -49,6 +49,7 @@ export const LAB_MINUTES: Readonly<Record<string, number>> = {
   'remote-events': 7,
   'remote-tools': 1,
   remoted: 1.5,
+  'node-tasks': 2,
   'resource-log': 2,
   restarts: 4,
   restore: 2,

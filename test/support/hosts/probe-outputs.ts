@@ -47,6 +47,7 @@ export const NEW_HOST: ProbeOutputs = {
   runsReplacedWeb: '',
   pauses: '',
   brokenLinks: '',
+  linkAddresses: '',
   fencing: 'tested',
   boundAddresses: '',
   names: '',
