@@ -63,7 +63,10 @@ async function reloadClone(cluster: RemoteCluster): Promise<void> {
   assert.deepEqual((await request(cluster, 'GET resources/shops/downtime')).interruptions, 0);
 
   const { message } = await request(cluster, 'POST resources/plain/reload');
-  assert.equal(message, 'node1: the unit plain.service has no ExecReload=, so it needs a restart');
+  assert.equal(
+    message,
+    'node1: the unit plain.service has no ExecReload=, so it needs a restart; "crm resource log plain node1" shows the log',
+  );
 }
 
 async function checkHosts(cluster: RemoteCluster): Promise<void> {
