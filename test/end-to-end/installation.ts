@@ -9,7 +9,17 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const PROJECT = fileURLToPath(new URL('../../', import.meta.url));
-const INSTALLED_FILES = ['bin', 'src', 'agents', 'schema', 'scripts', 'docs', 'package.json'];
+const INSTALLED_FILES = [
+  'bin',
+  'src',
+  'agents',
+  'schema',
+  'scripts',
+  'docs',
+  'ARCHITECTURE.md',
+  'CHANGELOG.md',
+  'package.json',
+];
 
 /** Copies the project without its bundles, as a fresh clone has it. */
 export function copySource(folder: string): void {
