@@ -38,7 +38,7 @@ for (const [verb, subject, stopped, reasons] of [
   test(`in a ${verb} of ${subject}, the stop of ${stopped} has only the reasons that cause it`, () => {
     const change = { steps: [{ verb, subject }] };
     assert.deepEqual(explainAction(`${stopped}_stop_0`, change), reasons);
-    assert.equal(planner.plan(change).effects.find(effect => effect.subject === stopped).reason, reasons[0]);
+    assert.equal(planner.plan(change).effects.find(effect => effect.subject === stopped).cause, reasons[0]);
   });
 
 test('a ban is no reason for a stop of all resources', () => {
@@ -65,9 +65,9 @@ test('a restarted resource does not count as a new one', () => {
   assert.deepEqual(listNewStarts(effects), ['mail']);
 });
 
-test('the plan of a deletion names the deletion as the reason of the stop', () => {
+test('the plan of a deletion names the deletion as the cause of the stop, and keeps the released reason', () => {
   const [stop] = planner.plan({ steps: [{ verb: 'delete', subject: 'web' }] }).effects;
-  assert.equal(stop.reason, 'web is being deleted');
+  assert.deepEqual([stop.cause, stop.reason], ['web is being deleted', 'node availability']);
 });
 
 test('the loss of a node is rehearsed after a cleanup in the draft', () => {

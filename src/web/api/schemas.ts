@@ -162,6 +162,7 @@ export const PLAN = z.strictObject({
       subject: z.string(),
       text: z.string(),
       reason: z.string(),
+      cause: z.string().optional().describe('The cause of a stop whose reason is only "node availability"'),
       isInterruption: z.boolean(),
       isDueAnyway: z.literal(true).optional().describe('The cluster does this without the change, too'),
     }),
