@@ -86,7 +86,8 @@ async function checkHosts(cluster: RemoteCluster): Promise<void> {
 async function reloadBadFile(cluster: RemoteCluster): Promise<void> {
   await cluster.hosts.executeOnAll('echo bad >/etc/shop.conf');
   const { message } = await request(cluster, 'POST resources/shops/reload');
-  assert.match(message, /^node\d: the reload of shop.service has failed: it has ended after the reload/);
+  // The program can end before or after systemd has ended the reload, so the reason varies.
+  assert.match(message, /^node\d: the reload of shop.service has failed: /);
 
   const spared = cluster.hosts.names.filter(name => !message.startsWith(name));
   for (const name of spared) assert.ok(await cluster.hosts.succeeds(name, 'systemctl is-active shop'), name);
