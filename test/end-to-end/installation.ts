@@ -3,23 +3,15 @@
  * the project.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const PROJECT = fileURLToPath(new URL('../../', import.meta.url));
-const INSTALLED_FILES = [
-  'bin',
-  'src',
-  'agents',
-  'schema',
-  'scripts',
-  'docs',
-  'ARCHITECTURE.md',
-  'CHANGELOG.md',
-  'package.json',
-];
+/** The manual of the build links to some of these pages. */
+const ROOT_PAGES = globSync('*.md', { cwd: PROJECT });
+const INSTALLED_FILES = ['bin', 'src', 'agents', 'schema', 'scripts', 'docs', 'package.json', ...ROOT_PAGES];
 
 /** Copies the project without its bundles, as a fresh clone has it. */
 export function copySource(folder: string): void {
