@@ -1,4 +1,5 @@
 import { type ReactNode, useState } from 'react';
+import { showFailure } from '../data/live.ts';
 
 const SHOWN_MS = 1500;
 
@@ -10,11 +11,13 @@ export function Command({ text }: { readonly text: string }): ReactNode {
     setCopied(true);
     setTimeout(() => setCopied(false), SHOWN_MS);
   };
+  const label = isCopied ? 'Copied' : 'Copy';
+
   return (
     <span className="command">
       <code>{text}</code>
-      <button type="button" onClick={() => void copy()} aria-label={`Copy ${text}`}>
-        {isCopied ? 'Copied' : 'Copy'}
+      <button type="button" onClick={() => showFailure(copy())} aria-label={`${label} ${text}`}>
+        {label}
       </button>
     </span>
   );
