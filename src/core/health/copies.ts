@@ -2,10 +2,10 @@
 
 import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
-import { identifyRun, listDeletedCrashes, readServiceNotes } from '../cib/service-notes.ts';
-import { isFailure, isPending, isRecurring } from '../operation-history/operation-record.ts';
+import { identifyRun, isRunOn, listDeletedCrashes, readServiceNotes } from '../cib/service-notes.ts';
+import { isFailure, isPending, isRecurring, mayBeActive } from '../operation-history/operation-record.ts';
 import { findRunBegin } from '../operation-history/runs.ts';
-import { getParts } from '../report/status/resource-properties.ts';
+import { getDisplayId, getParts } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { endsWithFailure, listRecords } from '../status/history/doubts.ts';
 import { attribute } from '../xml/element.ts';
@@ -13,7 +13,7 @@ import { attribute } from '../xml/element.ts';
 export interface Copy {
   readonly resource: ResourceStatus;
   readonly node: NodeStatus;
-  /** `busy`: its start or stop is running. `lost`: its node is lost and not fenced yet. */
+  /** `busy`: its start or stop is running, or a migration has not reached it. `lost`: its node is lost and not fenced yet. */
   readonly condition: 'working' | 'busy' | 'failed' | 'lost';
   /** Its promotion has ended, and its demotion has not begun. */
   readonly isPrimary: boolean;
@@ -33,6 +33,18 @@ export function listCopies(status: ClusterStatus, resource: ResourceStatus): rea
   });
 }
 
+/** These repair nothing. The scheduler also orders them for a dead copy whose failure has expired. */
+const ACTIONS_ON_A_RUN: ReadonlySet<string> = new Set(['migrate_to', 'reload', 'reload-agent']);
+
+/** By the notes of the DC, the resource has failed on this node, and has not worked since. */
+const awaitsRecovery = ({ cib }: ClusterStatus, resource: ResourceStatus, node: NodeStatus): boolean =>
+  readServiceNotes(cib).probations.some(
+    probation =>
+      probation.until === 0 &&
+      probation.resource === getDisplayId(resource) &&
+      isRunOn(probation.run, node.name),
+  );
+
 function judgeCopy(
   status: ClusterStatus,
   { resource, node }: Pick<Copy, 'resource' | 'node'>,
@@ -42,8 +54,12 @@ function judgeCopy(
   if (node.unclean && !node.online) return 'lost';
   // No stop is recorded for an unmanaged service that ends with its guest.
   if (!flags.managed && isEndedGuest(node)) return 'failed';
+  if (pending === 'start' || pending === 'stop' || pending === 'migrate_from') return 'busy';
+  // The scheduler counts both ends of a migration as active. Until the target has a result, the source alone shows whether it works.
+  if (activeOn.length > 1 && !mayBeActive(listRecords(status, resource, node))) return 'busy';
   // A pending record replaces that of the last good start, so an old failure looks new. The notes have one that really is.
-  if (pending !== 'monitor') return pending === 'start' || pending === 'stop' ? 'busy' : 'working';
+  if (ACTIONS_ON_A_RUN.has(pending) && awaitsRecovery(status, resource, node)) return 'failed';
+  if (pending !== 'monitor') return 'working';
   if (flags.failed && activeOn.length === 1) return 'failed';
   if (hasDeletedFailure(status, resource, node)) return 'failed';
   // The flag does not name the node. After the expiry of a failure it is gone, although nothing has recovered the resource.

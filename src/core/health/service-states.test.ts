@@ -16,6 +16,8 @@ import { schedule } from '../scheduler/schedule.ts';
 import { isFailureOld } from '../status/history/doubts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { withAttribute, withChildren } from '../xml/element.ts';
+import { formatXml } from '../xml/format.ts';
+import { parseXml } from '../xml/parse.ts';
 import { createOverview } from './overview.ts';
 import { findServiceProblems, listHiddenTroubles } from './service-problems.ts';
 import { judgeServices } from './service-states.ts';
@@ -142,6 +144,34 @@ test('an old failure does not count again during the next action', () => {
   assert.equal(status.resourceById.get('shop').flags.failed, true);
   assert.deepEqual(listLineProblems(createOverview(status)), { outage: '', others: [] });
 });
+
+for (const action of ['migrate_to', 'reload', 'reload-agent'])
+  test(`a pending ${action} does not end the outage of a resource whose failure has expired`, () => {
+    const shop = new Shop(formatShop(), { 'failure-timeout': '20s' })
+      .report('monitor', 'failed')
+      .writeNotes();
+    assert.equal(shop.wait(30).writeNotes().report(action, 'pending').service.state, 'down');
+    assert.equal(shop.writeNotes().service.state, 'down');
+    assert.equal(shop.report('start').writeNotes().service.state, 'running');
+  });
+
+for (const [exitStatus, onTarget, expected] of [
+  [0, 'stop', 'running'],
+  [0, 'migrate_from 193', 'running'],
+  [1, 'stop', 'down'],
+  [1, 'migrate_from 193', 'down'],
+])
+  test(`a service is ${expected} after migrate_to with exit status ${exitStatus}, if the target has "${onTarget}"`, () => {
+    const { cib, now } = readStatedCluster({
+      resources: formatShop(),
+      history: [`n1 shop migrate_to ${exitStatus}`, `n2 shop ${onTarget}`],
+    });
+    const text = formatXml(cib)
+      .replaceAll(/operation="migrate_\w+"/g, '$& migrate_source="n1" migrate_target="n2"')
+      .replace('rc-code="193" op-status="0"', 'rc-code="193" op-status="-1"');
+    const status = readClusterStatus({ cib: parseXml(text).root, now });
+    assert.equal(judgeServices(status).get('shop').state, expected);
+  });
 
 test('before its first join, a node does not know whether a service is down', () => {
   const { cib, now } = readStatedCluster({ resources: formatShop(), nodes: { n1: 'unseen', n2: 'unseen' } });

@@ -100,6 +100,8 @@ for (const [seed, title] of [
   [6000961, 'the members that an attempt has started stop after the repeated stop of the last one'],
   [7000313, 'an address follows an application whose failed stop has just succeeded'],
   [7000787, 'a running address moves to a node on which its monitor has once failed'],
+  [8000096, 'the records agree after an event in the last moment of the rest'],
+  [8000176, 'a dead service stays down during its migration, which follows the expiry of its failure'],
   [270103510, 'after a fencing, the last node may run another replica of a bundle than before'],
 ])
   test(title, () => assert.equal(run({ seed, hasSelfHeal: true }).violation, undefined));
