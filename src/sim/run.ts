@@ -221,6 +221,8 @@ class Simulation {
       if (healing === undefined) this.#clients.cleanUpFailures();
     });
     this.#waitUntilSettled(CLEAN_UP_AFTER_MS);
+    // A cluster at rest can still record an event, such as a lasting problem, and its message needs time to reach all nodes.
+    if (!this.#historyChecker.hasEqualRecords()) this.#runFor(QUERY_INTERVAL_MS);
     this.#expectNone('history', this.#historyChecker.findProblems());
     this.#expectNone('history', findIncidentProblems(world));
     if (configuration.hasLostFenceDevices) return;

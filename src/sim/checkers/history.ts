@@ -120,13 +120,22 @@ export class HistoryChecker extends Checker {
       }
   }
 
-  findProblems(): readonly string[] {
-    const records = this.#world.nodes.flatMap(
-      ({ supervisor }) => supervisor?.process.state.recorder.record ?? [],
+  #listRecords(): readonly (readonly ClusterEvent[])[] {
+    return this.#world.nodes.flatMap(({ supervisor }) =>
+      supervisor === undefined ? [] : [supervisor.process.state.recorder.record.events],
     );
-    const [{ events } = { events: [] }] = records;
-    if (new Set(records.map(record => JSON.stringify(record.events))).size > 1)
-      return [`the nodes have different records, of ${records.map(record => record.events.length)} events`];
+  }
+
+  hasEqualRecords(): boolean {
+    return new Set(this.#listRecords().map(events => JSON.stringify(events))).size <= 1;
+  }
+
+  findProblems(): readonly string[] {
+    const records = this.#listRecords();
+    if (!this.hasEqualRecords())
+      return [`the nodes have different records, of ${records.map(({ length }) => length)} events`];
+
+    const [events = []] = records;
     const absences = listAbsences(events);
     return [
       ...events.flatMap(event =>
