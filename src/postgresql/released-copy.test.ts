@@ -10,6 +10,7 @@ import { parseXml } from '../core/xml/parse.ts';
 import { readControl, readMark } from './data-folder.ts';
 import { listKept, nameKept } from './kept-folders.ts';
 import { findManualWork } from './manual-work.ts';
+import { RunFolder } from './run-state.ts';
 
 const SAMPLES = [
   {
@@ -28,6 +29,14 @@ const SAMPLES = [
     lsn: 50489168,
     stamps: ['eefnjrw9', '71ls4mn6'],
     kept: [],
+  },
+  {
+    commit: '653a6678',
+    isFlushed: true,
+    begin: 54665144,
+    lsn: 54785240,
+    stamps: ['6c44muca', '4bvh0goq'],
+    kept: ['kept-00001-wal'],
   },
 ];
 
@@ -59,3 +68,12 @@ for (const { commit, begin, lsn, stamps, isFlushed, kept } of SAMPLES)
     );
     assert.equal(nameKept(instance, 'data'), db.locate(`side/kept-0000${kept.length + 1}-data`));
   });
+
+test('the run state of a primary of 0.7.0 opens', () => {
+  const { state } = new RunFolder(`${import.meta.dirname}/../../test/releases/653a6678/postgresql/primary`);
+  assert.partialDeepStrictEqual(state, {
+    expectsServer: true,
+    generation: 3,
+    allowed: { epoch: '0.13', nodes: ['node1', 'node2'] },
+  });
+});

@@ -1,4 +1,4 @@
-/** The CIB of a cluster of 0.6.0: node2 lacks a file of `portal`, and one of `mail`, whose findings are accepted. */
+/** The results of the node check in the CIBs of earlier releases. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -7,17 +7,29 @@ import { parseXml } from '../xml/parse.ts';
 import { listCurrentChecks } from './node-checks.ts';
 import { createOverview } from './overview.ts';
 
-test('the results of the node check of 0.6.0 are current, and an accepted finding stays accepted', () => {
-  const text = readFileSync(`${import.meta.dirname}/../../../test/releases/810fda9e/units.xml`, 'utf8');
-  const status = readClusterStatus({ cib: parseXml(text).root, now: Date.UTC(2027, 0, 3, 12, 47, 52) });
-  assert.equal(listCurrentChecks(status).size, 2);
-  assert.deepEqual(
-    createOverview(status).problems.flatMap(({ kind, severity, text }) =>
-      kind === 'service-check' && text.startsWith('node2') ? `${severity}: ${text}` : [],
-    ),
-    [
-      'attention: node2 is not ready for portal: /usr/local/bin/portal is missing (checked 1 min ago)',
-      'note: node2 is not ready for mail: /etc/mail.env is missing (checked 1 min ago)',
-    ],
+function readSample(path, now) {
+  const text = readFileSync(`${import.meta.dirname}/../../../test/releases/${path}`, 'utf8');
+  return readClusterStatus({ cib: parseXml(text).root, now });
+}
+
+const listObstaclesOfNode2 = status =>
+  createOverview(status).problems.flatMap(({ kind, severity, text }) =>
+    kind === 'service-check' && text.startsWith('node2') ? `${severity}: ${text}` : [],
   );
+
+test('the results of the node check of 0.6.0 are current, and an accepted finding stays accepted', () => {
+  const status = readSample('810fda9e/units.xml', Date.UTC(2027, 0, 3, 12, 47, 52));
+  assert.equal(listCurrentChecks(status).size, 2);
+  assert.deepEqual(listObstaclesOfNode2(status), [
+    'attention: node2 is not ready for portal: /usr/local/bin/portal is missing (checked 1 min ago)',
+    'note: node2 is not ready for mail: /etc/mail.env is missing (checked 1 min ago)',
+  ]);
+});
+
+test('the keyed digests of the node check of 0.7.0 show a file that differs', () => {
+  const status = readSample('653a6678/checks.xml', Date.UTC(2027, 0, 4, 22, 29, 10));
+  assert.equal(listCurrentChecks(status).size, 2);
+  assert.deepEqual(listObstaclesOfNode2(status), [
+    'note: node2: /etc/portal.conf differs from the file that portal has on node1 (checked 1 min ago)',
+  ]);
 });
