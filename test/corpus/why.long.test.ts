@@ -10,6 +10,7 @@ import { explainAll, undoCauses } from './why.ts';
 /**
  * How many causes can be undone without effect, by kind and case. A number may rise only if an answer names a further true cause.
  * For example, `remote-stale-node-entry` bans a clone. Without that ban, it would still have no primary until its agent sets a score.
+ * The list also has the cases that only `PACEMAKER_SOURCE` contains, so measure with that variable before you lower it.
  */
 const WITHOUT_EFFECT: Readonly<Record<string, Readonly<Record<string, number>>>> = JSON.parse(
   readFileSync(new URL('./causes-without-effect.json', import.meta.url), 'utf8'),
