@@ -257,6 +257,6 @@ testWithRemotes(
     await cluster.waitForNodes('node3');
     const { status, output } = await readLog(cluster, 'job node3');
     assert.equal(status, 1);
-    assert.match(output, /pacemaker-remoted on node3 is Pacemaker's.*; do that on node3 itself/);
+    assert.match(output, /pacemaker-remoted on node3 is Pacemaker's.*; use "journalctl" on node3/);
   },
 );

@@ -69,6 +69,16 @@ export const refuseTask = (refusal: (typeof TASK_REFUSALS)[number], reason: stri
   reason,
 });
 
+const HOST_COMMANDS: Readonly<Record<TaskKind, string>> = {
+  log: 'journalctl',
+  reload: 'systemctl reload',
+  check: 'systemctl start pacemaker-check',
+};
+
+/** A program on the way to the node performs no tasks. The advice names a command that the node has with any release. */
+export const refuseUnsupportedTask = (kind: TaskKind, node: string, cause: string): TaskAnswer =>
+  refuseTask('unsupported', `${cause}; use "${HOST_COMMANDS[kind]}" on ${node}`);
+
 /** `id` connects an answer with its request. */
 export const TASK_MESSAGE = variants('kind', {
   /** `node` is the receiver, or a remote node that is connected to it. A check has an empty `resource`. */

@@ -184,8 +184,8 @@ test('a node or an executor of an earlier release gets no request', () => {
   relays.request('shop', 'b');
   assert.deepEqual(relays.executorRequests, []);
   assert.deepEqual(relays.refusals, [
-    'unsupported: b runs a release before 0.8.0; do that on far itself',
-    'unsupported: pacemaker-execd on b is still that of a release before 0.8.0; do that on b itself',
+    'unsupported: b runs a release before 0.8.0; use "journalctl" on far',
+    'unsupported: pacemaker-execd on b is still that of a release before 0.8.0; use "journalctl" on b',
   ]);
 });
 

@@ -25,6 +25,7 @@ import {
   encodeTaskAnswer,
   fitAnswer,
   refuseTask,
+  refuseUnsupportedTask,
   TASK_TIMEOUTS_MS,
   type TaskAnswer,
   type TaskKind,
@@ -193,7 +194,7 @@ function sendRequest(turn: Turn, event: ClientEvent<TaskRequest>): ClientReply |
   const node = resolveNodeNameInCib(cib, body.node);
   // A cluster node serves itself. A remote node without a holder is no peer, so `checkRoute` refuses it as offline.
   const peer = readRemoteStates(cib).get(node)?.holder ?? node;
-  const refusal = checkRoute(turn, { node, peer });
+  const refusal = checkRoute(turn, task, { node, peer });
   if (refusal !== undefined) return toReply(refusal);
   const slot: Slot = `${task} ${node}`;
   if (turn.state.sent.has(slot)) return toReply(refuseSecondRequest(task, node));
@@ -211,6 +212,7 @@ function sendRequest(turn: Turn, event: ClientEvent<TaskRequest>): ClientReply |
 /** Returns a refusal unless the peer can get a request for the node now. */
 function checkRoute(
   { env }: Turn,
+  kind: TaskKind,
   { node, peer }: Readonly<Record<'node' | 'peer', NodeName>>,
 ): TaskAnswer | undefined {
   if (!env.peers.has(peer)) {
@@ -221,7 +223,7 @@ function checkRoute(
       : refuseTask('no-such-object', `node ${node} does not exist`);
   }
   if (!peerCan(env, peer, 'runs-tasks'))
-    return refuseTask('unsupported', `${peer} runs a release before 0.8.0; do that on ${node} itself`);
+    return refuseUnsupportedTask(kind, node, `${peer} runs a release before 0.8.0`);
   return undefined;
 }
 
@@ -238,8 +240,8 @@ function serveRequest(
   if (typeof task === 'string') return refuseTask('no-such-object', task);
   if (executor === 'absent') return refuseWithoutExecutor(turn);
   if (executor === 'outdated') {
-    const reason = `pacemaker-execd on ${localNode.name} is still that of a release before 0.8.0; do that on ${node} itself`;
-    return refuseTask('unsupported', reason);
+    const cause = `pacemaker-execd on ${localNode.name} is still that of a release before 0.8.0`;
+    return refuseUnsupportedTask(kind, node, cause);
   }
   // The origin has the same check, but only for its own clients.
   const slot: Slot = `${kind} ${node}`;

@@ -1,7 +1,7 @@
 /** Passes a task to the daemon of a remote node, and reports the answers of tasks to `pacemakerd`. */
 
 import type { ExecutorRequest } from '../../../messages/executor.ts';
-import { refuseTask, type TaskAnswer } from '../../../messages/node-tasks.ts';
+import { refuseTask, refuseUnsupportedTask, type TaskAnswer } from '../../../messages/node-tasks.ts';
 import type { Turn } from '../state.ts';
 import { type Connection, isRegistered, sendCommand } from './connection.ts';
 
@@ -12,8 +12,8 @@ export function requestRemoteTask(turn: Turn, connection: Connection, { id, task
   if (!isRegistered(connection)) {
     reportTask(turn, id, refuseTask('not-connected', `${node} is offline`));
   } else if (!daemon?.runsTasks) {
-    const reason = `pacemaker-remoted on ${node} is Pacemaker's, or that of a release before 0.8.0; do that on ${node} itself`;
-    reportTask(turn, id, refuseTask('unsupported', reason));
+    const cause = `pacemaker-remoted on ${node} is Pacemaker's, or that of a release before 0.8.0`;
+    reportTask(turn, id, refuseUnsupportedTask(task.kind, node, cause));
   } else {
     sendCommand(turn, connection, { kind: 'run-task', task }, { kind: 'run-task', id });
   }
