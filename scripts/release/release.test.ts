@@ -168,6 +168,24 @@ test('a report has one line for each job, and restores the results that count', 
   assert.deepEqual(results.get(CAMPAIGN.name).earlierFailures, ['99', 'bb']);
 });
 
+test('the failures of an open job reach another clone through the report', () => {
+  const findRelease = () => '2.0.0';
+  const listReportedFailures = result => {
+    const report = formatReport([{ job: GATE_JOB, state: 'open', result }], findRelease);
+    assert.match(report, /^\| lab\/upgrade \| open \|/m);
+    return listFailures(parseReport(report).get(GATE_JOB.name), '2.0.0', findRelease);
+  };
+
+  assert.deepEqual(listReportedFailures(fail('aa')), ['aa']);
+  assert.deepEqual(listReportedFailures({ ...fail('cc'), earlierFailures: ['aa', 'bb'] }), [
+    'aa',
+    'bb',
+    'cc',
+  ]);
+  assert.deepEqual(listReportedFailures({ ...pass('cc'), earlierFailures: ['aa', 'bb'] }), ['aa', 'bb']);
+  assert.deepEqual(listReportedFailures(pass('cc')), []);
+});
+
 test('the estimates of the gate fit into two hours on two processors', () => {
   const gate = listReleaseJobs(1).filter(({ isGate }) => isGate);
   assert.equal(gate.length, GATE.length);

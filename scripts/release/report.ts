@@ -1,6 +1,6 @@
 /** The report that a release must contain: one line for each job, with its last result. Another clone continues from these lines. */
 import { createHash } from 'node:crypto';
-import type { JobResult } from './results.ts';
+import { type JobResult, listFailedCommits } from './results.ts';
 import type { Verdict } from './verdicts.ts';
 
 export const REPORT_PATH = '.ci/release-report.md';
@@ -17,6 +17,10 @@ const COLUMNS = ['result', 'release', 'commit', 'seconds', 'repeated after faili
 const LINE =
   /^\| (?<job>\S+) \| (?<state>passed|failed) \| \S+ \| (?<commit>[0-9a-f]+) \| (?<seconds>\d+) \|(?<failures>[0-9a-f ]*)\|$/gm;
 
+const OPEN_LINE_WITH_FAILURES = /^\| (?<job>\S+) \| open \| \S+ \| \| \| (?<failures>[0-9a-f ]+) \|$/gm;
+
+const REPORTED_FAILURE = `see ${REPORT_PATH}`;
+
 /** Returns the version that a commit has. */
 export type FindRelease = (commit: string) => string;
 
@@ -24,9 +28,16 @@ const shorten = (commit: string): string => commit.slice(0, COMMIT_DIGITS);
 
 const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`.replaceAll('  ', ' ');
 
+/** The last result no longer counts. The failures stay, because the next run can be in another clone. */
+function formatOpenLine(job: string, lastResult: JobResult, findRelease: FindRelease): string {
+  const failures = listFailedCommits(lastResult).map(shorten).join(' ');
+  const release = failures === '' ? '' : findRelease(lastResult.commit);
+  return formatRow([job, 'open', release, '', '', failures]);
+}
+
 function formatLine({ job, state, result }: Verdict, findRelease: FindRelease): string {
-  if (result === undefined || state === 'open' || state === 'waived')
-    return formatRow([job.name, state, '', '', '', '']);
+  if (result === undefined) return formatRow([job.name, state, '', '', '', '']);
+  if (state === 'open') return formatOpenLine(job.name, result, findRelease);
 
   const { commit, seconds, earlierFailures = [] } = result;
   const failures = earlierFailures.map(shorten).join(' ');
@@ -56,7 +67,7 @@ export function formatReport(verdicts: readonly Verdict[], findRelease: FindRele
   return addChecksum(`${[INTRODUCTION, ...tables].join('\n\n')}\n\n`);
 }
 
-/** Returns the results by the names of their jobs. */
+/** Returns the results by the names of their jobs. For an open job, that is its last failure. */
 export function parseReport(report: string): ReadonlyMap<string, JobResult> {
   const results = new Map<string, JobResult>();
   for (const { groups = {} } of report.matchAll(LINE)) {
@@ -65,9 +76,15 @@ export function parseReport(report: string): ReadonlyMap<string, JobResult> {
     results.set(job, {
       commit,
       seconds: Number(seconds),
-      ...(state === 'failed' && { failure: `see ${REPORT_PATH}` }),
+      ...(state === 'failed' && { failure: REPORTED_FAILURE }),
       ...(earlierFailures !== null && { earlierFailures }),
     });
+  }
+  for (const { groups = {} } of report.matchAll(OPEN_LINE_WITH_FAILURES)) {
+    const { job = '', failures = '' } = groups;
+    const earlierFailures = failures.split(' ');
+    const commit = earlierFailures.pop() ?? '';
+    results.set(job, { commit, seconds: 0, failure: REPORTED_FAILURE, earlierFailures });
   }
   return results;
 }

@@ -11,6 +11,10 @@ export interface JobResult {
   readonly earlierFailures?: readonly string[];
 }
 
+/** Returns the commits on which a job has failed up to this result, the oldest first. */
+export const listFailedCommits = ({ commit, failure, earlierFailures = [] }: JobResult): readonly string[] =>
+  failure === undefined ? earlierFailures : [...earlierFailures, commit];
+
 export class Results {
   readonly commit: string;
   readonly #folder: string;

@@ -1,7 +1,7 @@
 /** Which result of a job counts, and whether it permits a release. */
 import type { ReleaseJob } from './jobs.ts';
 import type { FindRelease } from './report.ts';
-import type { JobResult } from './results.ts';
+import { type JobResult, listFailedCommits } from './results.ts';
 
 export const WAIVERS_PATH = '.ci/release-waivers.json';
 
@@ -47,9 +47,7 @@ export function listFailures(
   findRelease: FindRelease,
 ): readonly string[] {
   if (lastResult === undefined || findRelease(lastResult.commit) !== release) return [];
-
-  const { commit, failure, earlierFailures = [] } = lastResult;
-  return failure === undefined ? earlierFailures : [...earlierFailures, commit];
+  return listFailedCommits(lastResult);
 }
 
 interface Evidence {

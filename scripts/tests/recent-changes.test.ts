@@ -8,7 +8,7 @@ import { listRecentChanges } from './recent-changes.ts';
 
 const COMMIT = 'git add . && git -c user.name=test -c user.email=test@example.org commit -qm change';
 
-test('the changes begin after the last run of the gate, or after a given base', context => {
+test('the changes begin where the gate has last passed, or after a given base', context => {
   const project = process.cwd();
   process.chdir(createTestFolder(context));
   const run = script => execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).trim();
@@ -26,6 +26,13 @@ test('the changes begin after the last run of the gate, or after a given base', 
     run(`${COMMIT}; echo uncommitted >renamed`);
     assert.deepEqual(listRecentChanges(), [['renamed'], [REPORT_PATH], ['old', 'renamed']]);
     assert.deepEqual(listRecentChanges('HEAD~1'), [['renamed'], [REPORT_PATH]]);
+
+    const failed = { ...verdict, state: 'failed', result: { ...verdict.result, failure: 'exit 1' } };
+    writeFileSync(
+      REPORT_PATH,
+      formatReport([failed], () => '1.0.0'),
+    );
+    assert.deepEqual(listRecentChanges().at(-1), ['old'], 'after a failure');
   } finally {
     process.chdir(project);
   }

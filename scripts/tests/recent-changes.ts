@@ -9,17 +9,19 @@ const MAX_COMMITS = 150;
 const runGit = (...words: string[]): string =>
   execFileSync('git', ['-c', 'core.quotePath=false', ...words], { encoding: 'utf8', maxBuffer: 2 ** 28 });
 
-/** The commit on which the gate has last run. A shallow clone can lack it. */
+/** The commit on which the gate has last passed. A shallow clone can lack it. */
 function findGateCommit(): string | undefined {
   const report = existsSync(REPORT_PATH) ? parseReport(readFileSync(REPORT_PATH, 'utf8')) : undefined;
-  const commit = report?.get('tests')?.commit;
+  const result = report?.get('tests');
+  if (result === undefined || result.failure !== undefined) return undefined;
+
   const history = runGit('rev-list', `--max-count=${MAX_COMMITS + 1}`, 'HEAD').split('\n');
-  return commit === undefined ? undefined : history.find(id => id.startsWith(commit));
+  return history.find(id => id.startsWith(result.commit));
 }
 
 /**
  * Returns the files of each commit after `base`, the newest first. Uncommitted changes count as one more commit. Without a base, the
- * list ends at the last run of the gate.
+ * list ends where the gate has last passed.
  */
 export function listRecentChanges(base = findGateCommit()): readonly (readonly string[])[] {
   const nameOptions = ['--name-only', '--no-renames'];
