@@ -70,7 +70,9 @@ export class Cluster {
 /** A shell command that kills the daemons of the units, and ends when systemd has created their next processes. */
 export function formatCrash(units: readonly string[]): string {
   const readProcesses = `systemctl show -P MainPID ${units.join(' ')}`;
-  return `old=$(${readProcesses} | grep .); kill -9 $old
+  // A unit has the process 0 while it restarts, as the executor does after an upgrade.
+  return `while old=$(${readProcesses} | grep .); echo "$old" | grep -qx 0; do sleep 0.02; done
+    kill -9 $old
     while ${readProcesses} | grep -qxF -e 0 -e "$old"; do sleep 0.02; done`;
 }
 

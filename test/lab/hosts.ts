@@ -107,9 +107,12 @@ export class Hosts {
     return `env LAB_DIR=${this.#folder} ${PROGRAM}`;
   }
 
-  /** Runs a shell command as root on a host and returns its output. */
+  /**
+   * Runs a shell command as root on a host and returns its output. The command has a session of its own, like a job of the host.
+   * In that of the test, `kill 0` would end the test, and a busy machine could delay the command by seconds.
+   */
   execute(host: string, command: string): Promise<string> {
-    return this.control('exec', host, 'sh', '-c', command);
+    return this.control('exec', host, 'setsid', '--wait', 'sh', '-c', command);
   }
 
   succeeds(host: string, command: string): Promise<boolean> {

@@ -38,6 +38,11 @@ describe('lab hosts', { skip, timeout: 600_000 }, () => {
     assert.equal(await hosts.execute('node2', 'ss -Hltun; ip route show default'), '');
   });
 
+  test('a command that kills its process group fails, and the test continues', async () => {
+    assert.equal(await hosts.succeeds('node1', 'kill -9 0'), false);
+    assert.equal(await hosts.execute('node1', 'hostname'), 'node1\n');
+  });
+
   test("no process of a host has access to the machine's clock, kernel or disks", async () => {
     for (const pid of [1, '$$']) {
       const capabilities = await hosts.execute('node1', `grep CapBnd /proc/${pid}/status`);

@@ -91,9 +91,8 @@ export class Site {
     if (status !== 0) throw new Error(`${script} has failed`);
   }
 
-  /** In a session of its own, as a job of the host. In that of the test, a busy machine can delay it until the next monitor. */
   async executeAt(service: Service, command: string): Promise<string> {
-    return this.hosts.control('exec', await this.findNode(service), 'setsid', '--wait', 'sh', '-c', command);
+    return this.hosts.execute(await this.findNode(service), command);
   }
 
   async findNode(service: Service): Promise<string> {
