@@ -227,6 +227,7 @@ function tryLastResorts(
       if (end === undefined) continue;
 
       // A clone that survives the loss does not need the instance that the attempt adds, unless that lets another service return.
+      // Any other service always counts: a group that lacks only a member is no casualty under its own id.
       const casualties = findCasualties(plan.status);
       const isNeeded =
         casualties.some(casualty => casualty.id === id) || findCasualties(end).length < casualties.length;

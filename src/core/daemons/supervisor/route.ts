@@ -160,6 +160,7 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
       return [{ to: 'tasks', event }];
     case 'result':
       return [{ to: reply.result.action.asker, event }];
+    // These replies name no asker, because only the controller acts on them: see `controller/executor-replies.ts`.
     case 'nothing-to-cancel':
     case 'forgotten':
     case 'pong':

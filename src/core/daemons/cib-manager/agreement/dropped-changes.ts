@@ -80,13 +80,13 @@ export function reportDroppedChanges(turn: Turn, peerCib: XmlElement): void {
 const joinNotes = (earlier: string | undefined, note: string): string =>
   (earlier === undefined ? note : `${earlier}; ${note}`).slice(-MAX_NOTE_LENGTH);
 
-/** Ends each step. Writes the attribute in each term, until the write is answered. */
+/** Ends each step. Writes the attribute once in each round of the agreement, until a write succeeds. */
 export function publishDroppedChanges(turn: Turn): void {
   const { droppedChanges, unsent } = turn.state;
   const agreed = getAgreed(turn);
   // Without a term of these peers, the CIB of other nodes can still prevail, and the note would be dropped like the changes.
   if (droppedChanges === undefined || !agreed?.hasOwnTerm) return;
-  // The note is deleted when its write succeeds. Until then it is requested once in each round of the agreement.
+  // The note is deleted when its write succeeds. Until then, each step would request it again.
   const isRequested = droppedChanges.round === agreed.round;
   if (isRequested) return;
 
