@@ -1,6 +1,6 @@
 /**
  * Begins the attempts that are due, and continues those whose probes have ended. Each of these two steps follows a rehearsal.
- * A scheduler run has at most two rehearsals, so that a failover never waits long for the scheduler's thread.
+ * A scheduler run rehearses at most two waves, so that a failover never waits long for the scheduler's thread.
  */
 
 import { assert } from '../base/assert.ts';
@@ -69,6 +69,8 @@ function judgeWave(
   const clearings = candidates
     .flatMap(({ service, scope, retry }) => listAttemptClearings(plan, service, scope, retry))
     .filter(place => !(isProbed && endsWithFault(status, place)));
+
+  // Nothing is left to clear if the scope is empty, or all its probes have failed. Any start in the rehearsal would then be due anyway.
   if (clearings.length === 0) return { isHarmless: false };
 
   // The running address of a group may move with its application, which then is no interruption.
@@ -91,7 +93,8 @@ function judgeWave(
     return { isHarmless: false, objection: { kind: 'interruption', victimList } };
   }
 
-  // A person may be repairing the data of a resource that would start. So each needs `self-heal`, unless a person has requested the attempt.
+  // A person may be repairing the data of a resource that would start. So each must be covered (`coverage.ts`), with two exceptions:
+  // a person has requested the attempt, or it lifts no bar and only repeats a promotion.
   const unasked = candidates.filter(
     candidate => !candidate.retry.isRequested && liftsBar(candidate, clearings),
   );

@@ -116,6 +116,7 @@ function deferFencings(plan: Schedule, fenced: readonly FencedFailure[]): readon
   const deferrable = fenced.filter(failure => isDeferrable(plan, failure));
   const targets = new Set(deferrable.map(({ node }) => node));
 
+  // `listLostMembers` includes the nodes that must be fenced, so the targets are taken out until their decision.
   // Each target that is fenced now joins the lost members, and so counts against the quorum for the next target.
   const lost = listLostMembers(status).filter(name => !targets.has(name));
   for (const target of targets) {

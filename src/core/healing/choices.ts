@@ -110,7 +110,8 @@ export function listChoices(plan: Schedule, service: Service, retry?: OpenRetry)
     : findIndex(lastTried) + 1;
   const nodesInTurn = [...nodes.slice(firstIndex), ...nodes.slice(0, firstIndex)];
 
-  // A fatal failure bars all nodes, so a node without a failure of its own is a choice, too, unless it cannot take the service anyway.
+  // A fatal failure bars all nodes, so a node without a failure of its own is a choice, too, unless it is offline or in standby.
+  // A guest gets no such turn, but is not left out: each turn deletes the fatal records, and so opens all nodes without a failure.
   const isFatal = obstacles.some(failure => failure.isFatal);
   const barredNodes = nodesInTurn.filter(
     node =>

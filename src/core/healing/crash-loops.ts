@@ -2,8 +2,9 @@
  * Suppose node1 has a bad release, whose program ends just after each start. No start fails, so the service would be restarted there for
  * ever. After a few such failures in a row it moves. Invariants:
  *
- * 1. Beyond the recovery that is due anyway, the move interrupts only addresses and storage of the service.
- * 2. Each node has one turn. Then the service returns to the first one, and stays until it has run for a minute.
+ * 1. Beyond the recovery that is due anyway, the move interrupts only fence devices, and addresses and storage of the service.
+ * 2. Each node has at most one turn. When no harmless move to a further node is left, the service returns to the first one, if that is
+ *    harmless. A run of a minute gives each node a new turn.
  * 3. No service is down because it avoids a node: `schedule` drops that ban if no other node is left, and a start that reports
  *    "not configured" on the new node bars only that one.
  * 4. No service avoids a node for one that has lost a connection of its family: it would run out of reach of its clients.
@@ -176,6 +177,7 @@ function chooseMove(
   // If no such move is harmless, a service on its first node stays there.
   if (onward !== undefined || loop.node === turns[0]) return onward;
 
+  // On any other node, it returns to the first one: all nodes have had their turn, or the onward move is useless or harmful.
   // The fault of the first node may pass, while the spare nodes have never been able to run the service.
   return rehearseMove(plan, resource, { ...loop, turns, avoided: turns.slice(1) }, all);
 }

@@ -4,8 +4,9 @@
  * Invariants:
  *
  * 1. The scheduler alone starts and stops. Healing only requests probes, clears failures, delays a shutdown, hides a stand-in, and writes notes that the status reads.
- * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing but a following address, and has started only
- *    resources that `coverage.ts` or a person allows. The exception is a failure that healing itself has caused: see `spare-nodes.ts`.
+ * 2. Failures are cleared only after a rehearsal on the same CIB that has interrupted nothing but a following address or a fence device,
+ *    and has started only resources that `coverage.ts` or a person allows. There are two exceptions. A failure that healing itself has
+ *    caused needs no rehearsal (`spare-nodes.ts`). An attempt that only repeats a promotion needs no setting (`liftsBar` in `attempts.ts`).
  * 3. Before a retry, each resource that it would start has had a new probe on each node, unless that probe would elect a primary.
  * 4. A schedule that hides a stand-in starts that resource nowhere, except after a new probe of the stand-in.
  * 5. Without a resource that has `self-heal`, the schedule is that of the CIB.

@@ -116,6 +116,7 @@ export function rehearseLoss(present: ClusterStatus, nodes: readonly string[]): 
   // A casualty without any `parts` is a fence device.
   const casualties = findCasualties(future);
   const services = casualties.filter(({ parts }) => parts.length > 0);
+  // The test for an empty list only saves the search for pins.
   const pinnedParts = services.length === 0 ? new Set() : findPinnedParts(firstPlan.cluster, nodes);
   const pinned = services.filter(({ parts }) => parts.every(part => pinnedParts.has(part)));
   const unpinned = services.filter(({ workingParts }) => workingParts.some(part => !pinnedParts.has(part)));
@@ -201,7 +202,8 @@ function tryLastResorts(
   settled: SettledCluster,
   findCasualties: (status: ClusterStatus) => readonly Casualty[],
 ): { readonly status: ClusterStatus; readonly retried: readonly string[] } {
-  // Without a failed record or a fail count, no attempt has anything to clear, so no further schedule is computed.
+  // An attempt needs a failed record or a fail count to clear, so this return saves a run of the scheduler. It reads `present`, because
+  // no action of the recovery fails on paper. That omits only the failed monitor that simulates the loss of a remote node or a guest.
   if (present.failures.length === 0 && !present.nodes.some(hasFailures))
     return { status: settled.status, retried: [] };
 
@@ -221,7 +223,8 @@ function tryLastResorts(
     for (const retry of followOutages(plan, [])) {
       const { id } = retry;
 
-      // In any other state, a hold such as a maintenance forbids the attempt. Each service is tried once, so that the passes end.
+      // In any other state, a hold such as a maintenance forbids the attempt.
+      // A service gets at most one attempt, so that the passes end. One whose rehearsals are refused is rehearsed again in the next pass.
       if (retry.state !== 'waiting' || alreadyDown.includes(id) || tried.includes(id)) continue;
       const end = rehearseOutage(plan, retry);
       if (end === undefined) continue;

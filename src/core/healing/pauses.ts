@@ -147,6 +147,7 @@ function describeOutage(
   const attempts = isNewOutage ? 0 : earlier.attempts;
 
   // A node whose failures are all older than the pause is a spare: it is tried at once.
+  // Without a new failure, each barred node is one: its failures are from before the good attempt.
   const obstacles = listObstacles(service).toSorted((left, right) => left.time - right.time);
   const recent = hasNoNewFailure ? [] : obstacles.filter(({ time }) => time + findPause(attempts) > now);
   const barredNodes = [...new Set(obstacles.map(({ node }) => node))];

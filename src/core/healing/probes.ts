@@ -287,6 +287,7 @@ function listAdoptionClearings(plan: Schedule, service: Service, retry: Retry): 
   if (clearings.length === 0) return [];
 
   // The services after the copy would start, too, and a person may be repairing their data. So they need a request or their setting.
+  // A request does not count yet while the note still has the hold `no-setting`.
   if (isRequested && getHoldKind(retry) !== 'no-setting') return clearings;
   const { started } = rehearseAdoption(plan, clearings);
   return findMissingSetting(plan, started) === undefined ? clearings : [];

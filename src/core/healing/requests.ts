@@ -90,7 +90,8 @@ function findObstacle(plan: Schedule, service: Service, retry: OpenRetry): Obsta
 
 /**
  * Runs after a step of healing, which has led from `before` to `after`.
- * If that step has ended a request without a start, the note gets the reason.
+ * If a request no longer counts after that step, and has had no start, the note gets the reason.
+ * Behind an obstacle that will pass, the request is kept as `unmet` (invariant 2).
  */
 export function noteUnmetRequest(plan: Schedule, before: Retry | undefined, after: Retry): Retry {
   // Without `before`, the outage has just begun, and has had no request. A service that is no longer down needs no reason.
@@ -100,6 +101,7 @@ export function noteUnmetRequest(plan: Schedule, before: Retry | undefined, afte
   if (service === undefined) return after;
 
   // The probes have no time limit. As an unmet request, the wait for a join gets one (invariant 2).
+  // `endRequest` ends the attempt, but is not final: `withObstacle` below can keep the request, and `reviewRequest` then renews it.
   const { now } = plan.status;
   const retry = awaitsJoin(plan, after) ? endRequest(after, now) : after;
 

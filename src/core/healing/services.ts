@@ -150,6 +150,7 @@ function readFailure(
   const barsPromotion = isBarredFromPromotion(status, localInstance, host);
 
   // The result "not configured" bans all nodes. `barsAllNodes` has the exceptions, such as a result in an attempt of `self-heal`.
+  // The record alone proves no ban: with `on-fail=ignore`, it causes none.
   const isFatal =
     isBanned &&
     record?.exitStatus === OCF.notConfigured &&

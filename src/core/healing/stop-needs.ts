@@ -42,8 +42,9 @@ interface Notes {
 }
 
 /**
- * Compares two futures, in which all other stops succeed:
- * this one succeeds, too, or it stays blocked. An action that only the first has is a need.
+ * Compares two futures, in which all other stops succeed: this one succeeds, too, or it stays blocked.
+ * An action that only the first has is a need if it is other work (`servesOthers`), or under the brake, an arrival on a good node.
+ * Some needs take no comparison, such as a shutdown or a lost ticket.
  */
 export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, notes }: Notes): boolean {
   const { status } = plan;
@@ -63,6 +64,7 @@ export function isStopNeeded(plan: Schedule, failure: RecordedFailure, { note, n
   if (isUnderBrake(status, failure)) {
     const arrivals = changes.filter(action => isArrivalOnGoodNode(status, action, note));
     if (blocksPromotion(status, failure, arrivals)) return true;
+    // The first test only saves the simulation of the second future.
     return arrivals.length > 0 && holdsUp(status, { unblocked, note }, arrivals);
   }
 

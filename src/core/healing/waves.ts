@@ -119,7 +119,7 @@ function selectWave(
     const { id, attempts, spares } = candidate.retry;
 
     // A service that has just lost its last good node has had no attempt yet, and tries a spare.
-    // It does not wait for services that fail again and again, even if those have used up the limit.
+    // It does not wait for services that fail again and again, even if those have used up the limit or have just begun a wave.
     const isFailover =
       attempts === 0 &&
       spares.includes(formatScope(candidate.scope)) &&
