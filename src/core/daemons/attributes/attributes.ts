@@ -2,7 +2,7 @@
  * Keeps the table of transient node attributes identical on all nodes, and writes it to the CIB's `status`. Invariants:
  *
  * 1. A value changes only when a message or a membership arrives in the cluster's total order. Increments (`value++`) are evaluated
- *    then, too, so that no count is lost.
+ *    then, too, so that no count is lost. The exception is an amount with a sign, or INFINITY: the sender adds it (`table.ts`).
  * 2. Peers that were separated merge their tables (`merge.ts`) before any of them writes to the CIB.
  * 3. A node that leaves the membership loses its values; a node without a running `pacemakerd` keeps them. Each node
  *    saves the table, so that it also survives a restart of `pacemakerd` on all nodes at once. The values of a
@@ -12,7 +12,7 @@
  * 5. A failure counts once, although it is reported several times: a new DC reports all failures in the history, and a
  *    node that rejoins reports its history again.
  * 6. A client gets its reply after the update was applied on this node, so that its next query returns the new value.
- * 7. Attributes that a client writes into the CIB become updates of the table (`client-writes.ts`).
+ * 7. Attributes that a client writes into the CIB become updates of the table, unless they are a copy of a status (`client-writes.ts`).
  *
  * The *synced peers* have the same table as this node. A table is *outdated* from the start of `pacemakerd` until it is known to have
  * the newest values. A merge ignores outdated tables, unless it has no other.

@@ -14,7 +14,7 @@ type CibChange = Extract<Announcement, { readonly kind: 'cib-changed' }>;
 export function sendChangeAlerts(turn: Turn, { before, after }: CibChange): void {
   const { members, peers } = turn.state;
 
-  // Without `before`, the CIB was only read from the disk.
+  // Without `before`, the CIB was only read from the disk. The test for the section `alerts` only saves the comparison.
   const isWriter = peers[0] === turn.env.node.name;
   if (!isWriter || before === undefined || sectionOf(after, 'alerts') === undefined) return;
 

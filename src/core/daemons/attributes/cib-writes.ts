@@ -24,7 +24,10 @@ interface CibAttribute {
   readonly value: string;
 }
 
-/** One write for all new and changed values, and one for each deletion. Leaves out attributes that are damped, and nodes without a known id. */
+/**
+ * One write for all new and changed values, and one for each deletion, or for all those of a node that keeps no attribute. Leaves out
+ * attributes that are damped, and nodes without a known id.
+ */
 export function createCibWrites(
   table: Table,
   cib: XmlElement,

@@ -52,8 +52,9 @@ export function computeTable(
 
 /**
  * The value for a node comes from the response of the node's own group. If the node is in none of the groups, it comes from
- * the largest group; among equal ones, from that with the first node by name. A failure counts as recorded if any group
- * has recorded it. Outdated tables count only if there is no other: then `pacemakerd` was restarted on all nodes.
+ * the largest group that has the value, or for a node that is no member from the largest that has the node; among equal ones, from that
+ * with the first node by name. A failure counts as recorded if any group has recorded it. Outdated tables count only if there is no
+ * other: then `pacemakerd` was restarted on all peers.
  */
 function mergeResponses(responses: readonly AttributeSyncResponse[], members: readonly NodeName[]): Table {
   const recent = responses.filter(({ isOutdated }) => isOutdated !== true);

@@ -1,5 +1,5 @@
 /**
- * Agreement of all peers on one CIB. Each change of the membership starts a round: the first peer by name multicasts
+ * Agreement of all peers on one CIB. Each change of the peers, their quorum or majority starts a round: the first peer by name multicasts
  * the round's id, every peer multicasts its position (version, lineage and fingerprint of its CIB), and every peer
  * selects the same winner from these positions. Peers that have the winner's CIB continue with it at once; the first
  * of them sends it to the others.
@@ -178,7 +178,7 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
   // The winner's CIB may lack the unanswered writes of this node. The new agreement would confirm them all the same.
   log(turn, 'info', `replacing the local CIB with that of ${winner}`, { round });
   refuseAppliedWrites(turn, 'The write was lost: the CIB of another partition replaced the local one');
-  // The local CIB is of another cluster than the winner's. It is kept as a backup then, even if its version is lower.
+  // A CIB that is no candidate is empty, or of another cluster. The latter is kept as a backup, even if its version is lower.
   const isForeign = !candidates.has(name);
   updateState(turn, { agreement: { kind: 'awaiting-cib', ...result, fingerprint, isForeign } });
 }

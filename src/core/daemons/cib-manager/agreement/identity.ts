@@ -2,9 +2,10 @@
  * Terms of different clusters cannot be compared, so each CIB has the identity of its cluster. Invariants:
  *
  * 1. A CIB replaces that of another cluster only if the nodes of its own cluster have a majority of all votes, or if an
- *    administrator has chosen it. Otherwise there is no agreement.
+ *    administrator has chosen it. Otherwise there is no agreement. Where an identity is missing, a CIB that lists a peer among its
+ *    nodes counts as one of that peer's cluster.
  * 2. A cluster has one identity. It is created with the first change of an empty CIB. A CIB from Pacemaker or from an
- *    earlier release gets it when all nodes are present.
+ *    earlier release gets it when all nodes are present, or when survivors start its first term.
  * 3. Nodes that are split from their cluster by a new node list become another cluster.
  */
 import { md5Of } from '../../../cib/digest.ts';
@@ -90,7 +91,7 @@ export function selectIdentity(
   if (isSplit) return createIdentity(round);
 
   // Survivors, which have quorum without a majority, start a first term only for a change. An absent node can have any CIB, which this term
-  // would otherwise replace.
+  // would outrank. With a new identity, that CIB can be recognized as one of another cluster, and then invariant 1 protects it.
   if (term === 0 && !view.hasMajority) return createIdentity(round);
   if (cluster !== undefined) return cluster;
 

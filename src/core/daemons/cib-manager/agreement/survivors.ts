@@ -2,8 +2,8 @@
  * Survivors are peers with quorum but without a majority of the votes: one of two nodes, half of the nodes with a quorum
  * device, or a few `pacemakerd` among hosts that run only Corosync. The absent nodes can form a partition with quorum, too.
  *
- * 1. Survivors start a term as soon as all absent nodes are known to be off, and not before. So the loser of a fencing race
- *    has none, and neither has an outdated node whose `pacemakerd` is the first to start.
+ * 1. Survivors start a term as soon as no absent node is awaited (`findAwaitedNodes`), and not before. So the loser of a fencing race
+ *    has none, and neither has an outdated node whose `pacemakerd` is the first to start. A cluster's first term also needs a change.
  */
 
 import { memoize } from '../../../base/memoize.ts';
@@ -24,27 +24,30 @@ import { getAgreed, getCib, isOfClient, log, refusePendingWrites, type Turn } fr
 /** Longest wait of a client's write for a term. Agents also write, within a timeout of 20 s. */
 const TERM_PATIENCE = seconds(15);
 
-/** The absent nodes that are not known to be off. */
+/** The absent nodes that prevent a term of the survivors. A node can be in both lists. */
 interface AwaitedNodes {
   /** They may run services, and return with a status of their own: they restart, or are still to be fenced. */
   readonly active: readonly NodeName[];
-  /** Their disks may have confirmed changes that the survivors lack. */
+  /** Their disks may have confirmed changes that the survivors lack. That can be true of a fenced node, too. */
   readonly unheard: readonly NodeName[];
 }
 
 /**
- * `undefined` unless the peers are survivors without a term.
+ * `undefined` unless the peers are survivors without an own term. A node that is *off* is not awaited.
  *
- * | an absent node that | is | because |
- * | --- | --- | --- |
- * | has left cleanly, or was fenced | off | it returns only by a join |
- * | has joined, and is lost or restarts | active | it keeps its status |
- * | was never seen, and is no member | active | after a reboot no node is known; it can be fencing this one |
- * | was never seen, and runs only Corosync | unheard | it may have been the last survivor |
- * | would be active, but nothing will fence it | off | otherwise the cluster would never continue |
+ * | an absent node that | is | because | if nothing will fence it |
+ * | --- | --- | --- | --- |
+ * | has left cleanly or was fenced, and has not begun to return | off | it returns only by a join | off |
+ * | is a member whose `pacemakerd` restarts | active | it keeps its status | active |
+ * | is lost, or has not returned from a restart in time | active | it keeps its status | off |
+ * | was never seen, and is no member | active | after a reboot no node is known; it can be fencing this one | off |
+ * | was never seen, and runs only Corosync | unheard | it may have been the last survivor | unheard |
  *
- * If the absent nodes have a majority, their fencing is not enough: they stay unheard until enough of them are back, have
- * left cleanly, or are confirmed by an administrator.
+ * Nothing will fence a node if the cluster cannot fence, or if the node was never seen and `startup-fencing` is false. Where the last
+ * column changes to "off", the wait would otherwise never end.
+ *
+ * More nodes are unheard if a member runs only Corosync and the absent nodes have a majority: all but those of the first row, with or
+ * without fencing. The fenced ones stay unheard, too, until enough nodes are back, have left cleanly, or are confirmed by an administrator.
  */
 function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   const { view } = turn.state;
@@ -54,7 +57,7 @@ function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   const options = readClusterOptions(cib, { now: hostNow(turn.env) });
   const hasWatchdog = Number.parseInt(options.text('fencing-watchdog-timeout') ?? '0', 10) !== 0;
   const resources = sectionOf(cib, 'resources');
-  // Without a watchdog or a device, no fencing can succeed, so a wait for it would never end: the last row of the table.
+  // Without a watchdog or a device, no fencing can succeed, so a wait for it would never end: the last column of the table.
   const isFenceable = options.flag('fencing-enabled') && (hasWatchdog || (resources && hasDevice(resources)));
 
   const stateOf = (name: NodeName) => findNodeState(cib, name);
@@ -73,6 +76,8 @@ function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   const active = uncertain.filter(isActive);
 
   // Hosts that run only Corosync can give quorum to a few outdated peers, while a majority with newer changes is absent.
+  // Without such a host, the quorum comes from a setting that lets a minority continue, such as `last_man_standing` or a quorum device
+  // with `lms`. There the fencing is enough, or the last node would wait for an administrator after it has fenced the others.
   const hasMemberWithoutDaemon = view.members.length !== view.peers.length;
   if (hasMemberWithoutDaemon && hasMajority(absent, view.configuredNodes)) {
     // A node that has neither left cleanly nor been confirmed may have such changes on its disk, even after its fencing. If these nodes are

@@ -1,5 +1,5 @@
 /**
- * Terms, by which the CIB of the last majority is recognized. Each agreement of a majority starts one, in two steps:
+ * Terms, by which the CIB of the last majority is recognized. Each agreement of a majority on a configured CIB starts one, in two steps:
  *
  * 1. The peers store the term as tentative. The CIB keeps the rank of the previous term.
  * 2. When a majority has stored the term, every later majority selects a higher one. The peers then store the term as
@@ -52,6 +52,7 @@ export function concludeLineage(
   };
 
   // An empty CIB gets its first term by a client's change, see `countWrite`.
+  // Survivors need no such test: they request a term only after a change, or with an earlier term.
   const startsTerm = view.hasMajority ? winner.isConfigured : hasOwnTerm;
   if (!startsTerm) {
     // A majority may rely on a tentative term of one of these peers, so the winner's lineage must not erase it.
@@ -119,11 +120,13 @@ export function finalizeTerm(turn: Turn): boolean {
   // A peer that had to wait for the CIB has missed the first reports. Another peer's final term proves that they were enough.
   const { view, lineage } = turn.state;
   const peersWithTerm = view.peers.filter(peer => agreed.progress.get(peer)?.hasTerm);
+  // No peer is left out for a failing disk, because it saves the term under `/run`.
   const isFinal = areEnough(peersWithTerm, view, []) || [...agreed.progress.values()].some(hasFinalTerm);
   if (!isFinal) return false;
 
   // The disk still has the tentative term. No write counts as durable until the final one is stored.
   const { previous: _, ...final } = lineage;
+  // If the peers are a majority, this node's provisional changes can no longer be dropped, so their ids (`unshared`) are deleted.
   updateState(turn, { lineage: final, ...(view.hasMajority && { unshared: undefined }) });
   updateAgreed(turn, { isTermTentative: false, storedUpTo: -1 });
   storeCibIfNeeded(turn);

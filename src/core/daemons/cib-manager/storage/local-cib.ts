@@ -44,7 +44,7 @@ export function withStatus(cib: XmlElement, status: XmlElement, numUpdates: numb
 /** The CIB as it is stored: without status, which each start of the cluster collects again. */
 export const clearStatus = memoize((cib: XmlElement) => withStatus(cib, EMPTY_STATUS, 0));
 
-/** Whether the change must be persisted: the configuration or its version changed. Status is not persisted. */
+/** Whether the change must be persisted: the configuration, its version or its schema changed. Status is not persisted. */
 export function mustPersist(before: XmlElement, after: XmlElement): boolean {
   if (before === after) return false;
   const [old, present] = [versionOf(before), versionOf(after)];

@@ -3,8 +3,8 @@
  * circling, is confirmed, and may be stored. Invariants:
  *
  * 1. Writes are sent in the order of their requests, and one message is in flight at a time.
- * 2. Writes of clients wait until their earlier writes are answered. Those of daemons do not: a slow disk must not delay the
- *    recovery of services.
+ * 2. Writes of clients wait until the earlier writes of this node's clients are answered. Those of daemons do not: a slow disk must not
+ *    delay the recovery of services. When the write of a daemon is due, the waiting writes of clients are sent with it.
  * 3. If several clients were writing, a write waits shortly for the next writes of the others. A single client never waits.
  * 4. The DC sees each result, however long it has waited: a write that could replace or delete it follows in the next message.
  */
@@ -17,7 +17,10 @@ import type { Request } from '../state.ts';
 import { getAgreed, isOfClient, type Turn } from '../turn.ts';
 import { readHistoryWrite, readRemoteMerge } from './history-series.ts';
 
-/** Writes in one message, and the length of their data at which no further one is added. Those of histories are cheaper. */
+/**
+ * A message is full at the first of these limits. `writes` counts the costly writes. `histories` counts all writes, but only the cheap
+ * ones of histories can reach it. `characters` is the length of their data.
+ */
 const MAX_BATCH = { writes: 100, histories: 500, characters: 256 * 1024 };
 /** Time between a reply and the next write of a script, which starts a command for each. */
 const WRITER_INTERVAL = milliseconds(50);
@@ -68,7 +71,7 @@ function findDueTime(turn: Turn): Instant | undefined {
   return dueAt;
 }
 
-/** The first requests, as many as fit into one message. */
+/** The first requests, until the message is full, or until the next one could hide the result in an earlier one (invariant 4). */
 function selectBatch(requests: readonly Request[]): readonly Request[] {
   let characters = 0;
   let costlyWrites = 0;
@@ -79,8 +82,9 @@ function selectBatch(requests: readonly Request[]): readonly Request[] {
       index >= MAX_BATCH.histories || costlyWrites >= MAX_BATCH.writes || characters >= MAX_BATCH.characters;
     if (isFull) return requests.slice(0, index);
 
-    // A write of one resource's history is cheap, because a series of them is applied at once. The first one on a remote node is not, but
-    // has a result, too. Any other write has no `key`, and can hide a result only if it deletes or replaces something.
+    // A write of one resource's history is cheap, because a series of them is applied at once. A resource's first one on a remote node
+    // also sets `remote_node`, which a series does not do. So it is costly, but it has a result, too.
+    // Any other write has no `key`, and can hide a result only if it deletes or replaces something.
     const cheapWrite = readHistoryWrite(body, identity);
     const history = cheapWrite ?? readRemoteMerge(body, identity);
     const key = history && `${history.nodeId} ${history.resource}`;

@@ -3,9 +3,10 @@
  *
  * | the peers have | a client's write | a daemon's write |
  * | --- | --- | --- |
- * | a term | is confirmed | is confirmed |
- * | quorum, and wait for absent nodes (`survivors.ts`) | waits | is answered, so that the DC can have them fenced |
- * | no quorum, or have never had a term | is provisional | is answered |
+ * | an own term, as every majority has | is confirmed | is confirmed |
+ * | quorum and an inherited term, and wait for absent nodes (`survivors.ts`) | waits | is answered, so that the DC can have them fenced |
+ * | quorum, but have never had a term, and request none | is provisional | is answered |
+ * | no quorum | is provisional | is answered |
  */
 
 import { assert } from '../../../base/assert.ts';

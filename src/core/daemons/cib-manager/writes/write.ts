@@ -185,6 +185,7 @@ function addCheckedWrite(
     return before;
   }
 
+  // `expected` only saves work: if the write arrives on the same CIB, its result is not computed again.
   addPendingWrite(turn, { requester, ...(check.ok && { expected: { before, outcome: check.outcome } }) });
 
   // The peers skip the validation of a write with `validAt`. So a write that has failed here is sent without it.
@@ -289,6 +290,7 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   // Only the sender answers the write. A no-op can confirm a change only if this agreement has one.
   if (from !== turn.env.node.name) return;
   const confirmsChange = target.needsDisk && hasClientChange;
+  // Only a client's change is reported if it is dropped (`dropped-changes.ts`), or lets survivors request a first term (`survivors.ts`).
   const change = isByClient && { change: [before, after] as const, confirmsChange };
   recordOutcome(turn, write.call, outcome, { target, ...change });
 }
