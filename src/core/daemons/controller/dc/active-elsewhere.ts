@@ -39,7 +39,8 @@ export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction
   const isExclusive = action.operation === 'promote' || (action.operation === 'start' && !isClone);
   if (!isExclusive) return false;
 
-  // Devices and connections may start: the cluster needs them to get a proof about such a node.
+  // Any resource may be active on a remote node without a history. Fence devices and connections do not wait for such a node: the
+  // cluster needs them to get a proof about it. The check of the cluster nodes below applies to them, too.
   const isDeviceOrConnection = action.resource?.class === 'stonith' || action.resource?.type === 'remote';
   if (!isDeviceOrConnection && hasUnknownRemoteNode(cib)) return true;
 

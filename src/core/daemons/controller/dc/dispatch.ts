@@ -133,7 +133,7 @@ export function handleReturnedOrders(turn: Turn, from: NodeName, returned: Retur
     actionDeadlines: ids.reduce(withoutEntry, dcState.actionDeadlines),
   });
 
-  // Their own transition may have been aborted.
+  // The transition that has planned a carried action may have been aborted. Without a new plan, this one would send the action again.
   if (ids.some(id => dcState.carried.has(id)))
     requestTransition(turn, `${from} has returned carried actions`);
 }

@@ -130,8 +130,8 @@ function recordUnfencedNode(turn: Turn, target: NodeName, action: GraphAction | 
 export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
   const { target, action, ok, origin, targetIncarnation: incarnation, isManual } = event;
 
-  // Any other node counts the failures of the DC's requests, so that it continues their pauses as the next DC.
-  // After a success of an administrator, the DC may still need its own attempt.
+  // The DC counts the failures of its requests in `handleFencingOutcome`. Each other node counts them here, so that it continues their
+  // pauses as the next DC. Other clients do not count: after a success of an administrator, the DC may still need its own attempt.
   if (event.client === CONTROLLER_CLIENT && turn.state.dcState === undefined) {
     if (ok) clearFencingFailures(turn, target);
     else countFencingFailure(turn, target, event.failure?.refusal ?? 'failed');
@@ -146,7 +146,7 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
     return;
   }
 
-  // The target has rebooted, and may have started services before this late result (invariant 1).
+  // Another incarnation of the target has joined, as after a reboot. It may have started services before this late result (invariant 1).
   if (incarnation !== findLastIncarnation(turn.state, target)) {
     requestTransition(turn, `${target} may have joined again during its fencing`);
     return;

@@ -55,6 +55,7 @@ export function takeHealingStep(turn: Turn, { notes, clearings }: HealingStep): 
     const node = nodeName(clearing.node);
     log(turn, 'info', `self-heal: clearing the failures of ${resource} on ${node}`);
     sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource });
+    // With `keepsCount`, only the record goes, which bars all nodes. The count still bars the node of the failure.
     if (!clearing.keepsCount) clearFailCounts(turn, { resource, node });
   }
 
@@ -109,7 +110,7 @@ export function handleChangedNotes(
   if (activeTransition?.graph.isFinal) return;
 
   // A change during a scheduler run is that of an administrator, and outdates the step of that run (invariant 1).
-  // Otherwise the running transition continues, unless a brake was released.
+  // Otherwise the running transition continues, unless a brake was released: it was planned without a node that the resource may use again.
   if (computing !== undefined || activeTransition === undefined || hasReleasedBrake)
     requestTransition(turn, 'the notes of self-heal changed');
   else updateDcState(turn, { recheckAt: turn.env.now });

@@ -6,6 +6,7 @@
  * 2. The DC refuses a node with an incompatible feature set.
  * 3. A member that has got an offer must confirm a join within the join limit. Otherwise it is overdue, and counts as lost
  *    (`node-states.ts`). Only a confirmed join that lasts ends or renews the limit: a restart of its `pacemakerd` does not.
+ *    Once the member is overdue, any confirmed join ends that, also a short one.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -94,6 +95,7 @@ export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
 
   // The join limit ends, but `continueLimitsOfShortJoins` restores it if the join does not last (invariant 3).
+  // The limit of an overdue node is not restored: its next offer starts a new one.
   const limit = turn.state.joinLimits.get(from);
   const probation =
     typeof limit === 'number' ? { until: addDuration(turn.env.now, MIN_JOIN_TIME), limit } : undefined;

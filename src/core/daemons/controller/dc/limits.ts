@@ -7,7 +7,7 @@
  *    promoted instance. The graph has no ordering for either.
  * 2. No resource starts that may be active on a node which can neither be asked nor fenced (`active-elsewhere.ts`).
  * 3. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
- *    that node as stopped, and recover its resources without fencing it.
+ *    that node as stopped, and recover its resources without fencing it. `isOnUnknownNode` has the exceptions.
  * 4. A failure is cleared after the stop of its resource, unless an action waits for that. Until then only the failure shows that
  *    the service may have ended.
  */

@@ -262,6 +262,8 @@ export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
 
   const stoppedNodes = listNodes(turn.state, cib).filter(({ name, nodeState }) => {
     if (view.members.has(name) || nodeState === undefined || isConfirmedManually(nodeState)) return false;
+
+    // A missed join precedes each fencing by this DC. A missed quorum can follow one, and the node may have returned meanwhile.
     if (!hasMissedQuorum && getDcState(turn).fencedNodes.has(name)) return false;
     return attribute(nodeState, 'expected') === 'down';
   });

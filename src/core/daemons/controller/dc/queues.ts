@@ -3,8 +3,8 @@
  * is running. The DC applies the limits that span nodes, and recalls the queued orders whenever it could not send them any more.
  * Invariant:
  *
- * 1. The DC counts an action against the limits of its nodes, and the node starts it at once, only if it involves two nodes:
- *    a migration, or an action on a remote node.
+ * 1. The node starts an action at once only if it involves two nodes: a migration, or an action on a remote node. The DC keeps such
+ *    an action within the limits of its nodes. Any other one may exceed them by the places in the queue, which a batch limit sets to 0.
  */
 
 import { withoutEntry } from '../../../base/map-edits.ts';
@@ -65,7 +65,7 @@ export function createCapacityCheck(state: ControllerState, transition: ActiveTr
     getNodeLimit(state.dcState?.loads.get(node) ?? UNKNOWN_LOAD, carriedByNode.get(node)?.length ?? 0);
 
   return (action, progress) => {
-    // Probes leave room for the starts that become due meanwhile.
+    // Probes and recurring monitors get half of the places, which leaves room for the starts that become due meanwhile.
     const queueFactor = action.operation === 'monitor' ? 1 : 2;
     const queuePlaces = isQueued(state, action) ? queueLength * queueFactor : 0;
 

@@ -2,7 +2,7 @@
  * The DC compares results with the running transition. Invariants:
  *
  * 1. A result completes only the running action that its transition key names, and only once, even if its history entry is
- *    written again. Any other result makes the DC request a new transition.
+ *    written again. Any other result makes the DC request a new transition, unless it repeats that of an ended action (`isHandled`).
  * 2. A transition is not aborted by its own effects: a history that it deletes, or a node that it fences or shuts down.
  */
 
@@ -95,7 +95,7 @@ const isDeletedByTransition = (turn: Turn, node: string, id: string): boolean =>
 
 const DELETIONS = ['delete', 'lrm_delete'];
 
-/** Whether the running transition has fenced this node, and the node has not rejoined since. */
+/** Whether the running transition has at least begun to fence this node, and the node is no peer now. */
 const isFencedByTransition = (turn: Turn, node: string): boolean =>
   !turn.state.view.peers.has(nodeName(node)) &&
   hasStarted(turn, node, action => action.operation === 'stonith' && getFencingAction(action) !== 'on');

@@ -2,7 +2,8 @@
  * The transition of the DC has every action that runs on a node, also those of an earlier DC. Invariant:
  *
  * 1. From its join on, the running actions of a node are those that it has reported. The DC adopts the ones that it did not
- *    have, and fails the others. For a node that has not joined, it adopts the pending records.
+ *    have, and fails the others. For a node that has not joined, it adopts the pending records. Recurring operations, and
+ *    those that no DC has ordered, are never adopted.
  *
  * An adoption aborts the transition, so the next one carries the action on and holds the dependent actions (`carried-actions.ts`).
  */
@@ -57,7 +58,7 @@ export function adoptActions(turn: Turn, node: NodeName, orders: readonly Resour
   const dcState = getDcState(turn);
 
   // Only an operation that does not recur has a key with `_0`. The first run of a monitor changes nothing, and may be hours away.
-  // A probe that no DC has ordered (`NO_DC`) changes nothing either.
+  // A probe that no DC has ordered (`NO_DC`) changes nothing either. The holder's own stop of a connection has such a key, too.
   const unknown = orders.filter(
     ({ transitionKey, operationKey }) =>
       operationKey.endsWith('_0') &&
@@ -102,6 +103,7 @@ export function listRecordedOrders(state: ControllerState, peer: NodeName): read
     const arrivals = [...findMigrationsTo(node.name, cib).values()];
 
     // Before its `migrate_from` is ordered, the target has a pending record with the key of `migrate_to`.
+    // That record is no order. The order has a key of its own, and follows the end of `migrate_to`.
     const isOrdered = ({ operation, transitionKey }: OperationRecord, id: string) =>
       operation !== 'migrate_from' ||
       arrivals.some(to => to.resource === id && to.hasEnded && to.transitionKey !== transitionKey);

@@ -2,11 +2,12 @@
  * The DC runs the scheduler and then the transition that it has computed, again and again. Invariants:
  *
  * 1. The scheduler runs, and actions start, only while the CIB is agreed and has the present node states, cluster properties
- *    and quorum, no peer is joining, and the ring is not changing. Only a joined node gets orders.
+ *    and quorum, no join is awaited (`joins.ts` limits that wait), and the ring is not changing. Only a joined node gets orders.
  * 2. A computed transition is dropped if a new one has been requested in the meantime.
  * 3. A transition ends when all its actions have ended or, after an abort, when the running ones have. The next one starts
  *    then, or when only long actions are running: it carries these on (`long-actions.ts`, `carried-actions.ts`).
- * 4. A transition with actions is followed by another scheduler run, until there is nothing left to do.
+ * 4. A transition with actions is followed by another scheduler run, until there is nothing left to do. The exceptions are a
+ *    final graph (`isFinal`), and too many such runs in a row (`requestFollowUp`).
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -171,7 +172,7 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
   return hasChangedNodes;
 }
 
-/** How long a transition may wait, without a running action, for nodes that have not joined. */
+/** How long a transition may wait, without a running action, for a condition of `limits.ts`, such as the join of a node. */
 const STALL_TIMEOUT = seconds(60);
 
 /** Replaces a transition whose remaining actions cannot start. Otherwise it would keep the scheduler from running for ever. */
@@ -199,8 +200,8 @@ function finishTransition(turn: Turn, verdict: 'complete' | 'incomplete' | 'term
   const activeTransition = getTransition(turn);
   assert(activeTransition.runningCount === 0, 'a transition ends after its running actions');
 
-  // An earlier graph has held actions back for each awaited action. A graph that is being computed lacks the last results, and no
-  // carried action would hold it back. So it is replaced, too.
+  // For each awaited action, an earlier graph has held actions back or was aborted. A graph that is being computed lacks the last
+  // results, and no carried action would hold it back. So it is replaced, too.
   const { carried, computing } = getDcState(turn);
   const hasHeldActions = computing !== undefined || [...carried].some(([, { isAwaited }]) => isAwaited);
   updateDcState(turn, NO_TRANSITION);
@@ -249,7 +250,10 @@ function recordStalledActions(turn: Turn, actions: readonly GraphAction[]): void
   writeCib(turn, { operation: 'modify', section: 'status', input }, { kind: 'other' });
 }
 
-/** A graph can consist of pseudo events such as `load_stopped_NODE`, and of actions that wait for an impossible one. */
+/**
+ * A graph can consist of pseudo events such as `load_stopped_NODE`, and of actions that wait for an impossible one.
+ * A delayed monitor is no progress either: each graph has it again until its first run.
+ */
 const hasRunActions = (transition: ActiveTransition): boolean =>
   transition.index.actions.some(
     action =>
@@ -374,7 +378,8 @@ export function startTransition(
   });
   publishTransition(turn, transition, 'active');
 
-  // The requests of clients end when no action is left for them. Held and carried actions count, because they are still to come.
+  // The requests of clients end, and the instances of fenced nodes are dropped, when no action is left for them. Held and carried
+  // actions count, because they are still to come.
   const planned = [...listActions(graph.synapses), ...activeTransition.index.actions];
   completeRestarts(turn, planned);
   endAbandonedDeletions(turn, planned);

@@ -7,8 +7,8 @@ import { attribute, child, idOf, walk, type XmlElement } from '../../../xml/elem
 import { nodeStateOf } from '../node/history.ts';
 
 /**
- * Whether the DC is certain to probe the resource on the remote node if it has no history there. A rule, a set, a pattern,
- * a tag or a template makes that uncertain: only the scheduler evaluates them.
+ * Whether the DC is certain to probe the resource on the remote node if it has no history there. In a constraint with
+ * `resource-discovery`, a rule, a set, a pattern, a tag or a template can make that uncertain: only the scheduler evaluates them.
  */
 export function isProbeCertain(cib: XmlElement, resource: string, node: NodeName): boolean {
   const findTop = (id: string | undefined) => {
@@ -29,7 +29,7 @@ export function isProbeCertain(cib: XmlElement, resource: string, node: NodeName
   const mayApply = (xml: XmlElement) => isSameNodeName(attribute(xml, 'node') ?? node, node);
   if (select('never').some(mayApply)) return false;
 
-  // With `exclusive`, the DC probes only on the nodes of these constraints.
+  // With `exclusive`, the DC probes only on the nodes of these constraints. Only one that names `top` and this node is certain to apply.
   const applies = (xml: XmlElement) =>
     attribute(xml, 'rsc') === idOf(top) && isSameNodeName(attribute(xml, 'node'), node);
   const exclusive = select('exclusive');

@@ -4,7 +4,8 @@
  *
  * 1. A node gives orders only while `holder` in the remote node's `node_state` has its name. It sets that field only if it is
  *    empty, and never for a connection that moves away. The field is cleared by the holder, or by the DC when the holder is
- *    fenced (`dc/remote-states.ts`). After a move, the holder names its successor, once its last operation is recorded.
+ *    fenced, has left cleanly, or is lost in a cluster without fencing (`isGone` in `dc/remote-states.ts`). After a move, the holder
+ *    names its successor, once its last operation is recorded.
  * 2. `incarnation` identifies the connection. A fencing counts only for the incarnation that it names, and ends that connection.
  * 3. `expected_up` is set before the first order, and cleared only by a fencing or by the stop of a working connection. Until
  *    then the scheduler either connects again or fences the node.
@@ -63,6 +64,8 @@ import { startServing, stopServing } from './takeover.ts';
 /** `nodeWork` takes the steps that the state of one node allows. */
 export function continueRemoteNodes(turn: Turn, nodeWork: NodeWork): void {
   const { cib, cibAgreed, local, servedNodes } = turn.state;
+
+  // Only the list of a connected executor shows which connections exist. Without it, a working one could be given up as ended.
   if (local.executor !== 'ready') return;
 
   for (const [name, node] of servedNodes) {
@@ -80,6 +83,7 @@ export function continueRemoteNodes(turn: Turn, nodeWork: NodeWork): void {
   }
 }
 
+/** Only saves work: without any of these, `nodeWork` has no step to take. */
 function hasWork({ cib }: ControllerState, name: NodeName, local: LocalState): boolean {
   const status = cib && sectionOf(cib, 'status');
   return (
@@ -119,6 +123,7 @@ function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void 
     onServedNode(turn, name, nodeWork);
   } else if (isHeld && remote?.holder !== undefined && !isHolder) {
     // The daemon obeys every connection, so only the CIB keeps two nodes from giving orders (invariant 1).
+    // An empty field is no takeover: an older CIB may have prevailed, and `claim` restores the fields.
     log(turn, 'warning', `${remote.holder} has taken over the node ${name}`);
     stopServing(turn, name);
   }
@@ -220,7 +225,8 @@ function leave(turn: Turn, name: NodeName, { remote, connection, successor }: De
   }
 
   // The executor keeps a working connection until an operation ends it, and `connections.ts` drops it with that result.
-  // A lost one may never get such a result.
+  // A lost one may never get such a result, so it is dropped here.
+  // The test of `present` changes nothing: `followConnection` calls this function only for a node with a connection.
   if (!connection.isLost || present === undefined) return;
   updateServedNode(turn, name, { connection: undefined });
 
