@@ -195,7 +195,8 @@ type Refresh = Extract<ControllerRequest, { readonly operation: 'refresh' }>;
 
 /**
  * Deletes history, so that resources are probed again. An online node deletes its own; for other nodes this node deletes
- * it from the CIB. A lost node that is not fenced keeps its history: only that shows which resources may be active there.
+ * it from the CIB, except that of a resource that may be active. A lost node that is not fenced keeps its whole history:
+ * only that shows which resources may be active there.
  */
 function refreshHistory(turn: Turn, body: Refresh): ClientReply {
   const { cib, dc } = turn.state;

@@ -1,10 +1,10 @@
 /**
  * The controller elects the DC and joins it. On the DC it runs the transitions (`dc/`); on every node it carries out the
  * DC's orders and records their results (`node/`), also for remote nodes (`remote/`). docs/internals/controller.md describes the
- * protocol. Each file has the invariants of its part, and `assertions.ts` checks them. One invariant spans all parts:
+ * protocol. Each file has the invariants of its part, and `assertions.ts` checks some of them. One invariant spans all parts:
  *
  * 1. The result of an operation is written to the CIB before the DC acts on it, and it is acknowledged to the executor
- *    when that write is durable.
+ *    when that write is durable. Only a result without a record, as of a notification, needs no write (`node/results.ts`).
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -332,8 +332,8 @@ function handleAgreement(
   const { view, configuredNodes } = turn.state;
   if (view.quorate && hasMajority(view.peers, configuredNodes)) updateState(turn, { hasMetMajority: true });
 
-  // The CIB of another node may have prevailed, with an older history of this node.
   informNewPeers(turn);
+  // The CIB of another node may have prevailed, with an older history of this node.
   onAllNodes(turn, scheduleRewrite);
   resumeJoinLimits(turn);
 }
@@ -440,7 +440,10 @@ type ActionMessage = Extract<
   { readonly kind: `lrm_${string}` | 'clear_failcount' | 'do_shutdown' }
 >;
 
-/** An order counts only if it is from the present DC: a former DC can have sent it before the vote that has ended its term. */
+/**
+ * An order counts only if it is from the present DC: a former DC can have sent it before the vote that has ended its term.
+ * A request to change a history counts from any peer: a client's node sends it, and a former holder forwards it.
+ */
 function handleActionMessage(turn: Turn, from: NodeName, message: ActionMessage): void {
   switch (message.kind) {
     case 'lrm_ack':

@@ -7,8 +7,8 @@
  *    that they have no DC.
  * 3. A candidate accepts no offer, and votes again. The offer can be from a DC whose term has ended since, and then the
  *    nodes that have conceded would wait for this candidate until the election times out.
- * 4. A node without an executor votes as if it had just started. A DC that is recorded as down starts an election when
- *    another node has joined.
+ * 4. A node without an executor votes as if it had just started. A DC without one that is overdue and recorded as down
+ *    starts an election when another node has joined.
  * 5. A node that declines to be the DC (`crash-loop.ts`) wins only if all peers decline. Then there is no DC.
  */
 
@@ -176,6 +176,7 @@ export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): voi
     return;
   }
 
+  // A node that has conceded would otherwise vote again when the election times out, and end the term of this DC.
   stepElection(turn, { kind: 'settled' });
   if (dc !== from) log(turn, 'notice', `the DC is ${from}`);
   updateState(turn, {

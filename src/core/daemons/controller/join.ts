@@ -79,6 +79,7 @@ export function handleJoinAnswer(turn: Turn, from: NodeName, answer: JoinAnswer)
   // The answer can be from a former DC, or to an offer that a later one has replaced.
   if (dc !== from || join?.id !== answer.join || join.phase !== 'requested') return;
 
+  // The DC refuses only an incompatible feature set, so another attempt would fail, too.
   if (!answer.accepted) {
     stopController(turn, `the DC refused the join: ${answer.reason ?? 'no reason given'}`);
     return;

@@ -34,8 +34,8 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
   sendMembershipAlerts(turn, previousView);
 
   if (previousView.quorate && !view.quorate) {
-    // An order with a `record` is a start, promotion or migration that waits for the confirmation of its pending record. That
-    // would now come from the minority alone.
+    // An order with a `record` is a start, promotion or migration that has a pending record and has not begun. Its confirmation
+    // would now come from the minority alone. A confirmed one is rejected, too: without quorum, fewer starts are safe.
     onAllNodes(turn, node => rejectOrders(node, ({ record }) => record !== undefined, 'the quorum was lost'));
     handleQuorumLoss(turn);
   }
@@ -91,7 +91,8 @@ function updateDcMembership(turn: Turn, previous: View): void {
   continueLimitsOfShortJoins(turn, departed);
   deleteJoins(turn, departed);
 
-  // Actions fail only with their host: the executor continues while `pacemakerd` restarts.
+  // Here actions fail only with their host: the executor continues while `pacemakerd` restarts. If that is not back within
+  // its grace period, `handleTick` fails them.
   const lostNodes = [...previous.members.keys()].filter(name => !view.members.has(name));
   failActionsOn(turn, lostNodes);
   completeNodeShutdowns(turn, departed);

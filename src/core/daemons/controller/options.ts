@@ -40,7 +40,7 @@ export interface Options {
 export function readOptions(cib: XmlElement | undefined, context: RuleContext): Options {
   const { text, flag, duration, count } = readClusterOptions(cib, context);
 
-  // In Pacemaker, a timer of 0 does not run. Here it would end at once, and get a healthy node fenced.
+  // In Pacemaker, a timer of 0 does not run. Here it would end at once, and get a healthy node fenced. So 0 selects the default.
   const limit = (name: ClusterOptionName): Duration =>
     duration(name) || readClusterOptions(undefined, context).duration(name);
 

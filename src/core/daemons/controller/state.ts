@@ -149,7 +149,7 @@ export interface LocalState {
   readonly savedHistory: History;
   /** The next `call-id`. */
   readonly nextCall: number;
-  /** Operations that the executor has not finished, by call. */
+  /** Operations that the executor has not finished, by call. A recurring one is here only until its first result. */
   readonly running: ReadonlyMap<number, ExecutorAction>;
   /** The operations that were last started together, see `node/burst.ts`. */
   readonly burst: { readonly firstCall: number; readonly until: Instant } | undefined;
@@ -175,7 +175,7 @@ export interface LocalState {
   /** By request number. */
   readonly metadataRequests: ReadonlyMap<number, MetadataRequest>;
   readonly lastLoadCheck: LoadCheck | undefined;
-  /** Results whose history could not be written; the next write covers them. */
+  /** Results whose write has failed, or waits for the whole history. The rewrite at `rewriteAt` covers them. */
   readonly unsavedResults: readonly number[];
   /** When to compare the history in the CIB with `history`, and to rewrite it if they differ. */
   readonly rewriteAt: Instant | undefined;
@@ -300,7 +300,10 @@ export interface ResourceHistory {
   };
   /** `shutdown-lock`: since when the resource is reserved for this node, in seconds. */
   readonly lock?: string;
-  /** `needs-probe`: the records are from an earlier connection to the remote node. The next record ends that. */
+  /**
+   * `needs-probe`: the records are from an earlier connection to the remote node, or from before the refresh of a guest
+   * (`node/running-history.ts`). The next record ends that.
+   */
   readonly needsProbe?: true;
   /** Only the executor sets it: see `node/check-notes.ts`. */
   readonly check?: CheckNote | undefined;

@@ -42,7 +42,7 @@ export const getTransition = (turn: Turn): ActiveTransition =>
 export const areSameInputs = (inputs: readonly unknown[], last: readonly unknown[]): boolean =>
   inputs.every((input, i) => input === last[i]);
 
-/** From then on this node writes its history: the scheduler takes a history in the CIB for up to date. */
+/** From then on this node may write its whole history: the scheduler takes a history in the CIB for up to date. */
 export const isJoinAccepted = ({ join }: ControllerState): boolean =>
   join?.phase === 'accepted' || join?.phase === 'joined';
 

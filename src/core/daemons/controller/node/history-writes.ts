@@ -149,7 +149,7 @@ export function rewriteHistory(turn: Turn): void {
   if (rewriteAt === undefined || rewriteAt > turn.env.now || history === undefined) return;
 
   // The comparison needs a CIB that stays and that has all earlier writes. The scheduler takes a history in the CIB for up to
-  // date, so only a node whose join is accepted writes it.
+  // date, so the rewrite waits until the join of this node is accepted.
   if (!isJoinAccepted(turn.state) || !cibAgreed || isWriting(turn.state, 'history')) return;
   updateLocal(turn, { rewriteAt: undefined, unsavedResults: [] });
 
@@ -174,6 +174,7 @@ export function rewriteHistory(turn: Turn): void {
 
   // A few resources are a smaller message. But unsaved results need one write, after which they are acknowledged.
   if (changed !== undefined && unsavedResults.length === 0 && changed.length < history.size / 4) {
+    // The writes wait for 1 ms, so that they share a message.
     const sendBy = addDuration(turn.env.now, milliseconds(1));
     for (const resource of changed) writeResourceHistory(turn, resource, [], { sendBy });
     return;

@@ -3,7 +3,8 @@
  * digests of the others, by which the scheduler detects changes. Invariants:
  *
  * 1. The metadata is requested with the first action of an agent, for the active resources of an earlier `pacemakerd`, and
- *    with each start: the agent may have been upgraded.
+ *    with each start: the agent may have been upgraded. That holds only for OCF and fence agents, and only for the operations
+ *    whose records have such digests: not for a stop.
  * 2. Only a reload waits for it. Other records get their digests when it arrives. `op-digest` never changes by that, so
  *    new metadata alone restarts nothing.
  * 3. A reload runs with the action that the agent has for it, and only if the history still allows a reload.

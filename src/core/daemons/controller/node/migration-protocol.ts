@@ -11,8 +11,8 @@
  *    migration. The DC then probes the resource there. It does not probe resources that are not configured any more: for
  *    such a resource the pending `migrate_from` stays, and makes the scheduler stop it.
  *    A `migrate_to` without success ends only with the stop on the source, which keeps its record until then.
- * 3. A record of a resource that migrates has a later time than all records of other nodes. The scheduler compares these
- *    times, and the nodes' clocks may differ.
+ * 3. A record of a resource that migrates has no earlier time than its records on other nodes. The scheduler compares these
+ *    times, and the nodes' clocks may differ. The result of a recurring operation is exempt.
  *
  * `waiting-orders.ts` implements the source, and `migration-target.ts` the target.
  */
@@ -133,7 +133,7 @@ export const isOperationRunning = ({ running }: LocalState, resource: string): b
 
 /**
  * The time to record for an operation at `time`:
- * for a resource that migrates, after all records of other nodes (invariant 3).
+ * for a resource that migrates, not before its records on other nodes (invariant 3).
  */
 export function changeTimeAfterPeers(
   { state, env }: Turn,

@@ -53,12 +53,14 @@ function followMigration(turn: Turn, key: string, migration: OutgoingMigration):
   const isFollowed = incoming?.transitionKey === transitionKey;
 
   // With `on-fail=ignore`, a `migrate_from` follows the failure. Its record must not become a pending one again.
+  // That record has the key of its own order. Before the end of `migrate_to`, another key is that of an earlier migration.
   const isContinued =
     hasEnded && (migrateFromRecord(turn, resource)?.transitionKey ?? transitionKey) !== transitionKey;
 
   // The migration is open while `migrate_to` runs, and after its failure until the stop on the source. Until then the resource can
   // arrive, and this node has a pending record for it (invariant 1).
   if (isOpen && !isContinued) {
+    // The pending record is written again only if it has been deleted or replaced since.
     if (isFollowed && hasPendingRecord(turn, resource)) return;
 
     // The results from `firstCall` on prove nothing. An earlier attempt keeps its call, because its results prove nothing either.
@@ -150,6 +152,7 @@ function discardResults(turn: Turn, key: string, migration: IncomingMigration): 
   if (isProbedByDc || !hasPendingRecord(turn, resource)) {
     const others = [...local.incomingMigrations].filter(([, incoming]) => incoming.resource !== resource);
     updateLocal(turn, { incomingMigrations: new Map(others) });
+    // `deleteResourceHistory` alone would keep the pending record of a migration.
     deleteRecords(turn, resource, isMigrateFrom);
     deleteResourceHistory(turn, resource);
     return;

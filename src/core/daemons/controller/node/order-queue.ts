@@ -1,6 +1,6 @@
 /**
  * A node owns its limit of parallel actions: it queues the orders of the DC (`dc/queues.ts`), and starts them by their ranks.
- * Starts are recorded ahead (`write-ahead.ts`) in groups: as many as the node has started in the time of one burst. Invariants:
+ * Starts are recorded ahead (`write-ahead.ts`) in groups: about as many as the node starts during most of a burst. Invariants:
  *
  * 1. A queued order starts only under the conditions in which it arrived: the same DC, join, membership and configuration, a
  *    working executor, no failure on this node and no recall since, and within `MAX_QUEUE_TIME`. Otherwise the node returns
@@ -109,8 +109,8 @@ function takeOrders(turn: Turn): boolean {
   const next = orders[0]?.order;
   if (next === undefined) return false;
 
-  // A retry of `self-heal` often hangs until its timeout, so it takes no slot from other work.
-  // The waiting orders have left the queue, and each will take a slot.
+  // The waiting orders have left the queue, and each will take a slot. A retry of `self-heal` often hangs until its timeout,
+  // so it does not count against other work. Against a further retry all orders count, as in `countFreeSlots`.
   const ordersAhead = isRetry(turn.state, next)
     ? waitingOrders
     : waitingOrders.filter(({ order }) => !isRetry(turn.state, order));

@@ -72,8 +72,8 @@ function cancelOperation(turn: Turn, order: ResourceOrder): void {
 }
 
 /**
- * Deletes the history of a resource, except records of a pending migration or an interruption, so that the resource is probed. If it may be
- * active, the executor reports that, and `local-probes.ts` handles the report.
+ * Deletes the history of a resource, so that it is probed. `remainder` stays, or else the records of `selectLastingRecords`.
+ * If the resource may be active, the executor reports that, and `local-probes.ts` handles the report.
  */
 export function deleteResourceHistory(turn: Turn, resource: string, remainder?: ResourceHistory): void {
   const { runningParameters, inheritedAgents } = turn.state.local;
@@ -304,7 +304,7 @@ const isInactiveAfterFailure = (records: readonly OperationRecord[]): boolean =>
 /** Adds the pending record to the history of this node, without a write to the CIB. */
 export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   // `needsProbe` marks a history that was kept only to show a running service, as after a new connection to a remote node.
-  // Until the result of its probe, the resource must count as running, so no pending record replaces that history.
+  // Until the result of its probe, the resource must count as running, so no pending monitor replaces that history.
   if (action.operation === 'monitor' && turn.state.local.history?.get(action.resource)?.needsProbe) return;
 
   // The record of the probe would replace that of the stop, and the failed resource would count as active.

@@ -71,7 +71,8 @@ export function handleQuorumLoss(turn: Turn): void {
 
 /**
  * The other nodes rely on the watchdog of each node if `fencing-watchdog-timeout` is set. A node whose watchdog cannot
- * reset it within that time must not run services, unless a device with the agent `fence_watchdog` leaves it out.
+ * reset it within that time must not run services, unless a device with the agent `fence_watchdog` leaves it out. If no device
+ * lists the node and the cluster does not use `sbd`, the problem is only logged.
  */
 export function checkWatchdog(turn: Turn, cib: XmlElement): void {
   const { host, node } = turn.env;

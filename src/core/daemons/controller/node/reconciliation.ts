@@ -2,8 +2,8 @@
  * After each connection to the executor, its list of operations is compared with the history. Invariants:
  *
  * 1. The history of a resource is deleted, so that the resource is probed, if it has no shutdown lock and does not fit the list:
- *    a. The executor has no operation of the resource: the history is from before a restart of the executor. The history
- *       of a remote node can be from its previous holder, see `remote/takeover.ts`.
+ *    a. The executor has no operation of the resource: the history is from before a restart of the executor. This does not
+ *       apply to a remote node, whose history can be from its previous holder, see `remote/takeover.ts`.
  *    b. A pending operation is neither running nor finished: its result is lost.
  *    c. The history has the resource as stopped, but the executor has started it: newer records are lost, for example
  *       because the older CIB of another partition has prevailed.
@@ -177,6 +177,7 @@ function deleteOutdatedRecords(turn: Turn, listing: Listing, results: readonly E
   const recurringOperations = new Set(recurring.map(operationKeyOf));
 
   // `isLost`: invariant 1b. `isDropped`: invariant 3; the record of a failure stays, because it shows no running monitor.
+  // A recurring operation is never `isLost`: it does not change the resource, so the other records still hold.
   const isLost = (record: OperationRecord) =>
     isPending(record) && !isRecurring(record) && !currentOperations.has(record.operationKey);
   const isDropped = (record: OperationRecord) =>
@@ -193,6 +194,7 @@ function deleteOutdatedRecords(turn: Turn, listing: Listing, results: readonly E
     const hasLostResult = records.some(isLost);
     const hasLostStart = possiblyActive.has(resource) && !mayBeActive(records);
     if (isUnknownToExecutor || hasLostResult || hasLostStart) {
+      // A migration can continue without its agent. Its record stays as a failure, so that the resource is stopped on both nodes.
       const remainder = hasBegunMigration(resource, history, listing)
         ? selectLostMigration(history)
         : undefined;

@@ -72,7 +72,8 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
 
 /**
  * Whether `self-heal` has caused a result that needs no alert.
- * The first failure has had its alert, so only the success of a retry and a failed stop are news.
+ * The first failure has had its alert, so only the success of a retry and a failed stop are news. While the DC repeats a
+ * failed stop, only a success is.
  */
 function isRepetition({ state, env }: Turn, result: ExecutorResult): boolean {
   const { resource, operation, interval } = result.action;
@@ -143,6 +144,7 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
   });
 
   // A failure needs a new transition: the queued orders return to the DC, and the write does not wait for other results.
+  // A probe that finds its resource active against the expectation of the DC counts as a failure, too.
   const hasFailed = records.some(isFailure);
   if (hasFailed) expireOrderQueue(turn);
   const sendBy = hasFailed ? undefined : findSendTime(turn, action);
@@ -249,6 +251,8 @@ function changeTimeAfterEarlierRuns({ state }: Turn, result: ExecutorResult): In
 function createOperationResult(turn: Turn, result: ExecutorResult): OperationResult {
   const { action, startedAt, endedAt, queuedAt, exitReason } = result;
   const reloadRules = reloadRulesOf(turn, action.agent);
+
+  // The scheduler orders records by their times: those of one recurring operation, and those of a migration on different nodes.
   const changedAt =
     action.interval > 0
       ? changeTimeAfterEarlierRuns(turn, result)

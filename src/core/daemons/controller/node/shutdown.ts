@@ -1,7 +1,7 @@
 /**
  * Orderly shutdown of a node: it asks the DC, the next transition stops its resources, and the DC orders it to exit.
- * If it has no DC and no peer expects it, it exits as soon as no resource is active. It exits in any case when
- * `shutdown-escalation` is over, and is fenced then.
+ * Without that order it exits as soon as no resource is active, if it has no DC and no other peer expects it, or if it cannot
+ * join: see `continueShutdown`. It exits in any case when `shutdown-escalation` is over, and is fenced then.
  */
 
 import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
@@ -105,7 +105,10 @@ export const shutdownDeadlines = (state: ControllerState): readonly Instant[] =>
 const executorStartDeadline = ({ startedAt }: ControllerState): Instant =>
   addDuration(startedAt ?? instant(0), EXECUTOR_TIMEOUT);
 
-/** Also true while it is unknown: before the executor has reported, and before a deleted history is probed. */
+/**
+ * Also true while it is unknown: before the executor has reported, and before a deleted history is probed. But a node that has
+ * found no executor until `executorStartDeadline` counts as idle.
+ */
 function isAnyResourceActive(turn: Turn): boolean {
   const { history, running, executor, listing, unrecordedResources } = turn.state.local;
   if (running.size > 0 || listing !== undefined || unrecordedResources.size > 0) return true;

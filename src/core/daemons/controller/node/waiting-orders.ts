@@ -1,7 +1,8 @@
 /**
  * Orders of the DC that cannot start yet. They wait until the executor's operations have been compared with the history,
  * until their own record is confirmed (`write-ahead.ts`) and, before a live migration, until the target node has recorded it.
- * A reload waits for the metadata of its agent (`metadata.ts`).
+ * A reload waits for the metadata of its agent (`metadata.ts`), a queued order for a free slot, and the end of a connection
+ * for the operations on its remote node.
  */
 
 import { assert } from '../../../base/assert.ts';
@@ -87,6 +88,8 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
       requestMetadata(turn, action);
       return { ...waitingOrder, hasRequestedMetadata: true };
     }
+
+    // A pending request can also be that of a start. Its answer may replace the present rules.
     if (isMetadataPending(turn.state.local, action.agent)) return waitingOrder;
 
     // The reload would record the new parameters without applying them. The next transition restarts the resource.
@@ -97,6 +100,7 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
   // A queued start is recorded ahead, before it has a slot. The DC has counted the other orders against the limit.
   if (waitingOrder.isQueued && countFreeSlots(turn.state, order) <= 0) return waitingOrder;
 
+  // A key with `NO_DC` is that of an operation which this node has started by itself (`local-probes.ts`).
   assert(
     turn.state.dc !== undefined || order.transitionKey.endsWith(NO_DC),
     'an order ends with the term of its DC',
