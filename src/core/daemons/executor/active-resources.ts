@@ -3,8 +3,8 @@
  * next one can still report a running service whose resource was deleted meanwhile. Invariants:
  *
  * 1. The record is saved before the action starts, and is marked as unfinished until the action has ended.
- * 2. After an interrupted action, every probe of the resource fails until a stop has succeeded. The agent may have handed its
- *    work to another process, so that the service appears after a probe has found nothing.
+ * 2. After an interrupted action, every probe of the resource fails until a stop has succeeded, or `recordActionStart` has replaced the
+ *    record. The agent may have handed its work to another process, so that the service appears after a probe has found nothing.
  */
 
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
@@ -52,7 +52,7 @@ export function recordActionEnd(turn: Turn, action: ExecutorAction, { status, ex
   const { operation, resource } = action;
   const record = turn.state.activeResources.get(resource);
 
-  // Invariant 2: only the marked operation itself, or a stop, removes the mark. A probe may look before the service appears.
+  // Invariant 2: only the marked operation itself, or a successful stop, removes the mark. A probe may look before the service appears.
   if (record?.unfinished !== undefined && operation !== 'stop') {
     const { unfinished, ...finished } = record;
     if (unfinished === operation) saveActiveResource(turn, finished);

@@ -87,11 +87,13 @@ export function reportAlert(turn: Turn, run: AlertRun, report: AlertReport): voi
   const { id, key, environment } = run.alert;
   const recipient = hideInText(environment.CRM_alert_recipient ?? '');
   const subject = recipient === '' ? `alert ${id}` : `alert ${id} to ${recipient}`;
+  // `logRun` logs the agent's stderr at the level `info`, so the outcome is then visible at that level, too.
   const levelOfSuccess = errorOutput === '' ? 'debug' : 'info';
   const level = succeeded ? levelOfSuccess : 'warning';
   logRun(turn, run, { level, subject, outcome, errorOutput });
 
-  // An unknown reply would end a `pacemakerd` up to 0.7.0, which sends no key.
+  // An unknown reply would end a `pacemakerd` up to 0.7.0, which sends no key. The key alone is no proof: another `pacemakerd` can have
+  // connected while the agent ran.
   if (key !== undefined && turn.state.reportsAlerts)
     turn.effects.push({
       kind: 'reply',

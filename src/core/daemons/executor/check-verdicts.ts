@@ -1,10 +1,11 @@
 /**
  * `check-attribute`: the verdict whether a service serves on its node, which the controller writes as a node attribute. Invariants:
  *
- * 1. The verdict is "no" after three bad outcomes in a row, when a start or stop begins, and when a monitor finds the service inactive.
+ * 1. The verdict is "no" after three bad outcomes in a row, when a start, stop or migration begins, and when a monitor finds the service
+ *    inactive.
  * 2. It is "yes" after two good outcomes in a row.
- * 3. Nothing else changes it. It outlasts its check, which a cleanup or a maintenance ends, and a "yes" outlasts this process: a node
- *    that restarts its daemons in maintenance loses its attributes, and would then lose its address.
+ * 3. Nothing else changes it, but a change of `check-attribute` deletes it. It outlasts its check, which a cleanup or a maintenance ends.
+ *    A "yes" outlasts this process: a node that restarts its daemons in maintenance loses its attributes, and would then lose its address.
  * 4. The verdict of outcomes is dampened, so that a fault that all nodes share changes their attributes in one write.
  * 5. A good answer within twice `check-timeout` keeps a "yes", but gains none. An overload follows the address, so a move cures nothing.
  */
@@ -53,6 +54,7 @@ function setVerdict(turn: Turn, resource: string, verdict: CheckVerdict | undefi
 export function recordServiceDown(turn: Turn, action: ExecutorAction): void {
   const attribute = getOptions(turn.state, action).checkAttribute;
   const old = turn.state.verdicts.get(action.resource);
+  // A dampened "no" is replaced, so that the attribute is written at once.
   const isKnown = old?.serves === false && old.dampeningMs === 0;
   if (attribute === undefined || isKnown) return;
 

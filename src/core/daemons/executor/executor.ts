@@ -2,7 +2,7 @@
  * Runs agents and keeps their results. It continues without `pacemakerd` and makes no decisions about the cluster.
  * Invariants:
  *
- * 1. Of each resource one action runs at a time, in the order of the requests.
+ * 1. Of each resource one action runs at a time, in the order of the requests. One with a start delay joins its queue after that delay.
  * 2. A recurring operation runs again one interval after the end of its last run. Its outcome is reported after the
  *    first run and when it changes. If it is requested again, it runs at once and its outcome is reported again.
  * 3. A stop ends the recurring operations of its resource before it starts.
@@ -12,9 +12,10 @@
  * 6. Alert agents run beside all actions. Their end is awaited before the executor exits, up to a limit.
  * 7. Resources that may be active are recorded for later executors until the host restarts; see `active-resources.ts`.
  * 8. Rules 1, 2, 3 and 5 also hold for each remote node; see `remote/connections.ts`.
- * 9. The options of a resource only run its agent earlier or once more, or end its processes at a stop; see
- *    `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`.
- * 10. A stop succeeds without its agent only if the resource is known to be stopped; see `stopped-resources.ts`.
+ * 9. The options of a resource run its agent earlier or once more, end its processes at a stop, or reset the connections of an address;
+ *    see `early-monitor.ts`, `repetitions.ts` and `verify-stop.ts`. `verify-stop` and `check-restart` can also fail a successful run.
+ * 10. The stop of a service succeeds without its agent only if the resource is known to be stopped; see `stopped-resources.ts`.
+ *     The stop of a fence device or of a connection runs no agent.
  * 11. No action waits for the check of a URL, or for a task of a client; see `url-checks.ts`.
  */
 
@@ -207,6 +208,7 @@ function runEarlyMonitor(turn: Turn, resource: string, reason: string): void {
 }
 
 function setOptions(turn: Turn, table: ExecutorOptionTable): void {
+  // `sendList` and `findExecutorOptions` recognize an empty table by its identity.
   const options = Object.keys(table).length === 0 ? EMPTY_OPTION_TABLE : table;
   turn.state = { ...turn.state, options, reportsNearMisses: true };
 
@@ -311,6 +313,7 @@ function sendList(turn: Turn): void {
       answersPings: true,
       runsTasks: true,
       connections: listConnections(turn),
+      // Without this field, `pacemakerd` sends no `set-options` in a cluster that sets no options.
       ...(state.options !== EMPTY_OPTION_TABLE && { options: state.options }),
     },
   });

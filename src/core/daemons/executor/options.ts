@@ -14,6 +14,7 @@ import { type ExecutorState, isConnectionAction } from './state.ts';
 
 /** A connection has no options, because its loss counts at once. A fence device has no processes, so only `monitor-retries` applies. */
 export function getOptions(state: ExecutorState, action: ExecutorAction): ExecutorOptions {
+  // `pacemaker-remoted` has no table, and gets the options with each action.
   const options = action.options ?? findExecutorOptions(state.options, action.resource);
   if (options === NO_OPTIONS || action.asker !== 'controller' || isConnectionAction(action))
     return NO_OPTIONS;

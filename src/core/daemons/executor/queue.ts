@@ -29,6 +29,7 @@ import { endCheck, endCheckWithoutMonitor } from './url-checks.ts';
 /** Accepts the request for an action. */
 export function submitAction(turn: Turn, action: ExecutorAction): void {
   const name = getQueueName(action);
+  // The first action marks the resource as used. Only a result replaces that record, because a stop needs the parameters of the start.
   if (!turn.state.resourceActions.has(action.resource)) recordResourceAction(turn, action);
   if (action.interval > 0) {
     scheduleRecurring(turn, name, action);

@@ -180,7 +180,7 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
 
-  // A recurring operation that a stop has dropped gets no result.
+  // A recurring operation that a stop or a cleanup has dropped gets no result.
   const outcome = getFinalOutcome(run, acceptNeedlessStop(turn, run, agentOutcome), errorOutput);
   if (outcome === undefined) return;
   if (repeatIfAllowed(turn, { run, outcome, errorOutput })) return;
@@ -189,8 +189,9 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   recordOutcome(turn, run, addErrorOutput(run, trusted, errorOutput), errorOutput);
 }
 
-/** The trial and the start share one timeout and one result. */
+/** The trial and the start share one result, and on this host one timeout. On a remote node, each has the whole timeout. */
 function endRouteTrial(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): void {
+  // An agent can exit with 0 after a signal. No start follows a trial that the executor has ended, as at its timeout.
   if (run.ending === undefined && hasPassedTrial(outcome)) {
     deleteRun(turn, run.effect);
     spawnAgent(turn, run);
@@ -363,6 +364,7 @@ export const MIN_START_TIME = seconds(2);
 /** Shortens the timeout of a running start, because other work is waiting for it. */
 export function interruptStart(turn: Turn, resource: string): void {
   const run = findActiveRun(turn.state, resource);
+  // With `ending`, the deadline is that of a signal, and `isInterrupted` would hide a real timeout.
   if (run === undefined || run.ending !== undefined) return;
 
   // The start may have ended since the request, and an interrupted stop would have the node fenced. The fencer interrupts only

@@ -60,7 +60,7 @@ export interface ExecutorState {
     readonly { readonly asker: ExecutorClient; readonly request: number }[]
   >;
   readonly waitingAlerts: readonly AlertCall[];
-  /** Alerts that were not accepted since the last one that was. */
+  /** The number of alerts that were dropped since the last start of an alert agent. */
   readonly droppedAlerts: number;
   /** Number of the last alert (`CRM_alert_node_sequence`). */
   readonly lastAlert: number;

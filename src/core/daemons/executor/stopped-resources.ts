@@ -5,6 +5,7 @@
  * 1. Only the agent proves that a resource is stopped: by a probe or a stop. A cleanup deletes that proof, and so does the
  *    crash of the executor.
  * 2. The stop is tried all the same, and its result counts if the agent runs: somebody may have started the service by hand.
+ *    The exception is a route with `self-heal`: see `acceptNeedlessStop`.
  * 3. A stop that executes nothing succeeds only with the proof `nothing-executed`. Any other stop can be for a migration
  *    that has failed on the other node.
  *

@@ -1,9 +1,11 @@
 /**
  * `check-url` and `check-restart`: whether a running service serves. Invariants:
  *
- * 1. A request follows each run of the most frequent monitor that finds the service active. One is pending at a time. See also `awaitsConfirmation`.
+ * 1. A request follows each run of the most frequent monitor that finds the service active. One is pending at a time, and only a lost one
+ *    is replaced. See also `awaitsConfirmation`.
  * 2. A request is in no queue, so no action waits for it.
- * 3. A check ends with the last monitor, with an action that changes the resource, and with a change of its URL or address.
+ * 3. A check ends with the last monitor, with an action that changes the resource, and with a change of its URL or address. It also ends
+ *    when the most frequent monitor does not find the service active.
  * 4. Bad outcomes count when the service has served, or when the timeout of its start has passed.
  * 5. Only a change of the note is reported.
  * 6. Slow is not silent. Each `check-timeout` without an answer is a bad outcome, but a request waits for `check-restart`, and any
@@ -214,9 +216,10 @@ export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered)
 
   const isOverdue = answer.kind === 'overdue';
   const overdue = { count: (request.overdue?.count ?? 0) + 1, at: turn.env.now };
-  // The time until a late answer has been counted already.
+  // A late answer is not counted, because its request has counted as bad with each outcome `overdue`.
   const isLate = !isOverdue && request.overdue !== undefined;
-  // A slow but good answer keeps the verdict, because the overload would follow the address to another node.
+  // A good answer within `TOLERATED_TIMEOUTS` times `check-timeout` keeps the verdict, because the overload would follow the address to
+  // another node.
   const isTolerated = isLate && answer.kind === 'serves' && overdue.count <= TOLERATED_TIMEOUTS;
   const check: Check = {
     ...old,
@@ -228,7 +231,7 @@ export function handleAnswer(turn: Turn, { effect, resource, answer }: Answered)
   setCheck(turn, resource, check);
   updateVerdict(turn, check);
 
-  // Only a monitor can report the hang to the cluster.
+  // Only a monitor can report the hang to the cluster, so it runs early, once for each hang.
   const beginsHang = describeHang(turn, old) === undefined && describeHang(turn, check) !== undefined;
   if (beginsHang) advanceMonitor(turn, resource);
   // After the end of a request, the next follows at once if a monitor has ended meanwhile, or if it could take back the verdict "no".

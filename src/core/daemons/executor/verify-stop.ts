@@ -3,9 +3,10 @@
  *
  * 1. A stop that the agent reports as done is repeated while a part is left. All its runs share one timeout. The host
  *    ends the processes and addresses that the agent leaves: see `verified-stop.ts` and `left-addresses.ts` in `host/watch`.
- * 2. A failure of the first run counts at once. After a repetition only the parts count: it may have met the service in a change.
- * 3. The result of an active service without any part has `NO_PARTS_REASON`, from which the health warns.
- * 4. A probe does not take the place of the stop: it fails if it misses the parts of a service that this node has started.
+ * 2. A failure of the first run counts at once. After a repetition the parts count, and not its exit status: it may have met the service
+ *    in a change. A timeout or a signal fails any run.
+ * 3. The result of an active service without any part has `NO_PARTS_REASON`, from which the health warns, unless it counts as a failure.
+ * 4. A probe does not take the place of the stop: it fails if it misses the parts of a service that this node has started or found active.
  */
 import { addDuration, durationBetween, milliseconds } from '../../base/time.ts';
 import { NO_PARTS_REASON } from '../../model/executor-options.ts';

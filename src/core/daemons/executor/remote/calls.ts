@@ -93,6 +93,8 @@ function setCall(connection: Connection, effect: EffectId, call: Call | undefine
 /** Starts the actions that are due, and checks the running ones. */
 export function continueCalls(turn: Turn, connection: Connection): void {
   checkOverdueCalls(turn, connection);
+
+  // The actions wait while the link is opened again: a request would be dropped without a link, and refused before its registration.
   if (!isRegistered(connection)) return;
 
   changeWork(turn, connection, inner => {
@@ -225,7 +227,8 @@ function finishCall(
     return;
   }
 
-  // A daemon without `verify-stop` has checked no parts of the service. The exit reason lets the health warn of that.
+  // A daemon of 0.3.0 accepts options but ignores `verify-stop`, so it has checked no parts of the service. The exit reason lets the health
+  // warn of that.
   const isUnverified = getOptions(turn.state, run.action).verifiesStop && !connection.daemon?.verifiesStops;
   const markedOutcome = isUnverified ? addNoPartsReason(run, outcome) : outcome;
 
@@ -299,6 +302,7 @@ const createDisconnection = (exitReason: string): Outcome => ({
 
 /** Gives a result to each request that still needs one, and deletes the records of the node. */
 export function abandonCalls(turn: Turn, connection: Connection): void {
+  // This only saves work: each change of a connection that is not up calls this function.
   if (connection.work === NO_WORK) return;
   const reason = `No connection to the remote node ${connection.node}`;
 
@@ -307,14 +311,15 @@ export function abandonCalls(turn: Turn, connection: Connection): void {
     const times = { queuedAt: turn.env.now, startedAt: turn.env.now };
     const outcome = createDisconnection(reason);
 
-    // A recurring monitor ends without a result, because its service has not failed. With `ending` it was cancelled or dropped, and the
-    // controller waits for the result of a cancellation.
+    // The run of a recurring monitor ends without a result, because its service has not failed. With `ending` it was cancelled or dropped,
+    // and the controller waits for the result of a cancellation.
     for (const run of runs.values()) {
       if (run.kind === 'metadata') finishMetadataRun(inner, run, undefined, reason);
       else if (run.kind === 'action' && (run.action.interval === 0 || run.ending !== undefined))
         endRun(inner, run, outcome);
     }
 
+    // A recurring operation that has had no result yet does get one, because the DC waits for it.
     for (const action of [...queues.values()].flatMap(listUnanswered))
       reportResult(inner, { action, outcome, ...times });
   });

@@ -195,7 +195,8 @@ function continueLeaving(turn: Turn, connection: Connection, run: ActionRun): Ou
   connection.phase = 'leaving';
   connection.successor ??= 'expected';
 
-  // The daemon obeys only its last holder, so the actions of this one should end first.
+  // The daemon obeys only its last holder, so the actions of this one should end first. A link that is opened again should be registered
+  // first, too: after the next holder, the daemon would refuse it, and the connection would be lost.
   const mustWait = isBusy(connection) || !isRegistered(connection);
   return mustWait && waitForHalfTimeout(turn, run) ? undefined : OK;
 }

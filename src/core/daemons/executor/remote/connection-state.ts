@@ -43,6 +43,7 @@ interface Attempts {
   readonly until: Instant;
   /** The time at which the attempt with the present link is given up, or else at which the next attempt starts. */
   readonly nextAt: Instant;
+  /** No second attempt follows a failed one. Only the attempt that resumes after a broken link has this. */
   readonly isSingle?: true;
 }
 

@@ -111,6 +111,7 @@ export function findRequestedNode(request: ExecutorRequest): string | undefined 
   return kind === 'cancel' || kind === 'forget' || kind === 'metadata' ? request.node : undefined;
 }
 
+/** The daemon refuses a request before the registration of its link, so a message for it is dropped until then. */
 export function handleConnectionRequest(turn: Turn, request: ConnectionRequest): void {
   changeConnection(turn, request.node, connection => {
     switch (request.kind) {

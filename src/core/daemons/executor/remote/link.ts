@@ -78,6 +78,7 @@ function failAttempt(turn: Turn, connection: Connection, problem: Problem): void
   closeLink(turn, connection);
 
   const hasTimeLeft = attempts !== undefined && attempts.until > turn.env.now;
+  // `isSingle`: a broken link is resumed by one attempt only. `lasts`: each further attempt would meet the same problem.
   const mayTryAgain = hasTimeLeft && !attempts.isSingle && problem.lasts === undefined;
   if (mayTryAgain) {
     // The attempts follow each second while a host boots, so only a new reason is logged.
@@ -143,6 +144,7 @@ export function handleEndOfLink(turn: Turn, connection: Connection, problem: Pro
 function canResume({ env: { now } }: Turn, { phase, daemon, link, shutdown, work }: Connection): boolean {
   // Pacemaker's daemon drops the results of the meantime. A daemon that is shutting down exits with its link.
   if (!daemon?.keepsResults || shutdown !== undefined) return false;
+  // After `migrate_to`, the next holder may have registered, and the daemon then refuses to resume.
   if (phase !== 'open' || link?.registeredAt === undefined) return false;
 
   // A request without a reply may not have arrived. A monitor can be repeated, but a start or stop could run twice, or not at all.
@@ -192,7 +194,8 @@ export function loseConnection(turn: Turn, connection: Connection, reason: strin
   log(turn, connection, 'warning', `lost the connection to ${formatAddress(turn, connection)}: ${reason}`);
   sendReply(turn, { kind: 'connection', node, change: { kind: 'lost', reason } });
 
-  // The monitors of the connection become due, so that they fail in this step and the recovery begins.
+  // The monitors of the connection become due, so that they fail in this step and the recovery begins. One without `nextAt` is queued or
+  // running already.
   for (const [key, recurring] of getQueue(turn.state, node).recurring) {
     if (recurring.nextAt !== undefined) setRecurring(turn, node, key, { ...recurring, nextAt: turn.env.now });
   }
