@@ -3,7 +3,7 @@
  *
  * 1. A device runs at most `pcmk_action_limit` calls at a time. Of its waiting calls, those that switch a node are first.
  * 2. The timeout of a call begins when its agent starts. A failed agent is started again within that timeout, up to
- *    `pcmk_ACTION_retries` attempts in all.
+ *    `pcmk_ACTION_retries` attempts in all. `shouldRetry` has the exceptions, such as a timeout, or too little time left.
  * 3. Each call ends once, also if its device is removed, or the executor is lost or does not answer.
  *
  * A call is `delayed` until its start or its next attempt, `waiting` while its device is at the limit, or `running`. With the purpose
@@ -97,7 +97,7 @@ function findFailure(
   const switchesOff = purpose.kind === 'run' && purpose.order.action !== 'on';
   if (switchesOff && !state.operations.has(purpose.order.id)) return fail('the fencing has already ended');
 
-  // The coordinator of a run, or the client of a test, does not wait for ever for a busy device.
+  // The coordinator of a run, or the client of a power test, does not wait for ever for a busy device.
   const isLate = phase.kind === 'waiting' && startBy !== undefined && startBy <= env.now;
   return isLate ? fail('the device was busy with other actions until the timeout') : undefined;
 }
@@ -165,6 +165,8 @@ export function recordAgentResult(turn: Turn, result: ExecutorResult): EndedCall
   const device = findDevice(turn.state, call.device);
   const elapsed = call.elapsed + durationBetween(call.phase.since, now);
   const attempts = { ...call, status: result.status, elapsed };
+
+  // A device that was removed during the attempt gets no further one. A reboot that runs as `off` has the retries of `off`.
   const isRetried =
     !outcome.ok &&
     device !== undefined &&

@@ -1,6 +1,6 @@
 /**
  * The plan of one fencing: its devices in their order, and the peers that use them. In a round, each attempt runs once and
- * ends at its first failure. Further rounds repeat the attempts with the peers that have not failed.
+ * ends at the first failure of a step without `mayFail`. Further rounds repeat the attempts with the peers that have not failed.
  */
 
 import { compareText } from '../../base/text.ts';
@@ -10,7 +10,7 @@ import type { OfferedDevice } from '../../messages/fencer.ts';
 import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import { isSameNodeName, type NodeName } from '../../model/names.ts';
 
-/** Steps that run one after another and must all succeed. */
+/** Steps that run one after another and must all succeed, except those with `mayFail`. */
 type Attempt = readonly Step[];
 
 export interface Step {
@@ -63,6 +63,9 @@ export function startNextRound(
   { isLastResort }: Pick<Plan, 'isLastResort'>,
 ): Plan | undefined {
   const plan = { ...createPlan(action, participants.offers, levels), failures, isLastResort };
+
+  // A level can fence the target even if no peer is left for its `on`. A failed step of the watchdog excludes no peer, so the rounds would
+  // never end if a peer offered an ordinary device with that id.
   const hasPeer = (step: Step) =>
     step.mayFail || (step.device !== WATCHDOG_DEVICE && findCandidates(plan, step, participants).length > 0);
   const attempts = plan.attempts.filter(steps => steps.every(hasPeer));

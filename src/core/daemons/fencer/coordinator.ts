@@ -101,7 +101,7 @@ function planFencing(turn: Turn, fencing: CoordinatedFencing, operation: Fencing
 
 type PlannedFencing = CoordinatedFencing & { readonly plan: planning.Plan };
 
-/** A running step ends first: its result may yet prove the fencing. Success needs all steps of one attempt. */
+/** A running step ends first: its result may yet prove the fencing. Success needs all steps of one attempt, except those with `mayFail`. */
 function continueFencing(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
   const { selfFencing, currentRun, plan } = fencing;
   const step = planning.getCurrentStep(plan);
@@ -188,7 +188,7 @@ function startStep(
   const next = planning.selectPeer(plan, { offers, peers: turn.state.peers, target });
 
   // A level is not skipped, or left to the target, while a slow agent may still report the target. Without levels, no order has to be kept,
-  // and the next round uses a late offer.
+  // and the next round uses a late offer. The wait ends as soon as one peer other than the target has offered the device.
   const isOffered = [...offers].some(
     ([peer, devices]) => peer !== target && devices.some(({ device }) => device === step.device),
   );
@@ -240,7 +240,8 @@ function continueSelfFencing(
   // The target is present while its `pacemakerd` is a peer, or while a remote node has its connection. `selfFencing` has the last value.
   const isTargetPeer = isPresent(turn, target);
 
-  // After a pause of this process, an unread membership can have the target's return, or the loss of the quorum.
+  // `hasTimedOut` is false until the events that have arrived are read. After a pause of this process, an unread membership can have the
+  // target's return, or the loss of the quorum.
   const isOver = hasTimedOut(turn.env, selfFencing.until);
 
   // A target that is still or again present may have fed its watchdog all the time.

@@ -56,6 +56,7 @@ export function startDeviceQuery(turn: Turn, request: QueryRequest): void {
 /** A node was lost: the lists of targets are read while the DC decides about its fencing. */
 export function prepareTargetLists(turn: Turn, target: NodeName): void {
   for (const device of turn.state.executorConnected ? getDevices(turn.state) : []) {
+    // Only the metadata show whether the agent has the action `list`.
     if (isMetadataPending(turn.state, device) || canFence(device, target, turn.env.now) !== 'unknown')
       continue;
     if (listChecks(device)[0] === 'list')
@@ -66,6 +67,8 @@ export function prepareTargetLists(turn: Turn, target: NodeName): void {
 export function advanceDeviceQueries(turn: Turn): void {
   const { deviceQueries, operations } = turn.state;
   if (deviceQueries.length === 0) return;
+
+  // The query for a fencing that has ended, or was merged, is dropped: no coordinator waits for its offer.
   const pending = deviceQueries
     .filter(({ requester }) => requester.kind === 'client' || operations.has(requester.id))
     .flatMap(query => advanceQuery(turn, query) ?? []);
@@ -74,12 +77,14 @@ export function advanceDeviceQueries(turn: Turn): void {
 
 /** Returns `undefined` when the query is answered. */
 function advanceQuery(turn: Turn, query: DeviceQuery): DeviceQuery | undefined {
-  // Right after its start, this fencer has no devices or metadata yet, and would offer too little.
+  // Right after its start, this fencer has no devices or metadata yet, and would offer too little. It waits for them only until the offer
+  // is due, because the coordinator stops waiting soon after that.
   const isOfferDue = query.nextOfferAt <= turn.env.now;
   if (query.checks === undefined && !isOfferDue && !isPrepared(turn)) return query;
 
   const checks = query.checks ?? startChecks(turn, query);
   const isPartial = [...checks.values()].some(check => typeof check === 'object');
+  // While an agent still runs, a partial offer is sent only once in each `OFFER_INTERVAL` (invariant 1).
   if (isPartial && !isOfferDue) return { ...query, checks };
 
   // Without its executor, this node could not run the device, and the coordinator would lose time with it.
@@ -118,6 +123,8 @@ function mayRunHere({ env }: Turn, device: Device, { target, action }: DeviceQue
 function listChecks(device: Device): readonly TargetCheck[] {
   if (getHostCheck(device) === 'status') return ['status'];
   if (readHostCheck(device.parameters) !== undefined) return ['list'];
+
+  // If `list` has never worked, `status` is first. That only saves the time of another failure.
   const hasOnlyFailed = device.targetList !== undefined && device.targetList.targets === undefined;
   return hasOnlyFailed ? ['status', 'list'] : ['list', 'status'];
 }

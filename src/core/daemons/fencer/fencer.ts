@@ -194,6 +194,7 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   // The fencing of a host that is no longer a member follows soon, if this partition has quorum. The devices can list their targets
   // meanwhile.
   const lostNode = previousPeers.find(peer => !names.includes(peer));
+  // One lost node is enough, because `list` reports all targets of a device.
   if (lostNode !== undefined && quorate) prepareTargetLists(turn, lostNode);
 
   // A new peer gets the fencing history from the first of the remaining peers.

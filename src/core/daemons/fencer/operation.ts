@@ -268,6 +268,7 @@ export function handleResult(turn: Turn, result: FenceResult): void {
   updateState(turn, { operations: withoutEntry(turn.state.operations, id), history });
   log(turn, 'info', formatResult(entry));
 
+  // A manual confirmation has no run, at which the incarnation would have been recorded.
   const isManual = entry.delegate === MANUAL_CONFIRMATION;
   const targetIncarnation = isManual
     ? findConfirmedIncarnation(turn, target)
@@ -303,6 +304,7 @@ function findFencedIncarnation(
   operation: FencingOperation | undefined,
   result: FenceResult,
 ): string | undefined {
+  // A peer that has joined after the first run may have no incarnation in its operation, or no operation.
   const incarnation = operation?.targetIncarnation ?? result.targetIncarnation;
   // This node can have missed a join that the sender has noted.
   return incarnation && isMarkedAsReplaced(result.targetIncarnation)
@@ -314,6 +316,7 @@ function findFencedIncarnation(
 function findConfirmedIncarnation(turn: Turn, target: NodeName): string | undefined {
   const { peers, operations } = turn.state;
   const isPending = [...operations.values()].some(other => other.target === target && other.action !== 'on');
+  // On the target itself the result needs the incarnation: without it, the controller there would not stop the services.
   const isRunning = peers.includes(target) && !isPending && target !== turn.env.node.name;
   return isRunning ? undefined : findIncarnation(turn, target);
 }

@@ -93,7 +93,7 @@ export function finishPowerTest(turn: Turn, requester: ClientRequester, ended: E
   const { call, outcome, exitStatus } = ended;
   if (call.isAbandoned) sendState(turn, requester, 'untested', PENDING_FENCING);
   else if (outcome.ok) sendState(turn, requester, exitStatus === NODE_IS_OFF ? 'off' : 'on');
-  // The device was busy or removed, so its agent has not run.
+  // Without an attempt, the agent has not run: the device was busy or removed, or the executor was not connected.
   else sendState(turn, requester, call.tries === 0 ? 'untested' : 'failed', outcome.message);
 }
 

@@ -168,6 +168,7 @@ function hasRecentSuccess({ state, env }: Turn, { target, action, tolerance }: C
   // After a step of the clock, an old fencing can look recent.
   if (state.clockSteppedAt !== undefined && env.now - state.clockSteppedAt <= tolerance) return false;
 
+  // `completedAt` is from the clock of the peer that has sent the result, which can be ahead of this one.
   return state.history.some(
     entry =>
       entry.ok &&

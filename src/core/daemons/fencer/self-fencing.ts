@@ -1,6 +1,6 @@
 /**
- * Fencing by watchdog, the last resort after all devices. If the target still runs `pacemakerd`, that resets its host at
- * once. Else its watchdog does. Invariants:
+ * Fencing by watchdog: the last resort after all devices, or a step of a level that names it. If the target still runs `pacemakerd`, that
+ * resets its host at once. Else its watchdog does. Invariants:
  *
  * 1. The target counts as fenced only if its `pacemakerd`, or the connection of a remote node, is away at the end of `fencing-watchdog-timeout`.
  * 2. If it returns before that time, the fencing fails: perhaps `sbd` found the node healthy again and has not reset it.

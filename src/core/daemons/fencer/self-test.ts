@@ -14,14 +14,18 @@ import type { Outcome } from './state.ts';
 import { getDefaultTimeout, getDevices, log, type Turn } from './turn.ts';
 
 const INTERVAL = seconds(6 * 3600);
-/** The first test is at a random time in this range, because some devices allow only one login at a time. */
+/** The first test, and a postponed one, is at a random time in this range, because some devices allow only one login at a time. */
 const FIRST_TEST = { earliest: seconds(600), latest: seconds(3600) };
 
 export function runSelfTestIfDue(turn: Turn): void {
   const { selfTestAt, placement, operations, executorConnected } = turn.state;
   const { now, random } = turn.env;
+
+  // `selfTestAt` is undefined until this node has a device from the CIB. The first pass then only chooses the time of the first test.
   if (selfTestAt === undefined ? placement.devices.length === 0 : selfTestAt > now) return;
-  // A test must not keep a device busy that a fencing needs.
+
+  // A test must not keep a device busy that a fencing needs. Without the executor it would fail for an intact device. In both cases the
+  // test is postponed by a random time.
   const canTest = selfTestAt !== undefined && executorConnected && operations.size === 0;
   const delay = canTest ? INTERVAL : milliseconds(random.within(FIRST_TEST.earliest, FIRST_TEST.latest));
   updateState(turn, { selfTestAt: addDuration(now, delay) });

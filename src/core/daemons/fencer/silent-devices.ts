@@ -1,7 +1,8 @@
 /**
  * After a fencing of the DC has failed, each node tests its devices for that target until they answer. If a device was silent
  * before, the DC gets a message, and need not wait for the end of its pause (`controller/dc/fencing-retries.ts`). The monitor of the
- * device's resource cannot do this: the resource has usually failed, too, and is stopped.
+ * device's resource cannot do this: the resource has usually failed, too, and is stopped. The tests also end when the target has been
+ * fenced or has joined again, and after `MAX_WATCH_TIME`.
  */
 
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
@@ -65,7 +66,8 @@ export function testWatchedDevices(turn: Turn): void {
     }
     setWatch(turn, id, { ...watch, testAt: chooseTestTime(turn) });
 
-    // A test must not keep a device busy that a fencing needs.
+    // A test must not keep a device busy that a fencing needs, or queue up behind another call, such as its last test. Without the
+    // executor it would fail, and an intact device would count as silent.
     const { operations, agentCalls, executorConnected } = turn.state;
     if (operations.size > 0 || agentCalls.some(call => call.device === id) || !executorConnected) continue;
     const configured = getTimeout(device, 'monitor') ?? getDefaultTimeout(turn);

@@ -35,7 +35,7 @@ export interface FencerState {
   /** Requests of this node's controller and clients that wait for a result, by fencing id. */
   readonly pendingRequests: ReadonlyMap<string, PendingRequest>;
   readonly history: readonly FencingEntry[];
-  /** Results of the runs on this node, by device. */
+  /** Results of the tests and of the successful runs on this node, by device. */
   readonly deviceResults: ReadonlyMap<string, DeviceResults>;
   /** The devices that are tested after a failed fencing, by id; see `silent-devices.ts`. */
   readonly deviceWatches: ReadonlyMap<string, DeviceWatch>;
@@ -47,7 +47,7 @@ export interface FencerState {
 
 interface DeviceResults {
   readonly workedAt: Instant | undefined;
-  /** Present if the last run has failed. */
+  /** Present if the last test has failed, and no run has succeeded since. */
   readonly problem?: string;
 }
 
@@ -72,7 +72,10 @@ interface Placement {
   readonly configuration?: XmlElement;
 }
 
-/** A pending fencing. All peers have the same record, because they receive the same messages in the same order. */
+/**
+ * A pending fencing. The peers receive the same messages in the same order, so they have the same record, apart from `mergedRequests`.
+ * A peer that has joined after the request has no record until the next run.
+ */
 export interface FencingOperation {
   readonly id: string;
   readonly target: NodeName;
@@ -81,9 +84,9 @@ export interface FencingOperation {
   readonly origin: NodeName;
   /** The origin; if that was lost, the peer that runs the last step. */
   readonly coordinator: NodeName;
-  /** Ids of later identical requests, which get the same result. */
+  /** Ids of the requests of this node that were merged into this fencing, and get its result. */
   readonly mergedRequests: readonly string[];
-  /** The target's incarnation at the first run. Absent before that, and on a peer that has joined since. */
+  /** The target's incarnation at the first run. Absent before that. A peer that has joined since gets it with the next run. */
   readonly targetIncarnation?: string;
   /** The last run that was ordered. */
   readonly run?: FenceRun;
@@ -109,7 +112,7 @@ export interface CoordinatedFencing {
 export interface SelfFencing {
   /** When the target counts as reset. */
   readonly until: Instant;
-  /** The target has been present since the request: its `pacemakerd`, or the connection of a remote node. */
+  /** The target has been present since this wait began: its `pacemakerd`, or the connection of a remote node. */
   readonly isTargetPeer: boolean;
 }
 

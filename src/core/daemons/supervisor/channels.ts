@@ -3,7 +3,8 @@
  *
  * 1. The user of a channel is the name of its node, whatever the node reports: ACLs decide what the node may do.
  * 2. Clients of channels have negative ids. Their replies and notifications never reach the world.
- * 3. A channel ends with `destroy` from either side, or with the connection to the executor. `destroy` is never answered.
+ * 3. A channel ends with `destroy` from either side, with a `new` for its id, or with the connection to the executor. `destroy` is never
+ *    answered.
  * 4. An exception during the translation of a message ends only its channel.
  */
 
@@ -112,6 +113,7 @@ function openChannel(turn: Turn, address: Address, service: channel.Service): vo
 }
 
 function closeChannel(turn: Turn, client: ClientId): void {
+  // A tool can end without waiting for its writes. `closed` sends those that are still queued, while the client exists.
   stepChannel(turn, client, { kind: 'closed' });
   deleteChannel(turn, client);
 }

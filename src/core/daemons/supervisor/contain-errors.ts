@@ -12,14 +12,14 @@ const RESTART = {
 /**
  * Like `step`, but drops a client's request or a peer's message that causes an exception. The state is immutable, so it is
  * still that before the event. Without this, a single input could end `pacemakerd` on all nodes, which apply the same
- * messages. Exceptions after other events end the process.
+ * messages. Exceptions after other events end the process, except those of the recorder and of a channel, which `step` catches itself.
  *
  * After a dropped message the daemon's state may differ from that of its peers. CIB managers compare theirs. For the other
  * daemons the process restarts, which touches no service; a young process does not, because the message may come again.
  *
- * A DC drops no message. The error may be in the work of a DC, which would then never get past that message. Its end is
- * counted, and so it gives up the role: see `controller/crash-loop.ts`. A task on a node changes no state of
- * the cluster, so it never ends the process.
+ * A DC drops no message, except one about a task. The error may be in the work of a DC, which would then never get past that message.
+ * Its end is counted, and so it gives up the role: see `controller/crash-loop.ts`. A task on a node changes no state of the cluster, so
+ * its message never ends the process.
  */
 export function stepContainingErrors(
   state: supervisor.State,
@@ -32,7 +32,7 @@ export function stepContainingErrors(
     if (event.kind !== 'client-request' && event.kind !== 'message') throw error;
 
     const isAboutCluster = event.kind === 'message' && event.message.to !== 'tasks';
-    // Only the DC has a `dcState`, and a DC drops no message.
+    // Only the DC has a `dcState`, and a DC drops no message about the cluster.
     if (isAboutCluster && state.controller.dcState !== undefined) throw error;
 
     const description = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -279,7 +279,7 @@ function publishCibChange(change: Announcement, clients: Clients['clients']): re
   return body === undefined ? [] : publish({ topic: 'cib', body }, clients);
 }
 
-/** An announcement goes to the daemons other than its sender. */
+/** An announcement goes to these four daemons, except its sender. The task relay needs none, and the recorder reads all effects. */
 function routeAnnouncement(event: Announcement, from: Sender): readonly Delivery[] {
   const all: readonly Delivery[] = [
     { to: 'cib', event },

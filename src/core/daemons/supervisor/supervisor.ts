@@ -69,6 +69,7 @@ function stepDaemons(state: State, event: Event, env: Env): readonly [State, rea
   // Rule 5: a daemon must update its times of rules before it handles the event.
   const clockOffset = env.host.clockOffset ?? 0;
   const clockStep = milliseconds(clockOffset - state.clockOffset);
+  // The condition only saves a copy of the state.
   let currentState = clockStep === 0 ? withClients : { ...withClients, clockOffset };
   const queue: Delivery[] = [...routeClockStep(clockStep), ...routeEvent(event, withClients)];
 
@@ -99,6 +100,7 @@ function stepDaemons(state: State, event: Event, env: Env): readonly [State, rea
     clockStep,
   };
   const [recordedState, recorderEffects] = stepRecorder(currentState, observation, env);
+  // The condition only saves a copy of the effects.
   return [recordedState, recorderEffects.length === 0 ? worldEffects : [...recorderEffects, ...worldEffects]];
 }
 

@@ -14,7 +14,7 @@ export function findTask(cib: XmlElement | undefined, kind: TaskKind, id: string
   return kind === 'reload' && !isUnit ? `${id} is no service of systemd` : { kind, ...subject };
 }
 
-/** Finds the agent of a primitive in the configuration. Returns undefined for any other id. */
+/** Finds a primitive or a part of a bundle in the configuration, with its agent if that can be a systemd unit. Else returns undefined. */
 function findSubject(cib: XmlElement | undefined, id: string): TaskSubject | undefined {
   const resource = stripInstanceNumber(id);
   const primitive = findResourcePart(cib, resource)?.xml;

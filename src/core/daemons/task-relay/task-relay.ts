@@ -5,7 +5,7 @@
  *
  * 1. Only a user who may configure resources gets a log. Such a user can run programs as root anyway. A reload and a check need the
  *    permission for a cleanup on the node, which can cause more than either.
- * 2. A request names a configured resource, never a unit or a path.
+ * 2. A request for a log or a reload names a configured resource, never a unit or a path. A check is about the host, and names none.
  * 3. Each request gets one reply within the time `peer` of `TASK_TIMEOUTS_MS`.
  * 4. At most one request of each kind is pending for each node, and its answer has at most `MAX_LOG_BYTES`.
  * 5. No line of a log is kept, written to the CIB or logged.
