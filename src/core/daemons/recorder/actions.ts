@@ -1,5 +1,5 @@
 /**
- * Events for the agents of this node: one that takes unusually long, a slow notification, and the output of one that has failed.
+ * Events for the agents of this node: one that takes unusually long, a slow notification, a near miss, and the output of a failed one.
  *
  * The agents include those that this node runs for a remote node. The event then names that node, which is in `CRM_meta_on_node`.
  */
@@ -16,6 +16,7 @@ import { hostNow } from '../host-clock.ts';
 import { isPromotable, isProvidedElsewhere } from './services.ts';
 import { type RunningAction, reportFact, type State, type Turn, toPrintableLine } from './state.ts';
 
+/** No operation is slow before this time, unless half of its timeout is shorter. */
 const MIN_SLOW_MS = 10_000;
 /** An operation is slow after this multiple of its last duration, or after half of its timeout. */
 const SLOW_FACTOR = 3;
@@ -126,6 +127,7 @@ export function reportSlowActions(turn: Turn): void {
 /** Records a running action as slow, at most once. If it is not slow yet, returns it with the time of its next check. */
 function checkAction(turn: Turn, entry: RunningAction): readonly RunningAction[] {
   const { resource, timeout: timeoutMs, parameters, agent } = entry.action;
+  // `running` has no recurring operations, so a monitor is a probe. The results in the record have that name, too.
   const operation = entry.action.operation === 'monitor' ? 'probe' : entry.action.operation;
   const { record, cib } = turn.state;
 

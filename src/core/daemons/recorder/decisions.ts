@@ -25,7 +25,7 @@ import {
   type UnreportedTransition,
 } from './state.ts';
 
-/** The limit for one subject. A clone has some decisions for each instance. */
+/** Limits the decisions of other DCs that are kept for one subject. A clone has some decisions for each instance. */
 const MAX_OPEN_DECISIONS = 64;
 
 const splitBySubject = (decisions: readonly Decision[]): readonly OpenDecision[] =>
@@ -174,6 +174,7 @@ function selectNews(decision: Decision, decided: Decided): readonly Decision[] {
   if (subjects.length === 0) return [];
 
   // After the stop of a move or a restart, the scheduler can choose another node. The reason of that start then names the former target.
+  // An earlier start or blocked decision has stopped nothing, so it has no former target.
   const formerTargets = new Set(
     subjects.map(subject =>
       listEarlier(subject)
@@ -262,7 +263,10 @@ function followOtherDc(previous: Decided, decisions: readonly Decision[]): Decid
 const followFencing = (decided: Decided, node: string): Decided =>
   changeOpen(decided, node, open => open.filter(({ decision }) => decision.action !== 'fence'));
 
-/** Any result shows that the decisions for its resource have begun. After a failure on its target, the same decision is a new attempt. */
+/**
+ * Any result shows that the decisions for its resource have begun. After a failure on its target, the same decision is a new attempt.
+ * A failed stop or demotion is the exception: it ends no decision.
+ */
 function followResult(decided: Decided, result: EventOfKind<'result'>): Decided {
   const endsDecision = result.outcome === 'failed' && !/^(?:demote|stop)$/.test(result.operation);
   return changeOpen(decided, result.resource, open =>

@@ -1,6 +1,7 @@
 /**
  * One alert when the cluster has dealt with an incident, and one when the incident is resolved. Every node follows the incidents in its
  * own record, and only the first one in the rank runs the agents. So a new DC continues without a message, and repeats no alert.
+ * An open incident gets a further alert for a further loss, such as that of another service or node (`listLost`).
  * The record also has the alerts, so that those of another partition, or from before a restart, are resolved, too.
  */
 
@@ -72,12 +73,14 @@ export function watchIncidents(turn: Turn, before: State): void {
     return;
   }
 
-  // A new watch begins now, so that the old incidents of the record get no alert.
+  // A new watch begins now, so that the old incidents of the record get no alert. Their orders can be ahead of this clock.
   const watch = incidents ?? {
     since: Math.max(hostNow(turn.env) * 1000, turn.state.lastOrder),
     alerted: new Map(),
     checkAt: undefined,
   };
+
+  // A planned check keeps its time. Otherwise a steady flow of events would postpone it for ever.
   if (watch.checkAt === undefined)
     updateState(turn, { incidents: { ...watch, checkAt: findNextCheck(turn) } });
 }
@@ -107,6 +110,7 @@ export function sendDueAlerts(turn: Turn): void {
   for (const incident of incidents) {
     const troubles = listTroubles(incident);
     const last = troubles.at(-1);
+    // An incident without a trouble is routine work, and gets no alert.
     if (last === undefined) continue;
 
     // An incident that was resolved, and has had no trouble since, needs no further look.
@@ -220,6 +224,7 @@ function isOfEndedSplit(
   trouble: ClusterEvent,
   lastAlert: AlertedIncident | undefined,
 ): boolean {
+  // A loss can still cause the first alert of its incident, whoever has observed it.
   if (trouble.kind === 'lost') return lastAlert !== undefined && !trouble.observers.includes(env.node.name);
   return (
     trouble.kind === 'weakness' && trouble.weakness === QUORUM_WAIT && state.membership?.quorate === true
@@ -273,6 +278,7 @@ function sendNextAlert(
 
     // The other side of a split may fence this node in a moment. An alert that is not on the disk by then would stay open.
     // So without quorum, or with work left, it is recorded first, and sent at the next check.
+    // `recordAlert` returns false at that check, and on a node that runs no agents.
     const mayBeFenced = !isSettled || turn.state.membership?.quorate !== true;
     if (mayBeFenced && recordAlert(turn, id, 'open')) return undefined;
 
@@ -290,6 +296,7 @@ function sendNextAlert(
 /** Whether the DC has assessed the state in which the incident has left the cluster. A weakness has its advice in its event. */
 function hasAdvice({ state: { weaknesses: watch } }: Turn, { incident }: Finding): boolean {
   const lastOrder = incident.events.findLast(event => !isAside(event))?.order ?? 0;
+  // Only the DC has the watch, so another node has no assessment to wait for.
   return watch === undefined || watch.assessedOrder >= lastOrder;
 }
 

@@ -1,7 +1,8 @@
 /**
  * Events for nodes: quorum, joins, leaves, losses, fencing, and the attributes and tickets that the cluster acts on.
  *
- * A node counts as gone so that its end is recorded once. The downtime of its services begins when it was last seen.
+ * A node counts as gone so that its end is recorded once. The downtime of its services begins when it was last seen,
+ * or earlier: at the begin of a pending stop or demotion, or of the failed monitor of a remote node's connection.
  */
 
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
@@ -54,7 +55,7 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
   });
 
   // A node that has shut down cleanly is no longer expected, and its end is no loss. Neither is that of a node that has never joined.
-  // Before this membership, a member has a time in `lastSeen` only if its fencing was requested, or its loss is already recorded.
+  // Before this membership, an expected member has a time in `lastSeen` only if its fencing was requested, or it is already gone.
   for (const node of lostNodes) {
     const state = findNodeState(cib, node);
     if (state !== undefined && attribute(state, 'expected') === 'member')
@@ -119,7 +120,11 @@ function markAsGone(turn: Turn, node: string, since: Instant) {
   });
 }
 
-/** Records the loss of a node's host, of its `pacemakerd`, or of the connection to a remote node. */
+/**
+ * Records the loss of a node's host, of its `pacemakerd`, or of the connection to a remote node.
+ * `isBeingFenced`: the fencing was requested first. The readers of the record then take the loss for an effect of that request,
+ * and neither for a fault nor for the cause of another incident.
+ */
 function observeLoss(
   turn: Turn,
   node: string,
@@ -131,12 +136,14 @@ function observeLoss(
   // The membership and the CIB both show one loss.
   if (goneNodes.has(node)) return;
 
-  // The loss of a host is noticed only after the detection time. That of another part counts from now.
+  // The loss of a host is noticed only after the detection time. With the loss of another part, the node is last seen now, and
+  // `findLastSeen` would return that time, too. `markAsGone` then dates a lost connection back by the duration of its failed monitor.
   if (part !== 'host') updateState(turn, { lastSeen: withEntry(turn.state.lastSeen, node, turn.env.now) });
   const since = part === 'host' ? findLastSeen(turn, node) : hostNow(turn.env);
   const servicesOfNode = markAsGone(turn, node, since);
 
-  // Without its `pacemakerd`, the services of a node continue until it is fenced.
+  // Without its `pacemakerd`, the services of a node continue, so this event begins no downtime. If the node is fenced, the event
+  // of that fencing has the services. It dates their downtime from this loss, since no later sign of life is noted for a gone node.
   const services = part === 'pacemakerd' ? [] : servicesOfNode;
 
   // Each side of a split records its own view, so the key has the observers.
@@ -152,7 +159,10 @@ function observeLoss(
   });
 }
 
-/** Notes the target of a fencing as last seen now: it runs at least until the request. If it has joined since, it runs until the next agent does. */
+/**
+ * Notes the target of a fencing as last seen now: it runs at least until the request.
+ * A join deletes that note, and the next run of a fence agent then sets a new one.
+ */
 export function noteFencingRequest(turn: Turn, target: string): void {
   const { membership, lastSeen, cib } = turn.state;
   const state = findNodeState(cib, target);
@@ -219,6 +229,7 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
     action,
     origin,
     client,
+    // The delegate of a manual confirmation is a placeholder, and no node.
     ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
     ...(reason !== undefined && { failure: reason }),
     services,
@@ -370,7 +381,7 @@ function observeAttributes(
     const name = isFailCount ? fullName.replace(/#.*/, '') : fullName;
     if (isFailCount && [...after.keys()].some(other => other.split('#')[0] === name)) continue;
 
-    // The value 0 requests no shutdown.
+    // Only the request for a shutdown is an event. The value 0 and a deleted attribute are no request.
     if (fullName === 'shutdown' && (value ?? '0') === '0') continue;
 
     // Each attempt of `self-heal` changes these attributes, and a week of attempts must not fill the record.

@@ -19,7 +19,7 @@ export function observeFenceRun(turn: Turn, { peer, target, action, device }: Fe
   const node = turn.env.node.name;
   // The run of the watchdog is a panic, which `observePanic` records.
   if (peer !== node || !isSameNodeName(target, node) || action === 'on' || device === WATCHDOG_DEVICE) return;
-  // With a broken device, the attempts never end.
+  // With a broken device, the attempts never end. So a further one is no event while none of these kinds has followed the last.
   const last = listKnownEvents(turn).findLast(({ kind }) =>
     /^(?:self-fencing|result|joined|request)$/.test(kind),
   );

@@ -58,6 +58,8 @@ export function createProvisionalTest(
   return ({ action, from, to, isBlocked }, subject) => {
     // A blocked decision has no action that could prove it, and a probe can still make it needless.
     if (isBlocked) return awaitsProbes;
+
+    // The instances of an anonymous clone share one subject, so an action on another node proves nothing for this decision.
     const actions = (groupChanges(graph).get(subject) ?? []).filter(
       ({ node }) => node?.name === from || node?.name === to,
     );

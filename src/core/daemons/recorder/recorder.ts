@@ -5,7 +5,7 @@
  * 1. It only observes: no other daemon gets an event from it, or waits for it.
  * 2. Each event is in the record once, and peers that have been together for some seconds have the same record.
  * 3. An event has no secret of the configuration.
- * 4. Results share messages and writes to the disk, and probes with the expected result cost none.
+ * 4. Results share messages and writes to the disk, and probes that find a resource stopped cost none.
  */
 
 import { earliest, type Instant } from '../../base/time.ts';
@@ -173,7 +173,7 @@ function observeMessage(turn: Turn, { from, message: { to, body } }: EventOf<'me
   if (to === 'recorder') handleMessage(turn, from, body);
   if (to !== 'fencer') return;
 
-  // The downtime of the target's services begins no earlier than these messages.
+  // A target that is still up has run at least until the first of these messages. That time helps to date the downtime of its services.
   const mayEndTarget = (body.kind === 'request' || body.kind === 'run') && body.action !== 'on';
   if (mayEndTarget) noteFencingRequest(turn, body.target);
   if (body.kind === 'run') observeFenceRun(turn, body);

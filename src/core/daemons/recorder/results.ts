@@ -1,5 +1,5 @@
 /**
- * Events for the results in the CIB. Probes and monitors with the expected result have none.
+ * Events for the results in the CIB. A probe that finds its resource stopped has none. Nor has a good monitor, except after its failure.
  *
  * A *recurring* operation is a monitor with an interval.
  */
@@ -174,6 +174,7 @@ function findEndTime(turn: Turn, { node, record }: Result): Instant {
   const arrivalTime = hostNow(turn.env);
   if (record.lastChange === undefined) return arrivalTime;
 
+  // `lastChange` is rounded down to seconds. It is the end of a recurring operation's run, but the begin of any other operation.
   const latestEnd = (record.lastChange + 1) * 1000 + (isRecurring(record) ? 0 : (record.executionTime ?? 0));
   const delay = arrivalTime - latestEnd;
 
@@ -205,7 +206,7 @@ function findLastSuccess({ history, record }: Result, time: Instant): Instant {
   // The executor has noticed the end of a process, or of another part of the service.
   if (hintAge !== undefined) return instant(Math.floor(time - hintAge));
 
-  // A stop or a demotion ends the service at its begin.
+  // A stop or a demotion ends the service at its begin. A failed probe or migration is dated in the same way.
   if (interval === 0) return instant(Math.floor(time - executionTime));
 
   // A monitor runs again one interval after its end. If its first run has failed, the last proof was the start or the probe.
@@ -237,9 +238,10 @@ function judgeService(result: Result, time: Instant) {
     return { isAvailable, ...(isAlone && { isAlone }) };
   }
 
-  // A failed probe ends nothing, unless the resource was expected to run.
+  // A failed probe ends nothing, unless the resource was expected to run and is not promotable.
   const hasFailed =
     outcome === 'failed' && operation === 'monitor' && (!isProbe(record) || expectedExitStatus === OCF.ok);
+  // A stop or a demotion counts also if it has failed.
   // A good `migrate_from` was handled above. After a failed one, the source no longer has the service either.
   const hasEnded = needsPromotion
     ? operation === 'demote' || (hasFailed && expectedExitStatus === OCF.runningPromoted)

@@ -19,7 +19,7 @@ export function observeRetries(turn: Turn, before: XmlElement, after: XmlElement
     const old = earlier.get(outage);
     if (old !== undefined) logProgress(turn, old, retry);
 
-    // Only the begin of an outage, the brake and the recovery are events.
+    // Only the begin of an outage, the brake, its release and the recovery are events.
     const state = summarize(retry);
     if (old !== undefined && summarize(old) === state) continue;
 
@@ -91,7 +91,7 @@ export function markAttempt(turn: Turn, cib: XmlElement, result: Result): Result
   return isNews ? { ...result, outage, attempt } : undefined;
 }
 
-/** Leaves out the decisions of attempts and of repeated stops, which are the same each time. */
+/** Leaves out the decisions of attempts and of repeated stops, which are the same each time. An attempt hides no `block`: that is news. */
 export function omitAttempts(
   cib: XmlElement | undefined,
   decisions: readonly Decision[],

@@ -133,7 +133,7 @@ export function findHistory(nodeState: XmlElement | undefined, resource: string)
   return resources && indexHistories(resources).get(resource);
 }
 
-/** Whether a node provides the service that is online and not one of `excluded`. */
+/** Whether an online node other than those in `excluded` provides the service. */
 export const isProvidedElsewhere = (
   cib: XmlElement,
   resource: string,

@@ -98,7 +98,7 @@ export interface State {
   readonly rank: number;
   /** When each peer has entered the membership; 0 after its join. */
   readonly arrivals: ReadonlyMap<string, Instant>;
-  /** For each node that is lost or being fenced, the last time at which it is known to have run. */
+  /** For each node that has left the membership, is lost or is being fenced, the last time at which it is known to have run. */
   readonly lastSeen: ReadonlyMap<string, Instant>;
   /** The nodes whose loss or fencing is recorded, until they join again. */
   readonly goneNodes: ReadonlySet<string>;
@@ -154,7 +154,7 @@ export const INITIAL_STATE: State = {
 export interface Turn extends MachineTurn<State, Effect, DaemonEnv> {
   /** The events of this step. */
   readonly observed: ClusterEvent[];
-  /** The events must be saved and sent in this step: only this node has one of them, and it may be fenced in a moment. */
+  /** The events must be saved and sent in this step: only this node has one of them and may be fenced in a moment, or it exits. */
   isUrgent: boolean;
 }
 

@@ -131,8 +131,8 @@ export function recordAssessment(turn: Turn, assessment: Assessment): void {
 }
 
 /**
- * A problem that was present in the last assessment ends at once. After a reboot or a change of the DC, its report may only be late. So it
- * must be absent for as long as it had to be present.
+ * A problem that was present in the last assessment ends at once, unless it is of a kind whose report comes and goes (`isIntermittent`).
+ * The report of any other may only be late, as after a reboot or a change of the DC. So these must be absent for their whole delay.
  */
 function dateAbsence(
   { env }: Turn,
@@ -143,12 +143,16 @@ function dateAbsence(
   return isRepaired ? instant(env.now - delayMs) : env.now;
 }
 
-/** Records the begin of each weakness that has lasted for its delay. Returns when the next begin is due. */
+/**
+ * Records the begin of each weakness that has lasted for its delay. If there is one, the others that have lasted for `SHARED_ALERT_MS`
+ * are recorded with it, before their own delay is over. Returns when the next begin is due.
+ */
 function recordBegins(
   turn: Turn,
   { present }: Assessment,
   since: ReadonlyMap<string, Instant>,
 ): Instant | undefined {
+  // This only saves reading the record.
   if (present.length === 0) return undefined;
 
   const { now } = turn.env;
@@ -168,6 +172,7 @@ function recordBegins(
       weakness: id,
       text: toPrintableLine(text),
       subjects,
+      // The alert has a line for each advice, and would get one without any text for a weakness that has no remedy.
       ...(advice !== '' && { advice: toPrintableLine(advice, MAX_ADVICE_LENGTH) }),
     });
 

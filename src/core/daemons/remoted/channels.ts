@@ -63,7 +63,7 @@ export function handleLibraryMessage(turn: Turn, message: ChannelInput): void {
   const { channel } = message;
   const link = message.kind === 'new' ? findChannelLink(turn.state) : turn.state.channels.get(channel)?.link;
 
-  // Without a holder, the program gets the end of its channel, where it would otherwise wait.
+  // No holder provides channels, or this one has ended. The program gets the end of its channel, where it would otherwise wait.
   if (link === undefined) {
     if (message.kind !== 'destroy')
       turn.effects.push({ kind: 'send-to-library', message: { kind: 'destroy', channel } });

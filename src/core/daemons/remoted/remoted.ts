@@ -6,6 +6,7 @@
  * 2. A holder can resume only if this run of the daemon has had no other holder since.
  * 3. Each request except `check` gets one reply, apart from the outcomes `overdue` of a URL. The reply to an action precedes its result.
  * 4. Results for a holder that keeps results stay until they are acknowledged, and follow the next registration.
+ *    Those beyond `MAX_KEPT_RESULTS` are dropped, and all are if a holder with Pacemaker registers.
  * 5. After `shut-down`, the daemon exits when it has no holder, or when the holder refuses to stop the resources. It never
  *    stops a resource itself.
  *
@@ -396,15 +397,15 @@ function performRequest(
 }
 
 /**
- * The cluster counts a lost node as fenced after `stonith-watchdog-timeout`. A node without a faster watchdog would then still run its
- * services beside their new copies, so its daemon exits for good.
+ * The cluster counts a lost node as fenced after `stonith-watchdog-timeout`. A node with a slower watchdog, or without one, would then
+ * still run its services beside their new copies, so its daemon exits for good.
  */
 function checkWatchdog(turn: Turn, option: string | undefined): void {
   // With 0, the cluster does not rely on watchdogs.
   const fencingTimeout = parseDuration(option ?? '0');
   if (fencingTimeout === 0) return;
 
-  // With a negative value, the cluster derives its time from that of the watchdog.
+  // With a negative value, the cluster derives its time from that of the watchdog. An unreadable value is treated in the same way.
   const watchdogTimeout = turn.env.readWatchdogTimeout();
   const isAutomatic = fencingTimeout === undefined || fencingTimeout < 0;
   if (watchdogTimeout !== undefined && (isAutomatic || fencingTimeout >= watchdogTimeout)) return;
