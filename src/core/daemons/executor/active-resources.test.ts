@@ -21,6 +21,8 @@ for (const [title, actions, call] of [
   ['a reload of the agent records its parameters', 'start 0, reload-agent 0', 2],
   ['a probe records a running resource', 'monitor 0', 1],
   ['a probe records a promoted resource', 'monitor 8', 1],
+  ['a probe records a degraded resource', 'monitor 190', 1],
+  ['a probe records a degraded, promoted resource', 'monitor 191', 1],
   ['a probe keeps the parameters of the start', 'start 0, monitor 0', 1],
   ['a failed probe records nothing', 'monitor 1', undefined],
   ['a notification records nothing', 'notify 0', undefined],

@@ -12,13 +12,11 @@ import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { describeInterruption } from '../../operation-history/interruption.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
-import type { Outcome } from './outcome.ts';
+import { type Outcome, REGULAR_STATUSES } from './outcome.ts';
 import { isClusterService, isConnectionAction, type Turn } from './state.ts';
 
 /** Actions whose work can continue without their agent, and end with an active or promoted service. */
 const NEEDS_STOP_IF_INTERRUPTED = new Set(['start', 'promote', 'migrate_from', 'migrate_to']);
-
-const ACTIVE_STATUSES: ReadonlySet<number> = new Set([OCF.ok, OCF.runningPromoted]);
 
 export function recordActionStart(turn: Turn, action: ExecutorAction): void {
   if (!isClusterService(action)) return;
@@ -68,7 +66,7 @@ export function recordActionEnd(turn: Turn, action: ExecutorAction, { status, ex
   if (isStopped) deleteActiveResource(turn, resource);
 
   // A service that somebody has started by hand needs a record, too. An existing record has the parameters of the start, and stays.
-  const isFoundActive = operation === 'monitor' && ACTIVE_STATUSES.has(exitStatus);
+  const isFoundActive = operation === 'monitor' && REGULAR_STATUSES.includes(exitStatus);
   if (isFoundActive && record === undefined) saveActiveResource(turn, action);
 }
 
