@@ -201,6 +201,21 @@ test('the watchdog timeout of the cluster is sent to the daemon', () => {
   assert.equal(bench.takeRequest('check').watchdogTimeout, 10_000);
 });
 
+test('a watchdog timeout that arrives while the link is broken is sent once, on the next link', () => {
+  const daemon = { version: '1.2', keepsResults: true };
+  const bench = openConnection(daemon);
+  bench.advanceTo(30_000);
+  bench.closeLink();
+  bench.request({ kind: 'check-watchdog', node: 'far', timeout: '10000ms' });
+  bench.accept(daemon);
+  assert.equal(bench.takeRequest('check').watchdogTimeout, '10000ms');
+
+  bench.advanceTo(60_000);
+  bench.closeLink();
+  bench.accept(daemon);
+  assert.throws(() => bench.takeRequest('check'), /no request check/);
+});
+
 test('a connection is not resumed after the fencing of its node', () => {
   const bench = openConnection({ version: '1.2', keepsResults: true });
   bench.advanceTo(30_000);

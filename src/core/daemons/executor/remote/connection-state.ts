@@ -26,6 +26,8 @@ export interface ConnectionState {
   readonly calls: ReadonlyMap<EffectId, Call>;
   /** A result is overdue: the connection is lost unless a message arrives until then. */
   readonly silenceDeadline: Instant | undefined;
+  /** The timeout of a `check-watchdog` that has arrived while the link was opened again. */
+  readonly unsentWatchdogTimeout: string | undefined;
   readonly channels: ReadonlySet<string>;
   /** Messages of channels that wait for `pacemakerd`. */
   readonly held: { readonly messages: readonly ChannelInput[]; readonly until: Instant } | undefined;
@@ -88,6 +90,7 @@ export const createClosedConnection = (node: string): ConnectionState => ({
   successor: undefined,
   calls: new Map(),
   silenceDeadline: undefined,
+  unsentWatchdogTimeout: undefined,
   channels: new Set(),
   held: undefined,
   deadline: undefined,

@@ -111,7 +111,7 @@ export function findRequestedNode(request: ExecutorRequest): string | undefined 
   return kind === 'cancel' || kind === 'forget' || kind === 'metadata' ? request.node : undefined;
 }
 
-/** The daemon refuses a request before the registration of its link, so a message for it is dropped until then. */
+/** The daemon refuses a request before the registration of its link, so until then a message for it is dropped, or kept for later. */
 export function handleConnectionRequest(turn: Turn, request: ConnectionRequest): void {
   changeConnection(turn, request.node, connection => {
     switch (request.kind) {
@@ -128,6 +128,7 @@ export function handleConnectionRequest(turn: Turn, request: ConnectionRequest):
       case 'check-watchdog':
         if (isRegistered(connection))
           sendCommand(turn, connection, { kind: 'check', watchdogTimeout: request.timeout });
+        else connection.unsentWatchdogTimeout = request.timeout;
         return;
     }
   });

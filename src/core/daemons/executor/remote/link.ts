@@ -132,6 +132,13 @@ export function finishRegistration(turn: Turn, connection: Connection, reply: Re
   connection.clientId = reply.clientId;
   // A resumed connection keeps its phase, which can be `leaving`.
   if (isNew) connection.phase = 'open';
+
+  // `pacemakerd` requests this check for each new connection, but gets no report of a resumed one. Without the check, the cluster could rely
+  // on a watchdog that the node lacks.
+  const watchdogTimeout = connection.unsentWatchdogTimeout;
+  connection.unsentWatchdogTimeout = undefined;
+  if (!isNew && watchdogTimeout !== undefined)
+    sendCommand(turn, connection, { kind: 'check', watchdogTimeout });
 }
 
 export function handleEndOfLink(turn: Turn, connection: Connection, problem: Problem): void {
