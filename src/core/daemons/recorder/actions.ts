@@ -40,8 +40,9 @@ export function noteActionEnd(turn: Turn, result: ExecutorResult): void {
   const { running, outputs } = turn.state;
   if (action.asker !== 'controller') return;
 
-  if (action.interval === 0)
-    updateState(turn, { running: running.filter(other => other.action.call !== action.call) });
+  // Each remote node has its own series of calls.
+  const isOther = ({ action: { node, call } }: RunningAction) => node !== action.node || call !== action.call;
+  if (action.interval === 0) updateState(turn, { running: running.filter(isOther) });
   if (action.operation === 'notify') reportNotification(turn, result);
 
   // The output of a failed agent waits until its result is in the CIB: see `results.ts`.

@@ -191,6 +191,17 @@ test('an action is not slow after its end, or that of the executor', () => {
   }
 });
 
+test("an action is still slow after the end of a remote node's action with the same call", () => {
+  const recorder = new LoneRecorder();
+  begin(recorder);
+  begin(recorder, { node: 'far', resource: 'db' });
+  end(recorder, { node: 'far', resource: 'db' });
+  assert.deepEqual(
+    recorder.wait(60_000).map(({ kind, resource }) => [kind, resource]),
+    [['slow', 'web']],
+  );
+});
+
 test('the output of a failed agent follows its result once', () => {
   const recorder = new LoneRecorder();
   end(
