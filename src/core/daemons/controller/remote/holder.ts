@@ -204,7 +204,7 @@ interface Departure {
 
 /** Gives up a connection that has failed or moved, or that is stopping. */
 function leave(turn: Turn, name: NodeName, { remote, connection, successor }: Departure): void {
-  const { local, connection: present } = getServedNode(turn.state, name);
+  const { local } = getServedNode(turn.state, name);
   // No further order may begin on this connection. The rejection lets the DC plan again at once.
   if (local.waitingOrders.length > 0)
     onServedNode(turn, name, inner => rejectOrders(inner, () => true, `the connection to ${name} is ending`));
@@ -226,8 +226,7 @@ function leave(turn: Turn, name: NodeName, { remote, connection, successor }: De
 
   // The executor keeps a working connection until an operation ends it, and `connections.ts` drops it with that result.
   // A lost one may never get such a result, so it is dropped here.
-  // The test of `present` changes nothing: `followConnection` calls this function only for a node with a connection.
-  if (!connection.isLost || present === undefined) return;
+  if (!connection.isLost) return;
   updateServedNode(turn, name, { connection: undefined });
 
   // A move and an ending operation have results of their own. Any other loss needs one, or the DC would not notice it.
