@@ -97,7 +97,7 @@ export const FENCER_MESSAGE = variants('kind', {
     client: TEXT,
     /** The fencing is complete if this run succeeds. The peer sends the result if the coordinator has left by then. */
     last: BOOLEAN,
-    /** After the first run, for a peer that has joined since: see `daemons/incarnations.ts`. */
+    /** After the first run, for a peer that has joined since: see `cib/incarnations.ts`. */
     targetIncarnation: optional(TEXT),
   }),
   /** To all, from the peer that used the device. */
@@ -108,7 +108,7 @@ export const FENCER_MESSAGE = variants('kind', {
     refusal: optional(FENCING_REFUSAL),
     reason: optional(TEXT),
   }),
-  /** `targetIncarnation`: see `daemons/incarnations.ts`. */
+  /** `targetIncarnation`: see `cib/incarnations.ts`. */
   result: record({ entry: FENCING_ENTRY, targetIncarnation: optional(TEXT) }),
   /** To the DC whose fencing has failed: a device for the target was silent, and answers again. */
   'device-answers': record({ target: NODE }),
