@@ -130,6 +130,7 @@ function handleEvent(turn: Turn, event: Event): void {
       multicast(turn, createMessage(event.body, turn));
       return;
     case 'check-value':
+      // The verdict of a URL check with `check-attribute`. A rule places the service's address by that attribute.
       sendCheckValue(turn, event);
       return;
     case 'client-status-write':

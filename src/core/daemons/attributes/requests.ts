@@ -98,10 +98,13 @@ function validateRequest(
       message: 'the request has neither the name of an attribute nor a pattern',
     };
   }
+
+  // `update-both` sets the value and the dampening. Without a value, either update would delete the attribute on the node.
   if ((operation === 'update' || operation === 'update-both') && value === undefined) {
     return { ok: false, refusal: 'invalid', message: 'the request has no value' };
   }
 
+  // A pattern adds no name, and its value is counted once.
   const lengthProblem = value === undefined ? undefined : findLengthProblem(table, name ?? '', value);
   if (lengthProblem !== undefined) return { ok: false, refusal: 'invalid', message: lengthProblem };
 

@@ -141,9 +141,11 @@ function handleEvent(turn: Turn, event: Event): void {
       handleRequest(turn, event);
       return;
     case 'clock-stepped':
+      // A rule with a date can now allow other devices on this node, or give them other parameters.
       handleClockStep(turn);
       return;
     case 'fence':
+      // The order of this node's controller.
       handleFenceOrder(turn, event);
       return;
     case 'executor-connected':
@@ -159,6 +161,7 @@ function handleEvent(turn: Turn, event: Event): void {
       handleExecutorReply(turn, event.reply);
       return;
     case 'device-placement-computed':
+      // The placement has the devices that this node may use. Without it, this node would offer none for a fencing.
       setPlacement(turn, event.effect, event.placement);
       return;
     case 'cib-changed':
@@ -166,6 +169,7 @@ function handleEvent(turn: Turn, event: Event): void {
       noteJoinedTargets(turn, event.after);
       updatePlacement(turn, event.after);
       return;
+    // These change no device and no fencing. The history of a removed node stays, and `step` handles the deadlines of a `tick`.
     case 'clear-node':
     case 'cib-agreed':
     case 'cib-storage':

@@ -3,7 +3,7 @@
  * is running. The DC applies the limits that span nodes, and recalls the queued orders whenever it could not send them any more.
  * Invariant:
  *
- * 1. The node starts an action at once only if it involves two nodes: a migration, or an action on a remote node. The DC keeps such
+ * 1. A joined node starts an action at once only if it involves two nodes: a migration, or an action on a remote node. The DC keeps such
  *    an action within the limits of its nodes. Any other one may exceed them by the places in the queue, which a batch limit sets to 0.
  */
 
@@ -28,7 +28,10 @@ import type { ControllerState } from '../state.ts';
 import { getDcState, hasJoined, send, type Turn, updateDcState } from '../turn.ts';
 import { listCarriedAgents } from './carried-actions.ts';
 
-/** The limit for the whole cluster. The DC encodes so many orders in about 0.1 s. Further ones follow the results. */
+/**
+ * The places of monitors in the queues of the whole cluster; other actions have twice as many. The DC encodes so many orders in about
+ * 0.1 s. Further ones follow the results.
+ */
 const MAX_QUEUED_ORDERS = 4096;
 
 /** Whether the action waits in the queue of its node (invariant 1). */

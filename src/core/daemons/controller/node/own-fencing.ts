@@ -71,13 +71,13 @@ export function handleQuorumLoss(turn: Turn): void {
 
 /**
  * The other nodes rely on the watchdog of each node if `fencing-watchdog-timeout` is set. A node whose watchdog cannot
- * reset it within that time must not run services, unless a device with the agent `fence_watchdog` leaves it out. If no device
- * lists the node and the cluster does not use `sbd`, the problem is only logged.
+ * reset it within that time must not run services, unless a device with the agent `fence_watchdog` leaves it out. Without any
+ * list of targets, in a cluster that does not use `sbd`, the problem is only logged.
  */
 export function checkWatchdog(turn: Turn, cib: XmlElement): void {
   const { host, node } = turn.env;
   const timeout = readWatchdogFencingTimeout(cib, turn.env);
-  // The timeout 0 turns fencing by watchdogs off. A host without `sbd` has no watchdog timeout, and is never reset.
+  // The timeout 0 turns fencing by watchdogs off. A host without `sbd` is never reset, so it counts as too slow.
   if (timeout === 0 || (host.watchdogTimeout ?? Number.POSITIVE_INFINITY) <= timeout) return;
 
   // Without a list of targets, the watchdog fences every node.

@@ -48,6 +48,7 @@ export function startAttempts({ env: { now } }: Turn, connection: Connection, ti
 /** Starts the next attempt to connect, or gives up the present one. */
 export function continueAttempts(turn: Turn, connection: Connection): void {
   const { attempts, link, openedBy } = connection;
+  // A connection with attempts always has an address: its start fails at once for a wrong port.
   const address = openedBy && readAddress(turn, openedBy);
   if (attempts === undefined || attempts.nextAt > turn.env.now || address === undefined) return;
 
