@@ -8,6 +8,8 @@ import type { RemoteHost } from './host.ts';
 const RETRANSMIT_MS = 500;
 /** A socket is destroyed so long after it was closed. */
 const LINGER_MS = 2000;
+/** The pause between two packets with which the kernel of a remote host tests a silent connection: a keepalive, or a retransmission. */
+const PROBE_INTERVAL_MS = 60_000;
 
 /** The links of one executor. */
 export class Links {
@@ -33,7 +35,7 @@ export class Links {
     }
   }
 
-  /** The executor ends. After a power loss, the other ends stay open. */
+  /** The executor ends. After a power loss, the other ends stay open until the node has booted again. */
   end(): void {
     for (const link of this.#links.values()) link.abort();
     this.#links.clear();
@@ -53,6 +55,7 @@ class Link implements Client {
   readonly #toNode: Pipe;
   #daemon: RemoteDaemon | undefined;
   #isClosed = false;
+  #isClosedAtDaemon = false;
 
   constructor(parts: LinkParts) {
     const { node, host } = parts;
@@ -101,8 +104,25 @@ class Link implements Client {
 
   close(lingerMs: number): void {
     this.#isClosed = true;
-    this.#toHost.push(() => this.#daemon?.remove(this));
+    this.#toHost.push(() => this.#closeAtDaemon());
     this.#parts.node.schedule(lingerMs, () => this.#toHost.clear());
+    this.#scheduleProbe();
+  }
+
+  /** The end of a link can be lost. The node then has no such socket, and answers the next packet that it gets with a reset. */
+  #scheduleProbe(): void {
+    const { node, host } = this.#parts;
+    host.schedule(PROBE_INTERVAL_MS, () => {
+      if (this.#isClosedAtDaemon || this.#daemon === undefined || host.daemon !== this.#daemon) return;
+      if (node.isPowered && !node.isFrozen && host.isReachableFrom(node)) this.#closeAtDaemon();
+      else this.#scheduleProbe();
+    });
+  }
+
+  #closeAtDaemon(): void {
+    if (this.#isClosedAtDaemon) return;
+    this.#isClosedAtDaemon = true;
+    this.#daemon?.remove(this);
   }
 
   /** Data that the host has not received are dropped. */
