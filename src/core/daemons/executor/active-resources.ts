@@ -12,7 +12,7 @@ import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { describeInterruption } from '../../operation-history/interruption.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';
-import { type Outcome, REGULAR_STATUSES } from './outcome.ts';
+import { isActive, type Outcome } from './outcome.ts';
 import { isClusterService, isConnectionAction, type Turn } from './state.ts';
 
 /** Actions whose work can continue without their agent, and end with an active or promoted service. */
@@ -44,7 +44,7 @@ export function distrustProbe({ state }: Turn, action: ExecutorAction, outcome: 
 }
 
 /** Updates the record of a resource after an action: the mark `unfinished` ends, or the record is deleted or created. */
-export function recordActionEnd(turn: Turn, action: ExecutorAction, { status, exitStatus }: Outcome): void {
+export function recordActionEnd(turn: Turn, action: ExecutorAction, outcome: Outcome): void {
   // A fence device has no process that could stay active, so its actions need no record.
   if (!isClusterService(action)) return;
   const { operation, resource } = action;
@@ -58,15 +58,15 @@ export function recordActionEnd(turn: Turn, action: ExecutorAction, { status, ex
   }
 
   // An agent that has not run to its end proves nothing about the service.
-  if (status !== EXECUTION.done) return;
+  if (outcome.status !== EXECUTION.done) return;
 
   const isStopped =
-    (operation === 'stop' && exitStatus === OCF.ok) ||
-    (operation === 'monitor' && exitStatus === OCF.notRunning);
+    (operation === 'stop' && outcome.exitStatus === OCF.ok) ||
+    (operation === 'monitor' && outcome.exitStatus === OCF.notRunning);
   if (isStopped) deleteActiveResource(turn, resource);
 
   // A service that somebody has started by hand needs a record, too. An existing record has the parameters of the start, and stays.
-  const isFoundActive = operation === 'monitor' && REGULAR_STATUSES.includes(exitStatus);
+  const isFoundActive = operation === 'monitor' && isActive(outcome);
   if (isFoundActive && record === undefined) saveActiveResource(turn, action);
 }
 
