@@ -224,7 +224,7 @@ function isOfEndedSplit(
   trouble: ClusterEvent,
   lastAlert: AlertedIncident | undefined,
 ): boolean {
-  // A loss can still cause the first alert of its incident, whoever has observed it.
+  // A loss can still cause the first alert of its incident, also if only another node has observed the loss.
   if (trouble.kind === 'lost') return lastAlert !== undefined && !trouble.observers.includes(env.node.name);
   return (
     trouble.kind === 'weakness' && trouble.weakness === QUORUM_WAIT && state.membership?.quorate === true

@@ -113,7 +113,7 @@ function openChannel(turn: Turn, address: Address, service: channel.Service): vo
 }
 
 function closeChannel(turn: Turn, client: ClientId): void {
-  // A tool can end without waiting for its writes. `closed` sends those that are still queued, while the client exists.
+  // A tool can end without waiting for its writes. `closed` sends the writes that are still queued, while the client exists.
   stepChannel(turn, client, { kind: 'closed' });
   deleteChannel(turn, client);
 }
