@@ -20,7 +20,7 @@ const INSTALL = 'cp /bin/sleep /opt/shop';
 const SPARE = /node3 is not ready for shop: \/opt\/shop is missing/;
 const ARCHIVE = /postgresql on node\d does not archive its WAL/;
 
-/** The service needs node3 only after the loss of both others. */
+/** The scheduler chooses node3 for the service only after the loss of both others. */
 async function addService(site: DatabaseSite, hosts: Hosts): Promise<void> {
   await hosts.executeOnAll(
     `${INSTALL}; ${writeUnit('shop', 'ExecStart=/opt/shop infinity')}; systemctl daemon-reload`,
@@ -43,12 +43,22 @@ async function changeDc(site: DatabaseSite): Promise<void> {
   assert.notEqual(await readDc(site), dc);
 }
 
+/** A roll moves a service to a finished host, and ends with the primary. With that on node1, node2 is finished before `shop` moves. */
+async function roll(site: DatabaseSite): Promise<void> {
+  const [primary] = await site.expectWhole();
+  if (primary !== 'node1') {
+    await site.run('node1', 'crm resource switchover postgresql node1');
+    await site.expectWhole();
+  }
+  await site.run('node1', 'crm cluster roll --watch 3s true');
+}
+
 const DISTURBANCES: Record<string, (site: DatabaseSite) => Promise<unknown>> = {
   'a change of the DC': changeDc,
   'a reload of all daemons': site =>
     Promise.all(site.nodes.map(node => site.run(node, 'systemctl reload pacemaker'))),
   'a restart of the cluster': site => site.run('node1', 'crm cluster stop --all && crm cluster start --all'),
-  'a roll': site => site.run('node1', 'crm cluster roll --watch 3s true'),
+  'a roll': roll,
 };
 
 testOnHosts(
